@@ -1,27 +1,29 @@
 package dev.regent.protocol;
 
 /**
- * The formats in which records are written (M17). An older release ignores what it does not know,
- * which is harmless for what only people read. What decisions stand on gets a new number here: it
- * is written only once every voter has said that it reads that, and refused by whoever does not.
+ * The formats in which records are written (M17).
+ *
+ * <p>An older release ignores fields that it does not know, which is harmless if they are only
+ * displayed. Anything that a decision depends on gets a new number here. It is written only after
+ * every voter has said that it can read that format, and a release that cannot read it refuses it.
  */
 public final class Format {
-  /** What every release reads. */
+  /** The format that every release reads. */
   public static final int FIRST = 1;
 
-  /** Orders of another mode (M12). */
+  /** Changes of the replication mode (M12). */
   public static final int MODE_ORDERS = 2;
 
-  /** Members that change, and voters with them (M1, M8). */
+  /** Changes of the members and the voters (M1, M8). */
   public static final int MEMBERS = 3;
 
   /** Tags and tasks of members, and PostgreSQL's settings for all nodes (M14). */
   public static final int SETTINGS = 4;
 
-  /** Standbys that follow another one, or apply late: nobody may count on them (S1, S2). */
+  /** Cascading and delayed standbys, on which no commit may depend (S1, S2). */
   public static final int CASCADES = 5;
 
-  /** Commands for later, results of hooks, signed settings, and a second site. */
+  /** Scheduled commands, results of hooks, signed settings, and a second site. */
   public static final int SCHEDULE = 6;
 
   /** Settings and pg_hba.conf rules of more than 8,192 characters, and their abridged form. */
@@ -74,7 +76,7 @@ public final class Format {
   /** Orders with a data node's signature. */
   public static final int SIGNED_ORDERS = SEVENTEENTH;
 
-  /** The newest that this release reads. */
+  /** The newest format that this release reads. */
   public static final int NEWEST = SEVENTEENTH;
 
   private Format() {}

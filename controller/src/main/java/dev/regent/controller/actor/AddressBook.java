@@ -15,9 +15,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Where the nodes' daemons listen to each other: by this node's file, and by the ledgers once they
- * name their members (M8). A node that has moved goes by its file until the ledger has the new
- * addresses (M19). A removed node stays in the book, so that it can be told (M10). Thread-safe.
+ * The addresses at which the nodes' daemons listen for each other. They come from this node's file,
+ * and from the ledgers once those name their members (M8). A node that has moved uses its file
+ * until the ledger has the new addresses (M19). A removed node keeps its entry, so that it can be
+ * told of its removal (M10). This class is thread-safe.
  */
 final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
@@ -62,7 +63,7 @@ final class AddressBook {
         .findFirst();
   }
 
-  /** Learns from each state of one database's voter, which names the same members for long. */
+  /** Returns a subscriber that learns the addresses from one voter whenever its members change. */
   Consumer<VoterView.Snapshot> reader() {
     return new Consumer<>() {
       private Optional<List<Member>> last = Optional.empty();

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The agents of this node; they outlive any ActorSystem. */
+/** The agents of this node, which outlive any actor system. */
 final class Agents {
   private final Map<DatabaseName, Consumer<Envelope>> inboxes = new ConcurrentHashMap<>();
   private final Map<DatabaseName, Optional<FormationId>> formations = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ final class Agents {
     }
   }
 
-  /** Dropped while no agent is registered, as a network would. */
+  /** Delivers an envelope to its agent. Without one, the envelope is lost, as on a network. */
   void deliver(Envelope envelope) {
     Consumer<Envelope> inbox = inboxes.get(envelope.database());
     if (inbox != null && !mayBeSuperseded(envelope)) {

@@ -73,7 +73,7 @@ final class AkkaConfig {
               Map.of("akka.remote.artery.advanced.tcp.outbound-client-hostname", address))
           .withFallback(tls);
     } catch (UnknownHostException left) {
-      // The kernel chooses, and chooses right where the machine has one address.
+      // The kernel then chooses the source address, which is right if the machine has only one.
       return tls;
     }
   }

@@ -20,18 +20,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * This node's part in Akka Cluster: it joins, and reports the state of each member to the voters.
+ * This node's part in Akka Cluster. It joins, and reports the state of each member to the voters.
  *
- * <p>Joining is application-controlled. A node tries the others for ever, and begins a cluster of
- * its own only when it finds none and {@link Peers#mayBegin} allows it. One that was begun and has
- * found no majority after a while is given up, so that two clusters become one again; a node that
- * may still begin one waits longer, as the others may only be starting.
+ * <p>A node keeps trying to join the others. It forms a cluster of its own only if it finds none
+ * and {@link Peers#mayBegin} allows that. A cluster that has had no majority for a while is
+ * abandoned, so that two clusters merge again. A node that may form one waits longer before it
+ * abandons it, because the other nodes may still be starting.
  */
 final class ClusterHealth {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SETTLING = Duration.ofMillis(30);
 
-  /** Longer than a running cluster takes to let a returning member in: two never become one. */
+  /** Longer than a running cluster takes to readmit a member, because Akka never merges two. */
   private static final int LOOKS_BEFORE_BEGINNING = 8;
 
   private static final int LOOKS_BEFORE_GIVING_UP = 20;
@@ -58,15 +58,15 @@ final class ClusterHealth {
     this.giveUp = () -> context.getSystem().terminate();
   }
 
-  /** What the actor is told. */
+  /** The actor's messages. */
   sealed interface Told {
     /** Something changed in the cluster. */
     record Changed(ClusterEvent.ClusterDomainEvent event) implements Told {}
 
-    /** Time to look at the cluster's state. */
+    /** It is time to read the cluster's state. */
     record Look() implements Told {}
 
-    /** Time to see whether there is a cluster at all. */
+    /** It is time to check whether there is a cluster with a majority. */
     record Tick() implements Told {}
   }
 
@@ -142,7 +142,7 @@ final class ClusterHealth {
     if (++looks % LOOKS_BEFORE_REPEATING == 0) {
       told = Optional.empty();
     }
-    // Events announce every change, so this only makes up for a state that lagged behind its event.
+    // Events announce every change, so this only catches a state that lagged behind its event.
     if (told.isEmpty() || !seen.equals(Optional.of(cluster.state()))) {
       look();
     }

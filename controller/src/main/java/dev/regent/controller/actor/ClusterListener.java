@@ -2,11 +2,14 @@ package dev.regent.controller.actor;
 
 import akka.actor.typed.ActorSystem;
 
-/** Is told when an ActorSystem comes up, and when one ended that nobody ended. */
+/** Is notified when an actor system has started, and when one has terminated unexpectedly. */
 public interface ClusterListener {
-  /** A new ActorSystem serves from now on. */
+  /** Called when a new actor system takes over. */
   void up(ActorSystem<?> system);
 
-  /** It ended by itself; a new one follows. Nothing outside it was stopped. */
+  /**
+   * Called when an actor system has terminated by itself. A new one follows, and the rest of the
+   * daemon keeps running.
+   */
   void down(String name);
 }

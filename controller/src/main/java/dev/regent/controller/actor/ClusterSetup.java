@@ -15,17 +15,19 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a cell's controller on one node is made of.
+ * Everything that one node's {@link ClusterSystem} needs to start.
  *
  * @param self this node's name
- * @param journal opened already; whoever opened it closes it after the cell was stopped
- * @param state this node's state directory; each voter's second place is in its database's own
- * @param machine tells this machine from another (L6)
- * @param clock CLOCK_BOOTTIME, for everything that is decided
- * @param wall for people only
- * @param random not for secrets; draws incarnations
- * @param latest the cell as the file says now, which counts for who is let in; must not block
- * @param tls of a secured cell
+ * @param journal an open journal, which the caller closes after the cluster system has stopped
+ * @param state this node's state directory. Each voter keeps its high-water mark in the
+ *     subdirectory of its database.
+ * @param machine identifies this machine (L6)
+ * @param clock CLOCK_BOOTTIME, which all timeouts and leases use
+ * @param wall the wall clock, for display and for scheduled commands
+ * @param random draws incarnations, and is not used for secrets
+ * @param latest supplies the current settings, which decide which nodes are admitted; must not
+ *     block
+ * @param tls present in a secured cluster
  * @param keepers gives the link to the keeper of each database
  */
 public record ClusterSetup(

@@ -92,7 +92,7 @@ public final class ClusterSystem implements AutoCloseable {
 
           @Override
           public void down(String name) {
-            // Until the next one is up, envelopes are lost, as on a network.
+            // Until the next system is up, envelopes are lost, as on a network.
           }
         });
     return cell;

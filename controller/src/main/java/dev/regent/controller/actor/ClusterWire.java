@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A node's place on its cell's network without voters or agents: for whoever plays the part of a
- * node. The other nodes cannot tell it from a {@link ClusterSystem}.
+ * A node's connections to its cluster, without voters or agents, for a program that imitates a
+ * node. The other nodes cannot distinguish it from a {@link ClusterSystem}.
  */
 public final class ClusterWire implements AutoCloseable {
   private final ActorSystem<Void> doors;
@@ -45,10 +45,10 @@ public final class ClusterWire implements AutoCloseable {
   }
 
   /**
-   * Whose part is played.
+   * The node that is imitated.
    *
-   * @param mayBegin whether it may begin an Akka cluster when it finds none
-   * @param inbox takes what comes for its voters and agents, on any thread; must not block
+   * @param mayBegin whether it may form an Akka cluster when it finds none
+   * @param inbox receives the envelopes for its voters and agents, on any thread; must not block
    * @param members receives the state of each member of the Akka cluster
    */
   public record Part(
@@ -58,12 +58,15 @@ public final class ClusterWire implements AutoCloseable {
       Consumer<Envelope> inbox,
       Consumer<Map<NodeId, Membership.State>> members) {}
 
-  /** Listens at the addresses of that node. */
+  /** Starts listening at the addresses of the given node. */
   public static ClusterWire open(Part part) {
     return new ClusterWire(part);
   }
 
-  /** One machine may play several nodes, and the network tells them apart by their addresses. */
+  /**
+   * Connects from the node's own address, because one machine may imitate several nodes, and the
+   * network distinguishes them by address.
+   */
   private static Config speakingFrom(NodeSettings self, Config config) {
     return ConfigFactory.parseMap(
             Map.of("akka.remote.artery.advanced.tcp.outbound-client-hostname", self.host()))
@@ -77,7 +80,7 @@ public final class ClusterWire implements AutoCloseable {
     });
   }
 
-  /** The way to the other nodes. */
+  /** Returns the router to the other nodes. */
   public Router router() {
     return router;
   }

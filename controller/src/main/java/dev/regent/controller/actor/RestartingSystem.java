@@ -99,7 +99,7 @@ final class RestartingSystem<T> implements AutoCloseable {
       Thread.currentThread().interrupt();
       return true;
     } catch (RuntimeException | Error e) {
-      // Also for want of threads or memory: given up, this node would have no voter and no HTTP.
+      // Retry even without threads or memory, or this node would have no voter and no HTTP.
       LOG.error("The network layer could not restart, and is tried again: {}", e.getMessage());
       return false;
     }

@@ -1,6 +1,6 @@
 package dev.regent.controller.actor;
 
-/** The cell's node cannot start here; the message is for a person. */
+/** Thrown when this node cannot start. The message is written for the operator. */
 public final class StartRefused extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 

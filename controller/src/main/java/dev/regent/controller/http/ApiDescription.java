@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** {@code GET /api/v1/openapi.json}: all routes and their bodies, for programs that read that. */
+/** Serves {@code GET /api/v1/openapi.json}, the OpenAPI description of all routes and bodies. */
 final class ApiDescription {
   private static final List<String> PATH = List.of("api", "v1", "openapi.json");
   private static final List<String> METHODS = List.of("GET", "HEAD");
 
   private ApiDescription() {}
 
-  /** Read when somebody asks for the first time, and kept. */
+  /** Loads the document at the first request, and keeps it. */
   private static final class Content {
     static final ByteString JSON = ByteString.fromArrayUnsafe(read());
   }
 
-  /** The answer where {@code segments} are those of the description. */
+  /** Returns the response if {@code segments} is the description's path. */
   static Optional<HttpResponse> answer(HttpRequest request, List<String> segments) {
     if (!segments.equals(PATH)) {
       return Optional.empty();

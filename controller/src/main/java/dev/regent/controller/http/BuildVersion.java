@@ -5,16 +5,18 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
 
-/** The version of this build: that of the package, or what Maven writes into the jar. */
+/** The version of this build: the package's, or else the one that Maven writes into the jar. */
 public final class BuildVersion {
-  /** Set by a package, whose version tells builds apart that Maven calls the same. */
+  /**
+   * A package sets this property, because its version distinguishes builds that Maven's does not.
+   */
   private static final String OF_PACKAGE = "regent.version";
 
   private static final String RESOURCE = "/META-INF/maven/dev.regent/controller/pom.properties";
 
   private BuildVersion() {}
 
-  /** As {@code 0.1.0}; "development" outside a jar. */
+  /** Returns a version such as {@code 0.1.0}, or "development" outside a jar. */
   public static String text() {
     String ofPackage = System.getProperty(OF_PACKAGE, "");
     return ofPackage.isEmpty() ? ofJar() : ofPackage;

@@ -32,7 +32,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Commands: {@code POST /api/v1/databases/NAME/VERB}. Any node takes them; the leader decides. */
+/**
+ * Serves {@code POST /api/v1/databases/NAME/VERB}. Any node accepts a command, and the leader
+ * decides it.
+ */
 final class CommandRoute {
   private static final Logger LOG = LoggerFactory.getLogger(CommandRoute.class);
 
@@ -46,11 +49,11 @@ final class CommandRoute {
     this.gate = gate;
   }
 
-  /** The body of a 202: committed, and where to see what becomes of it. */
+  /** The body of a 202: the command is committed, and these paths show its progress. */
   record AcceptedView(
       boolean accepted, String revision, String status, String history, String operation) {}
 
-  /** The body of a 200: it was only tried, and this is what the history would say. */
+  /** The body of a 200 for a dry run, with the text that the history would show. */
   record PossibleView(boolean possible, String event, String details) {}
 
   CompletionStage<HttpResponse> answer(
@@ -124,8 +127,8 @@ final class CommandRoute {
   }
 
   /**
-   * A web page can make a browser post forms and plain text to any address without asking, but not
-   * this type: so no page that an operator visits can give a command.
+   * A web page can make a browser post forms and plain text to any address, but not JSON without a
+   * preflight request. Requiring JSON keeps a page that an operator visits from giving commands.
    */
   private static boolean isJson(HttpRequest request) {
     var type = request.entity().getContentType().mediaType();

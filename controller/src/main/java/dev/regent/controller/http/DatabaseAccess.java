@@ -24,26 +24,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the HTTP server needs of the rest of a node. Called by any thread; never blocks.
+ * What the HTTP server needs from the rest of a node. Any thread may call it, and its methods do
+ * not block unless they say so.
  *
- * <p><b>Failure modes.</b> The stages may fail: with a {@link
- * java.util.concurrent.TimeoutException} when there was no answer in time, so that the outcome is
- * unknown; with anything else when the node itself is at fault.
+ * <p>A returned stage fails with a {@link java.util.concurrent.TimeoutException} if no answer came
+ * in time, in which case the outcome is unknown. Any other exception is a fault of this node.
  */
 public interface DatabaseAccess {
   /**
-   * The databases of the cell, those first in which this node has a vote; the first one answers
-   * health paths that name none.
+   * Returns the cluster's databases, beginning with those in which this node has a vote. The first
+   * one answers the health checks that name no database.
    */
   List<DatabaseName> databases();
 
-  /** The newest state of this node's replica; empty while it is down. */
+  /** Returns the newest state of this node's voter, or nothing while the voter is down. */
   Optional<VoterState> view(DatabaseName database);
 
-  /** Why there is no {@link #view}, in a few words for people. */
+  /** Returns a short explanation of why there is no {@link #view}. */
   String downReason(DatabaseName database);
 
-  /** The last report of this node's own agent and when it was made; empty on a witness. */
+  /** Returns the last report of this node's agent with its time, or nothing on a witness. */
   Optional<Observations.Heard<NodeReport>> localReport(DatabaseName database);
 
   /** Facts about the local PostgreSQL server; empty on a witness, and while they are unknown. */
@@ -70,8 +70,8 @@ public interface DatabaseAccess {
   }
 
   /**
-   * Gives a command to this node's voter, which brings it to the leader; refused at once while
-   * there is none.
+   * Gives a command to this node's voter, which forwards it to the leader. It is refused
+   * immediately while there is no leader.
    */
   CompletionStage<CommandResult> ask(DatabaseName database, Command command, Duration timeout);
 
@@ -84,16 +84,16 @@ public interface DatabaseAccess {
   /** Opens the entries that this node has stored. Only reading them blocks. */
   History history(DatabaseName database);
 
-  /** What this node did for the last changes of the primary, oldest first. */
+  /** Returns this node's steps in recent changes of the primary, oldest first. */
   List<Milestones.Reached> milestones(DatabaseName database);
 
-  /** What this node measured. */
+  /** Returns what this node has measured. */
   VoterMetrics measures(DatabaseName database);
 
-  /** The clock of {@link #view} and {@link #localReport}. */
+  /** Returns the current time on the clock of {@link #view} and {@link #localReport}. */
   MonotonicTime now();
 
-  /** This node as its replica and its agent have it now; empty while the replica is down. */
+  /** Returns this node as its voter and its agent see it, or nothing while the voter is down. */
   default Optional<LocalNode> local(DatabaseName database) {
     return view(database).map(voter -> new LocalNode(voter, localReport(database), now()));
   }

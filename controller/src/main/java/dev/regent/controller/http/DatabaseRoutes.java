@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Regent's own API: everything below {@code /api/v1/databases}. Reads answer from this node. */
+/** Serves Regent's own API below {@code /api/v1/databases}. This node answers reads by itself. */
 final class DatabaseRoutes {
   static final String BASE = "/api/v1/databases";
   private static final String HISTORY = "history";
@@ -176,7 +176,7 @@ final class DatabaseRoutes {
             .orElseGet(() -> down(access, database)));
   }
 
-  /** This node's own, also while its replica is down. */
+  /** Returns this node's own milestones, which are available even while its voter is down. */
   private CompletionStage<HttpResponse> milestones(DatabaseName database) {
     return done(Reply.json(200, MilestonesView.of(database, self(), access.milestones(database))));
   }
@@ -230,7 +230,7 @@ final class DatabaseRoutes {
     return access.databases().stream().filter(one -> one.name().equals(name)).findFirst();
   }
 
-  /** A path that is read only. */
+  /** Answers a request to a read-only path, which allows only GET and HEAD. */
   static CompletionStage<HttpResponse> reading(
       HttpRequest request, Supplier<CompletionStage<HttpResponse>> answer) {
     return switch (request.method().name()) {

@@ -31,7 +31,7 @@ import java.util.function.BooleanSupplier;
 final class EventFeed {
   private static final Duration BEAT = Duration.ofMillis(100);
 
-  /** Ages and lag move all the time; a person reads no faster than this. */
+  /** Ages and lag change constantly, but a person cannot read them faster than this. */
   private static final Duration STATUS_AT_REST = Duration.ofSeconds(1);
 
   private static final Duration STATUS_IN_CHANGE = Duration.ofMillis(250);
@@ -59,17 +59,17 @@ final class EventFeed {
   }
 
   /**
-   * The first event: where the nodes are.
+   * The first event, which gives the nodes' addresses.
    *
    * @param nodes the address at which each node answers HTTP
    */
   record CellView(String name, String version, Map<String, String> nodes) {}
 
-  /** In place of a status while this node's replica is down. */
+  /** The event that replaces the status while this node's voter is down. */
   record DownView(String message) {}
 
   /**
-   * The stream, to be run once.
+   * Returns the stream, which must be run only once.
    *
    * @param isAllowed whether the client's credentials are still accepted; the stream ends if not
    */
@@ -132,7 +132,7 @@ final class EventFeed {
     return event("status", status);
   }
 
-  /** JSON has no line breaks of its own, so each event is two lines and an empty one. */
+  /** The JSON has no line breaks, so each event is two lines followed by an empty one. */
   private static ByteString event(String name, Object view) {
     return ByteString.fromString("event: %s\ndata: ".formatted(name))
         .concat(Reply.bytes(view))

@@ -27,24 +27,24 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A port of a node: who is known there, and may do what. */
+/** Identifies the callers on one of a node's HTTP ports, and decides what they may do. */
 public sealed interface HttpAuthenticator {
-  /** Of an open cell, in plain HTTP: whoever reaches it may do everything. */
+  /** The plain HTTP port of an open cluster, on which every caller may do everything. */
   record Open() implements HttpAuthenticator {}
 
   /**
-   * Of a secured cell, in plain HTTP: nobody is known.
+   * The plain HTTP port of a secured cluster, on which no caller is authenticated.
    *
-   * @param commands where the rest is answered
+   * @param commands the HTTPS address for the requests that need a role
    */
   record Plain(Endpoint commands) implements HttpAuthenticator {}
 
   /**
-   * Of a secured cell, by TLS: who shows a node's key has read it as root on that machine; others
-   * have a token.
+   * The HTTPS port of a secured cluster. A caller presents a node's key, which root can read on
+   * that machine, or a token or a client certificate.
    *
-   * @param cell of the moment: its data nodes' keys may do everything, a witness' key reads, and it
-   *     has the tokens
+   * @param cell supplies the current settings with the tokens and keys. A data node's key may do
+   *     everything, and a witness's key may only read.
    */
   record Keyed(MemberTls tls, Supplier<ClusterSettings> cell, LoginLinks links)
       implements HttpAuthenticator {
@@ -110,7 +110,7 @@ public sealed interface HttpAuthenticator {
     }
   }
 
-  /** Who asks. */
+  /** Returns the caller of a request. */
   default Caller caller(HttpRequest request) {
     return switch (this) {
       case Open _ -> new Caller(Optional.of(AccessRole.ADMIN), Optional.empty());
@@ -143,7 +143,7 @@ public sealed interface HttpAuthenticator {
                 : refusal(caller, RequiredRole.by(command, scheduled)));
   }
 
-  /** The answer to somebody who may not have, or do, what {@code needed} may. */
+  /** Returns the response for a caller that lacks the role {@code needed}. */
   default HttpResponse refusal(Caller caller, AccessRole needed) {
     String role = needed.name().toLowerCase(Locale.ROOT);
     return switch (this) {

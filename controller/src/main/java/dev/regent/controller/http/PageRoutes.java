@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The live page below {@code /ui/}, and what browsers are told of it.
+ * Serves the live page below {@code /ui/}, with headers that make browsers enforce these rules:
  *
  * <ol>
- *   <li>No other site can put the page into a frame, where a click would be led to its buttons.
- *   <li>The page runs no script and loads nothing but this node's own.
- *   <li>It may read from the other nodes of the cell, as they say; commands stay with the node that
- *       served it, see {@link OriginCheck}.
+ *   <li>No other site can put the page into a frame, where it could trick a user into clicking its
+ *       buttons.
+ *   <li>The page runs and loads only this node's own files.
+ *   <li>In an open cluster, the page may read from the other nodes, which allow that. It sends
+ *       commands only to the node that served it; see {@link OriginCheck}.
  * </ol>
  */
 final class PageRoutes {
@@ -34,7 +35,7 @@ final class PageRoutes {
     this.options = options;
   }
 
-  /** Browsers alone name this type; load balancers and scripts ask {@code /} for its health. */
+  /** Only browsers ask for HTML. Load balancers and scripts request {@code /} as a health check. */
   private static boolean isBrowser(HttpRequest request) {
     return request
         .getHeader("Accept")
@@ -43,7 +44,7 @@ final class PageRoutes {
         .isPresent();
   }
 
-  /** The answer where {@code segments} are the page's, or a browser asks for the node itself. */
+  /** Returns the response if the path belongs to the page, or if a browser requests {@code /}. */
   Optional<HttpResponse> answer(HttpRequest request, List<String> segments) {
     boolean reads = METHODS.contains(request.method().name());
     if (segments.isEmpty()) {
@@ -65,9 +66,7 @@ final class PageRoutes {
             .orElseGet(() -> DatabaseRoutes.unknownPath(request)));
   }
 
-  /**
-   * Where the page is, when it is not at this port: it asks for what only the other one answers.
-   */
+  /** Returns the HTTPS origin if this port cannot answer the page's requests, or an empty text. */
   private String site() {
     return options.door() instanceof HttpAuthenticator.Plain(var commands)
         ? "https://" + commands
@@ -92,7 +91,7 @@ final class PageRoutes {
         .addHeader(RawHeader.create("Referrer-Policy", "no-referrer"));
   }
 
-  /** Lets the pages of the cell's other nodes read {@code response}; nobody else's. */
+  /** Allows the pages of the cluster's nodes, and no others, to read {@code response}. */
   HttpResponse shared(HttpRequest request, HttpResponse response) {
     return request
         .getHeader("Origin")
@@ -106,7 +105,8 @@ final class PageRoutes {
   }
 
   /**
-   * A browser knows no keys of nodes, so in a secured cell it reaches one by a person's word only.
+   * Returns the origins of the cluster's nodes. A secured cluster has none, because a browser does
+   * not know the nodes' keys, and reaches a node only after the user has accepted it.
    */
   private List<String> sites() {
     if (!(options.door() instanceof HttpAuthenticator.Open)) {

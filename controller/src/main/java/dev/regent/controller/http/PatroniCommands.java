@@ -33,11 +33,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Patroni's commands, for scripts and tools that give them: its paths, bodies, codes and words. As
- * there, the answer to a switchover, a failover or a restart comes when it is done.
+ * Serves Patroni's commands for existing scripts and tools, with Patroni's paths, bodies, status
+ * codes and messages. As in Patroni, a switchover, failover or restart is answered when it is done.
  */
 final class PatroniCommands {
-  /** Below Akka HTTP's own request timeout of 20 s, the commit before it included. */
+  /** Together with the preceding commit, this stays below Akka HTTP's request timeout of 20 s. */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
   private static final Duration BEAT = Duration.ofMillis(50);
@@ -55,7 +55,9 @@ final class PatroniCommands {
     this.materializer = materializer;
   }
 
-  /** Any type of body is taken: Patroni's manual gives these commands as curl sends them. */
+  /**
+   * Accepts any content type, because Patroni's manual sends these commands with curl's default.
+   */
   CompletionStage<HttpResponse> answer(
       HttpRequest request, Verb verb, DatabaseName database, LocalNode node) {
     Caller caller = options.door().caller(request);
@@ -122,7 +124,7 @@ final class PatroniCommands {
                     : inTurn(database, commands));
   }
 
-  /** Ends with the first refusal. */
+  /** Gives the commands one after another, and stops at the first refusal. */
   private CompletionStage<CommandResult> inTurn(DatabaseName database, List<Command> commands) {
     CompletionStage<CommandResult> last =
         CompletableFuture.completedFuture(new CommandResult.Accepted(Revision.NONE));
@@ -234,7 +236,9 @@ final class PatroniCommands {
         : Optional.of(text(200, "restarted successfully"));
   }
 
-  /** Looks at this node's replica until it has {@code revision} and {@code outcome} is there. */
+  /**
+   * Polls this node's replica until it has {@code revision} and {@code outcome} gives a response.
+   */
   private CompletionStage<HttpResponse> until(
       DatabaseName database,
       Revision revision,
@@ -259,7 +263,9 @@ final class PatroniCommands {
                                 revision, PATIENCE.toSeconds(), DatabaseRoutes.BASE, database))));
   }
 
-  /** Patroni's: 412 when a precondition does not hold; a node's own orders fail with 503. */
+  /**
+   * Returns Patroni's status code: 412 for a failed precondition, but 503 for a node's own task.
+   */
   private static int code(Verb verb, CommandResult.Refused refused) {
     return switch (refused.kind()) {
       case INVALID, KEY_USED -> 400;

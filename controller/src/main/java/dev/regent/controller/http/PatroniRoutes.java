@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Patroni's paths, for the database that {@code ?database=} names, or the first one. */
+/** Serves Patroni's paths for the database that {@code ?database=} names, or for the first one. */
 final class PatroniRoutes {
   private static final List<String> METHODS = List.of("GET", "HEAD", "OPTIONS");
   private static final List<String> INFORMATION =

@@ -20,7 +20,10 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Makes responses: JSON, never cached; an error is {@code {"error": ..., "message": ...}}. */
+/**
+ * Builds responses, which are never cached. The body of an error is {@code {"error": ...,
+ * "message": ...}}.
+ */
 final class Reply {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder().addModule(new Jdk8Module()).build();
@@ -34,15 +37,15 @@ final class Reply {
   /**
    * The body of every error.
    *
-   * @param error a name that stays
-   * @param message what was wrong, what was expected, what to do
+   * @param error a stable code for programs
+   * @param message what was wrong, what was expected, and what to do
    */
   record ErrorView(String error, String message) {}
 
-  /** The same by RFC 9457, of the type {@code about:blank}. */
+  /** An error in the form of RFC 9457, with the type {@code about:blank}. */
   record ProblemDetails(String title, int status, String detail, String error) {}
 
-  /** Without a body so far. */
+  /** Returns a response that has no body yet. */
   static HttpResponse empty(int status) {
     return HttpResponse.create()
         .withStatus(StatusCodes.get(status))
@@ -67,7 +70,7 @@ final class Reply {
     return json(status, view).addAttribute(ERROR, view);
   }
 
-  /** An error in the form of RFC 9457 for who accepts that by name; anything else as it is. */
+  /** Converts an error to RFC 9457's form if the client names that type in its Accept header. */
   static HttpResponse negotiated(HttpRequest request, HttpResponse response) {
     StatusCode status = response.status();
     return response
@@ -98,7 +101,7 @@ final class Reply {
         .addHeader(RawHeader.create("Allow", String.join(", ", allowed)));
   }
 
-  /** One line of JSON. */
+  /** Renders a view as one line of JSON. */
   static ByteString bytes(Object view) {
     try {
       return ByteString.fromArrayUnsafe(MAPPER.writeValueAsBytes(view));

@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What each route and each command asks of its caller; this is the one place that says so.
+ * Defines the role that each route and each command requires.
  *
  * <ol>
- *   <li>Health paths and metrics ask for nothing, since load balancers and monitoring have no key.
- *       Nor do the files of the live page, which say nothing of the cell.
- *   <li>Settings, access rules and backup repositories may hold secrets: {@link AccessRole#ADMIN}.
+ *   <li>Health checks and metrics need no role, because load balancers and monitoring systems have
+ *       no key. Neither do the files of the live page, which say nothing about the cluster.
+ *   <li>Settings, {@code pg_hba.conf} rules and backup repositories may hold secrets, so they need
+ *       {@link AccessRole#ADMIN}.
  *   <li>A {@link NodeAction} names its own role.
- *   <li>A command: {@link AccessRole#OPERATOR} before its body is looked at, and then what is said
- *       here of that command.
- *   <li>Everything else, also what nobody thought of: {@link AccessRole#READER}.
+ *   <li>A command needs {@link AccessRole#OPERATOR} before its body is read, and then the role that
+ *       this class gives for that command.
+ *   <li>Every other read, including that of an unknown path, needs {@link AccessRole#READER}.
  * </ol>
  */
 final class RequiredRole {
@@ -31,7 +32,7 @@ final class RequiredRole {
 
   private RequiredRole() {}
 
-  /** The path's parts, as if no slash were written twice. */
+  /** Returns the segments of the path, ignoring repeated slashes. */
   static List<String> segments(HttpRequest request) {
     return Arrays.stream(request.getUri().path().split("/", -1))
         .filter(segment -> !segment.isEmpty())

@@ -22,12 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where the nodes of a cell answer HTTP, and under which names.
+ * The HTTP addresses of a cluster's nodes, and the host names under which they answer.
  *
- * @param nodes each one's address
- * @param hosts names and addresses by which the configuration reaches them, in small letters
- * @param others more names that the configuration says they have, as a load balancer's
- * @param resolved whether a name leads to this machine, by its own resolver; may block for seconds
+ * @param nodes the HTTP address of each node
+ * @param hosts the names and addresses of the nodes and their servers in the configuration, in
+ *     lowercase
+ * @param others additional names that the configuration allows, such as that of a load balancer
+ * @param resolved tests whether a name resolves to this machine; may block for seconds
  */
 public record ServedNames(
     Map<NodeId, Endpoint> nodes,
@@ -35,7 +36,7 @@ public record ServedNames(
     Set<String> others,
     Predicate<String> resolved) {
 
-  /** Those of a cell, and others. */
+  /** Collects the names of a cluster, together with additional ones. */
   static ServedNames of(ClusterSettings cell, Collection<String> others) {
     Map<NodeId, Endpoint> nodes = new TreeMap<>();
     cell.nodes().forEach(node -> nodes.put(node.id(), node.httpEndpoint()));
@@ -51,14 +52,14 @@ public record ServedNames(
         ServedNames::isThisMachine);
   }
 
-  /** Each node's address, those of nodes that came while the database ran among them. */
+  /** Returns each node's address, including those of nodes that were added to the ledger later. */
   Map<NodeId, Endpoint> nodes(VoterState voter) {
     Map<NodeId, Endpoint> addresses = new TreeMap<>(nodes);
     voter.setup().members().forEach(known -> addresses.put(known.node(), known.http()));
     return addresses;
   }
 
-  /** The same as clients write them, by the nodes' names; of what each of these voters knows. */
+  /** Returns the URLs of all nodes that any of these voters knows, by node name. */
   SortedMap<String, String> urls(Collection<VoterState> voters) {
     SortedMap<String, String> urls = new TreeMap<>();
     nodes.forEach((node, endpoint) -> urls.put(node.name(), "http://" + endpoint));

@@ -3,11 +3,13 @@ package dev.regent.controller.journal;
 import dev.regent.protocol.journal.HighWaterMark;
 import java.util.Optional;
 
-/** Where a voter's high-water mark is kept, apart from its journal (L6). */
+/** Stores a voter's high-water mark outside its journal (L6). */
 public interface HighWaterMarkStore {
-  /** The mark kept last; none where none was ever kept. */
+  /** Returns the last stored mark, if there is one. */
   Optional<HighWaterMark> read();
 
-  /** Keeps a mark. It has to be there when the process dies, not when the power is lost. */
+  /**
+   * Stores a mark. It must survive the death of the process, but need not survive a power failure.
+   */
   void keep(HighWaterMark mark);
 }

@@ -6,12 +6,13 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 
 /**
- * A node's opened journal: exists, is intact, has this release's tables, and is ours alone.
+ * A node's open journal. It exists, is intact, has this release's tables, and is used by this node
+ * alone.
  *
- * <p>It outlives the ActorSystem that writes to it, and serves the next one too.
+ * <p>It outlives the actor system that writes to it, and also serves the next one.
  *
- * <p><b>Failure modes.</b> {@link #open} throws {@link JournalRefused}. A write that fails later
- * fails the voter's persist; {@link #diagnosis} then says what may be the matter.
+ * <p>{@link #open} throws {@link JournalRefused} for an unusable journal. If a later write fails,
+ * so does the voter's persist, and {@link #diagnosis} helps to explain why.
  */
 public sealed interface Journal extends AutoCloseable permits SqliteJournal, PostgresqlJournal {
 
@@ -23,16 +24,16 @@ public sealed interface Journal extends AutoCloseable permits SqliteJournal, Pos
     };
   }
 
-  /** The plug-ins' settings for an ActorSystem. */
+  /** Returns the configuration of Akka's persistence plugins. */
   Config akkaConfig();
 
-  /** A connection for reading, beside the one that writes. */
+  /** Returns a source of connections for reading, separate from the one that writes. */
   ConnectionSource reading();
 
   /** A connection whose commits are durable, for use while no ActorSystem writes. */
   ConnectionSource writing();
 
-  /** What this journal is and how it is, for the log line of a failed write. */
+  /** Describes the journal and its condition, for the log line about a failed write. */
   String diagnosis();
 
   @Override

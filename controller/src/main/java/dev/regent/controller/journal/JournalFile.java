@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 
-/** The journal's file and its place on disk, claimed by this process through a lock beside it. */
+/** The journal's file, which this process claims by locking a second file beside it. */
 final class JournalFile {
   private static final String MAGIC = "SQLite format 3\0";
 
@@ -27,9 +27,10 @@ final class JournalFile {
   }
 
   /**
-   * Makes the directories and takes the lock.
+   * Creates the missing directories and takes the lock.
    *
-   * @throws JournalRefused when another process, or this one already, has it, or it is out of reach
+   * @throws JournalRefused if this or another process already holds the lock, or the file cannot be
+   *     accessed
    */
   static JournalFile claim(Path given) {
     Path path = given.toAbsolutePath().normalize();
@@ -71,9 +72,9 @@ final class JournalFile {
   }
 
   /**
-   * Whether there is a journal already; an empty file is none.
+   * Returns whether a journal exists already. An empty file does not count as one.
    *
-   * @throws JournalRefused when the file is something else
+   * @throws JournalRefused if the file is unreadable, or is not a SQLite database
    */
   boolean isSqlite() throws IOException {
     if (!Files.exists(path) || Files.size(path) == 0) {
@@ -115,7 +116,7 @@ final class JournalFile {
     Directories.syncParentOf(path);
   }
 
-  /** How much room is left, for a person. */
+  /** Describes the free space on the journal's volume, for a log line. */
   String space() {
     // Files.getFileStore fails where the root directory is no mount point, as after chroot(2).
     long free = path.toFile().getUsableSpace();

@@ -1,8 +1,8 @@
 package dev.regent.controller.journal;
 
 /**
- * The journal cannot be used, and nothing of it was changed. The message is for a person: which
- * journal, what is wrong with it, what to do.
+ * Thrown when the journal cannot be used, in which case it has not been changed. The message tells
+ * the operator which journal it is, what is wrong with it, and what to do.
  */
 public final class JournalRefused extends IllegalStateException {
   private static final long serialVersionUID = 1L;

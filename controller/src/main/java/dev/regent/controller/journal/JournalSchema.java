@@ -18,14 +18,14 @@ import java.util.List;
  * @param script the resource that creates the tables
  */
 record JournalSchema(String journal, String script) {
-  /** Rises with every change of the tables. */
+  /** Must be increased with every change of the tables. */
   static final int VERSION = 1;
 
   /**
-   * Creates the tables where there are none, all or nothing; otherwise checks whose they are.
+   * Creates the tables in one transaction if there are none, and otherwise checks their version.
    *
    * @return whether they were created
-   * @throws JournalRefused when the tables are a newer release's, or not Regent's
+   * @throws JournalRefused if the tables belong to a newer release, or to another program
    */
   boolean prepare(Connection connection) throws SQLException {
     if (exists(connection, "regent_schema")) {

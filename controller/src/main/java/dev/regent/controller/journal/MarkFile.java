@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mark in a file of its own: one line, always of the same length, written over the last one.
+ * Stores the high-water mark in a file, as one line of fixed length that is overwritten in place.
  *
- * <p>It is never forced to disk, which would cost a failover one fsync for each entry. A power cut
- * takes the half minute at most that the kernel had not written yet; the mark is then older, and
- * says less.
+ * <p>The file is never synced, because that would cost a failover another fsync for each entry. A
+ * power failure loses what the kernel has not written yet, about half a minute at most. The mark is
+ * then older, and detects fewer rollbacks.
  *
- * <p><b>Failure modes.</b> What cannot be written or read is logged, and taken for none.
+ * <p>A failure to write or read the file is logged, and an unreadable mark counts as absent.
  */
 public final class MarkFile implements HighWaterMarkStore {
   private static final Logger LOG = LoggerFactory.getLogger(MarkFile.class);
@@ -37,7 +37,7 @@ public final class MarkFile implements HighWaterMarkStore {
   private final Path file;
   private Optional<HighWaterMark> kept = Optional.empty();
 
-  /** The mark of one voter, in a directory that only this daemon writes to. */
+  /** Creates the store of one voter, in a directory that only this daemon writes to. */
   public MarkFile(Path directory) {
     this.file = directory.resolve("voter.mark");
   }
@@ -88,7 +88,7 @@ public final class MarkFile implements HighWaterMarkStore {
     }
   }
 
-  /** In one piece where it was: a process that dies leaves the old line or the new one. */
+  /** Overwrites the line in one write, so that a dying process leaves the old or the new line. */
   private void write(ByteBuffer line) throws IOException {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

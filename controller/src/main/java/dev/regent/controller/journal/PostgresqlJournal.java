@@ -17,9 +17,9 @@ import java.util.Properties;
 /**
  * A journal in a PostgreSQL server that Regent does not manage.
  *
- * <p><b>Invariants.</b> (1) An event's write returns when its commit is flushed, whatever the
- * server's defaults: each connection sets {@code synchronous_commit = on}. (2) A server that runs
- * with {@code fsync = off} is refused: it would forget promises.
+ * <p>The write of an event returns only when its commit is flushed, whatever the server's defaults
+ * are, because each connection sets {@code synchronous_commit = on}. A server that runs with {@code
+ * fsync = off} is refused, because it could forget promises.
  */
 final class PostgresqlJournal implements Journal {
   private static final String DURABLE = "SET synchronous_commit = on";
@@ -55,7 +55,7 @@ final class PostgresqlJournal implements Journal {
     }
   }
 
-  /** Nodes that share a server may start together: one of them creates, the others wait for it. */
+  /** Nodes that share a server may start together, so a lock lets only one create the tables. */
   private void prepare(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       requireFsync(statement);

@@ -3,7 +3,7 @@ package dev.regent.controller.journal;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
-/** What SQLite's error codes mean to whoever runs the node. */
+/** Explains SQLite's error codes to the operator. */
 final class SqliteErrors {
   private SqliteErrors() {}
 
@@ -25,7 +25,10 @@ final class SqliteErrors {
     };
   }
 
-  /** A damaged journal is never repaired by guessing: a forgotten promise can make two leaders. */
+  /**
+   * A damaged journal is never repaired by guessing, because a forgotten promise could lead to two
+   * leaders.
+   */
   static String damaged(Path file, String how) {
     return "The journal %s is damaged: %s. It was left as it is. Keep a copy, then move it away:"
             .formatted(file, how)

@@ -14,17 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The embedded journal: one SQLite file of this node, written through on every event.
+ * The embedded journal: one SQLite file on this node, which is synced for every event.
  *
- * <p><b>Invariants.</b> (1) When an event's write returns, it is on disk: {@code synchronous=FULL}
- * in WAL mode is one fsync a transaction (measured: 254 for 250 events). (2) The file, and every
- * directory entry that leads to it, was synced when it was created. (3) One process at a time.
+ * <p>An event is on disk when its write returns. In WAL mode, {@code synchronous=FULL} costs one
+ * fsync for each transaction. The file, and every directory entry that leads to it, is synced when
+ * it is created. Only one process uses the journal at a time.
  */
 final class SqliteJournal implements Journal {
   static final String DURABLE =
       "?journal_mode=WAL&synchronous=FULL&busy_timeout=5000&transaction_mode=IMMEDIATE";
 
-  /** Checking reads the whole file; beyond this it would hold up the start for too long. */
+  /** The integrity check reads the whole file, so a larger one would delay the start too much. */
   private static final long CHECKED_BYTES = 256L << 20;
 
   private final JournalFile file;

@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /**
- * SQLite's native code, unpacked once beside the journal. The driver would unpack it into the
- * temporary directory at each start, leave it there when the process is killed, and fail where
- * programs may not run from that directory ({@code noexec}).
+ * Unpacks SQLite's native library once, beside the journal. The driver would unpack it into the
+ * temporary directory at each start, leave it there when the process is killed, and fail if that
+ * directory is mounted with {@code noexec}.
  */
 final class SqliteLibrary {
   private static final Logger LOG = LoggerFactory.getLogger(SqliteLibrary.class);
@@ -23,8 +23,8 @@ final class SqliteLibrary {
   private SqliteLibrary() {}
 
   /**
-   * Before the driver's first use. Where this directory will not do either, the driver goes on to
-   * the temporary one.
+   * Must be called before the driver's first use. If this directory is unusable too, the driver
+   * falls back to the temporary one.
    */
   static synchronized void unpack(Path directory) {
     if (System.getProperty(DIRECTORY) != null) {

@@ -12,18 +12,18 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 
 /**
- * The one way in which Regent's records become CBOR.
+ * Configures the only mapper that converts Regent's records to and from CBOR.
  *
- * <p><b>Invariants.</b>
+ * <p>The mapper follows these rules:
  *
  * <ol>
- *   <li>A record's components are written and nothing else: helpers such as {@code isFree()} or
- *       {@code getX()} never are.
- *   <li>Sealed families are written with the names of their {@code @JsonSubTypes}, never with class
- *       names, so that a class may be renamed.
- *   <li>A component that is missing or null is refused on reading, unless it is an {@code
- *       Optional}: it may be added later and is then empty in what was stored before.
- *   <li>A component that is unknown is ignored: an older node reads what a newer one sends.
+ *   <li>Only a record's components are written, and never helper methods such as {@code isFree()}
+ *       or {@code getX()}.
+ *   <li>The cases of a sealed type are written under their names in {@code @JsonSubTypes}, and
+ *       never under class names, so that a class can be renamed.
+ *   <li>A missing or null component is refused on reading, unless it is an {@code Optional}. Such a
+ *       component can be added later, and is then empty in older records.
+ *   <li>An unknown component is ignored, so that an older node can read what a newer one sends.
  *   <li>No text makes writing fail or a message too large. It is shortened to its {@link
  *       dev.regent.protocol.text.Limit}, and an unpaired surrogate becomes U+FFFD.
  * </ol>

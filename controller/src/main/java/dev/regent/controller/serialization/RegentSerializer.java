@@ -2,9 +2,9 @@ package dev.regent.controller.serialization;
 
 import akka.serialization.SerializerWithStringManifest;
 
-/** Akka's door to {@link WireFormat}: for Artery, the journal and snapshots alike. */
+/** Adapts {@link WireFormat} to Akka, for Artery, the journal and snapshots alike. */
 public final class RegentSerializer extends SerializerWithStringManifest {
-  /** Stored with every event; must never change, nor be given to anything else. */
+  /** Every stored event contains this number, so it must never change or be reused. */
   public static final int IDENTIFIER = 7_734_368;
 
   @Override

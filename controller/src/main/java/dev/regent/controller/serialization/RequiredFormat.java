@@ -16,7 +16,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.upgrade.Upgrade;
 
-/** The lowest {@link Format} whose releases read a value whole (M17). */
+/** Finds the lowest {@link Format} whose releases can read all of a value (M17). */
 final class RequiredFormat {
   private RequiredFormat() {}
 

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What may be turned into bytes, and under which name.
+ * The types that can be serialized, each with its name.
  *
- * <p>Its version is the {@link dev.regent.protocol.Format} that a value needs, so that a release
- * which does not read that refuses it and says so (M17). What an older format wrote is read for
- * ever: the stored samples keep all.
+ * <p>The version in a manifest is the {@link dev.regent.protocol.Format} that the value needs. A
+ * release that cannot read that format refuses the value and says so (M17). Values in older formats
+ * stay readable, and the tests keep stored samples of all of them.
  */
 public enum Shape {
   BUNDLE("bundle", Bundle.class),

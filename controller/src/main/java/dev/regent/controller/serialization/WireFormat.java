@@ -14,10 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Turns the shapes into bytes and back.
+ * Converts the values of each {@link Shape} to bytes and back.
  *
- * <p><b>Failure modes.</b> {@link Unreadable} says what was met and what is understood; a newer
- * version is told apart from damaged bytes.
+ * <p>{@link Unreadable} says what was found and what this release understands. It distinguishes a
+ * newer version from damaged bytes.
  */
 public final class WireFormat {
   private static final ObjectMapper MAPPER = CborMapper.create();
@@ -26,12 +26,12 @@ public final class WireFormat {
 
   private WireFormat() {}
 
-  /** The manifest to keep beside the bytes of {@code value}. */
+  /** Returns the manifest to store or send with the bytes of {@code value}. */
   public static String manifest(Object value) {
     return shape(value).manifest(RequiredFormat.format(value));
   }
 
-  /** The bytes of {@code value}. */
+  /** Serializes {@code value}. */
   public static byte[] encode(Object value) {
     try {
       return MAPPER.writerFor(shape(value).type()).writeValueAsBytes(value);
@@ -41,7 +41,7 @@ public final class WireFormat {
   }
 
   /**
-   * The value of {@code bytes}.
+   * Deserializes a value.
    *
    * @throws Unreadable when the manifest is unknown or newer, or the bytes are damaged
    */
@@ -119,7 +119,7 @@ public final class WireFormat {
     }
   }
 
-  /** Bytes that this release does not understand. */
+  /** Thrown for bytes that this release cannot read. */
   public static final class Unreadable extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -11,29 +11,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The key that all data nodes of a cell have, and no witness: it signs their certificates and
- * PostgreSQL's settings.
+ * The cluster's certificate authority. All data nodes have its key, and no witness does. It signs
+ * their certificates and PostgreSQL's settings.
  */
 public record Authority(MemberKey key) {
-  /** Among a data node's secrets. */
+  /** The file's name in a data node's directory of secrets. */
   public static final String FILE = "authority.pem";
 
   private static final String ALIAS = "authority";
   private static final List<String> EXTENSIONS =
       List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,digitalSignature");
 
-  /** A new one; {@code scratch} is a directory for a moment's files. */
+  /** Creates an authority, using {@code scratch} for temporary files. */
   public static Authority make(Path scratch) throws IOException {
     try (Keytool keytool = Keytool.beside(scratch.resolve(FILE))) {
-      // Clients of several cells tell their authorities apart by name.
+      // The name is unique, because a client of several clusters finds an authority by its name.
       return new Authority(keytool.generate("Regent " + UUID.randomUUID(), EXTENSIONS));
     }
   }
 
   /**
-   * Reads the one in that directory.
+   * Reads the authority from a directory of secrets.
    *
-   * @throws IOException with a sentence for people
+   * @throws IOException with a message for the operator
    */
   public static Authority read(Path secrets) throws IOException {
     Path file = secrets.resolve(FILE);
@@ -47,31 +47,31 @@ public record Authority(MemberKey key) {
     }
   }
 
-  /** From the text of its key. */
+  /** Parses an authority from the text of its file. */
   public static Authority parse(String text) throws IOException {
     return new Authority(MemberKey.parse(text));
   }
 
-  /** Puts it into that directory, for its owner alone. */
+  /**
+   * Writes the authority into a directory of secrets, where only the directory's owner can read it.
+   */
   public void write(Path secrets) throws IOException {
     Keytool.keep(secrets.resolve(FILE), key.text());
   }
 
-  /** What clients trust, in PEM; nothing in it is secret. */
+  /** Returns the certificate that clients trust, in PEM. It contains no secret. */
   public String certificate() {
     return Pem.text(key.certificate());
   }
 
-  /**
-   * Sees that {@code file} has a key of its own and a certificate for these names that never ends.
-   */
+  /** Ensures that {@code file} has its own key and a non-expiring certificate for these names. */
   public void issueForEver(Path file, List<String> names) throws IOException {
     if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
       issueAgain(file, names);
     }
   }
 
-  /** Sees that {@code file} has a key and a client certificate for this role that never ends. */
+  /** Ensures that {@code file} has a key and a non-expiring client certificate for this role. */
   public void issueToClient(Path file, String role) throws IOException {
     List<String> names = List.of(role);
     if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
@@ -118,7 +118,7 @@ public record Authority(MemberKey key) {
     return KeyMaker.correct(secrets.resolve(FILE), EXTENSIONS);
   }
 
-  /** Writes a certificate for a node's own key, from yesterday for so many days. */
+  /** Issues a certificate for a node's own key, which is valid for {@code days} from yesterday. */
   KeyWithChain issue(Path file, List<String> names, MemberKey node, int days) throws IOException {
     try (Keytool keytool = Keytool.beside(file)) {
       keytool.put(Map.of(ALIAS, key, "node", node));
@@ -151,7 +151,7 @@ public record Authority(MemberKey key) {
     return "# Made by Regent for %s, with the authority %s\n".formatted(names, key.digest());
   }
 
-  /** libpq before 15 looks for an address among the names. */
+  /** An IPv4 address is also listed as a DNS name, where libpq before 15 looks for it. */
   private static List<String> extensions(List<String> names) {
     Stream<String> asNames = names.stream().filter(name -> !name.contains(":")).map("dns:"::concat);
     Stream<String> asAddresses =

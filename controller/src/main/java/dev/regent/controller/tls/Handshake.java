@@ -5,9 +5,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** A handshake of two engines of this process, without a network. */
+/** Runs a TLS handshake between two engines in this process, without a network. */
 public final class Handshake {
-  /** More than any handshake takes. */
+  /** More steps than any handshake takes. */
   private static final int STEPS_MAX = 100;
 
   private final ByteBuffer nothing = ByteBuffer.allocate(0);
@@ -18,9 +18,9 @@ public final class Handshake {
   }
 
   /**
-   * Returns when both have what they need to speak.
+   * Completes the handshake.
    *
-   * @throws SSLException when one refuses the other
+   * @throws SSLException if one engine refuses the other
    */
   public static void between(SSLEngine client, SSLEngine server) throws SSLException {
     int size = 2 * client.getSession().getPacketBufferSize();
@@ -58,7 +58,7 @@ public final class Handshake {
         in.compact();
       }
       case FINISHED, NOT_HANDSHAKING -> {
-        // It waits for the other one.
+        // This engine is waiting for the other one.
       }
     }
   }

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The certificates that browsers and other clients see at a node's port for commands.
+ * The certificates that browsers and other clients see on a node's HTTPS port.
  *
- * <p><b>Guarantees.</b> Under its host of the configuration a node always shows its own key, by
- * which the command line knows it whatever the dates say. What cannot be read or made leaves the
- * last certificate in use.
+ * <p>Under its configured host, a node always presents its own key, by which the command line
+ * recognizes it regardless of the certificate's dates. If a certificate cannot be read or issued,
+ * the previous one stays in use.
  */
 public final class HttpsCertificates {
   private static final int DAYS = 90;
@@ -30,12 +30,12 @@ public final class HttpsCertificates {
   private List<KeyWithChain> shown = List.of();
 
   /**
-   * Where they come from.
+   * Where the certificates come from.
    *
-   * @param issued where the authority's certificate is kept
-   * @param names that it is for
-   * @param given the operator's file
-   * @param outside names under which a certificate for another key may be shown
+   * @param issued the file for the certificate that the authority issues
+   * @param names the names in that certificate
+   * @param given the operator's certificate file
+   * @param outside the names under which a certificate for another key may be presented
    */
   public record Sources(
       Optional<Authority> authority,
@@ -44,7 +44,7 @@ public final class HttpsCertificates {
       Optional<Path> given,
       List<String> outside) {}
 
-  /** Until the first {@link #refresh} the node shows the certificate that it signed itself. */
+  /** Until the first {@link #refresh}, the node presents its self-signed certificate. */
   public HttpsCertificates(MemberTls tls, Sources sources) {
     this.tls = tls;
     this.sources = sources;
@@ -74,7 +74,7 @@ public final class HttpsCertificates {
     var _ = refresh(now);
   }
 
-  /** Renews and reads them, which may take seconds; gives what a person has to mend. */
+  /** Renews and rereads the certificates, which may take seconds, and returns any problem. */
   public Optional<String> refresh(Instant now) {
     Optional<String> ofAuthority = sources.authority().flatMap(authority -> renew(authority, now));
     Optional<String> ofFile = sources.given().flatMap(file -> read(file, now));

@@ -6,15 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Makes a machine's key: elliptic, on P-256, with a certificate that holds from 1970 to 9999. */
+/**
+ * Creates a machine's key on the curve P-256, with a certificate that is valid from 1970 to 9999.
+ */
 public final class KeyMaker {
   private KeyMaker() {}
 
   /**
-   * Makes the file, which the owner of its directory alone can read. One that is there stays.
+   * Creates the key file unless it exists. Only the owner of its directory can read it.
    *
-   * @param node named in the certificate, for people who look at it
-   * @throws IOException with a sentence for people
+   * @param node the name in the certificate, which is only informational
+   * @throws IOException with a message for the operator
    */
   public static void make(Path file, NodeId node) throws IOException {
     if (!Files.exists(file)) {

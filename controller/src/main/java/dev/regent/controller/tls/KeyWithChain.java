@@ -11,13 +11,15 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 
-/** A key with the certificates that it is shown with, its own first. */
+/** A private key with its certificate chain, which begins with the key's own certificate. */
 record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
   static KeyWithChain of(MemberKey key) {
     return new KeyWithChain(key.secret(), List.of(key.certificate()));
   }
 
-  /** The chain in that text, with the node's key if it is for that, or else the one in the text. */
+  /**
+   * Parses a chain. Its key is the node's if the certificate is for that, or else is in the text.
+   */
   static KeyWithChain parse(String text, MemberKey node) throws IOException {
     List<X509Certificate> chain = Pem.certificates(text);
     PublicKey key = chain.getFirst().getPublicKey();
@@ -41,7 +43,7 @@ record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
     }
   }
 
-  /** Whether all of the chain is valid from {@code now} for that long. */
+  /** Returns whether the chain is valid at {@code now}, and stays valid for the given time. */
   boolean lasts(Instant now, Duration time) {
     return !now.isBefore(chain.getFirst().getNotBefore().toInstant())
         && now.plus(time).isBefore(end());
@@ -51,7 +53,7 @@ record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
     return Collections.min(chain.stream().map(one -> one.getNotAfter().toInstant()).toList());
   }
 
-  /** Without the secret. */
+  /** Leaves out the private key. */
   @Override
   public String toString() {
     return "ShownKey[" + chain.getFirst().getSubjectX500Principal() + "]";

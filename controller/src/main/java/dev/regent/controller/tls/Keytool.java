@@ -19,17 +19,17 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * One use of {@code keytool}, which every Java runtime has: the platform has no interface that
- * signs a certificate.
+ * One use of {@code keytool}, which every Java runtime has. It is needed because the platform has
+ * no API that signs a certificate.
  *
- * @param directory nobody else gets into it, and it is gone with {@link #close}
+ * @param directory a private temporary directory, which {@link #close} deletes
  */
 record Keytool(Path directory) implements AutoCloseable {
   /** From 1970 until the end of 9999 in UTC. X.509 has no later day, and rustls no earlier one. */
   static final List<String> FOR_EVER =
       List.of("-startdate", "1970/01/01 00:00:00", "-validity", "2932895");
 
-  /** The store wants one. It guards nothing: the directory does. */
+  /** The key store requires a password, but only the directory's mode protects the keys. */
   private static final String PASSWORD = "for a moment";
 
   /** The password protects nothing, and stretching it would take half of keytool's time. */
@@ -54,7 +54,7 @@ record Keytool(Path directory) implements AutoCloseable {
     return directory.resolve("store");
   }
 
-  /** Begins with these keys, by their aliases. */
+  /** Creates the key store with these keys, by their aliases. */
   void put(Map<String, MemberKey> keys) throws IOException {
     try (OutputStream out = Files.newOutputStream(store())) {
       KeyStore store = KeyStore.getInstance("PKCS12");
@@ -73,7 +73,7 @@ record Keytool(Path directory) implements AutoCloseable {
     }
   }
 
-  /** A new key on P-256, with a certificate that never ends. */
+  /** Generates a key on the curve P-256, with a certificate that never expires. */
   MemberKey generate(String name, List<String> more) throws IOException {
     run(
         List.of(

@@ -11,15 +11,16 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trusts some keys and nobody else. Neither who signed a certificate nor its dates and names count.
+ * Trusts a set of public keys and no others. A certificate's issuer, dates and names are ignored.
  */
 final class KnownKeys extends X509ExtendedTrustManager {
   private final Predicate<KeyDigest> known;
   private final Consumer<KeyDigest> refused;
 
   /**
+   * @param known Creates a trust manager.
    * @param known is asked during each handshake, so it must not block
-   * @param refused is told of each key that is shown and not known
+   * @param refused is told of each unknown key that a peer presents
    */
   KnownKeys(Predicate<KeyDigest> known, Consumer<KeyDigest> refused) {
     this.known = known;
@@ -74,7 +75,7 @@ final class KnownKeys extends X509ExtendedTrustManager {
     check(chain);
   }
 
-  /** Whom to trust is nobody else's business. */
+  /** Names no issuers, because peers need not learn which keys this node trusts. */
   @Override
   public X509Certificate[] getAcceptedIssuers() {
     return new X509Certificate[0];

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the node's key to whoever asks, whomever that one trusts; under some names another. */
+/** Presents the node's key, whichever issuers the peer trusts. Some host names have another key. */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own key";
 
@@ -25,7 +25,7 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
     this(KeyWithChain.of(key), Map.of());
   }
 
-  /** {@code byName} is by the name that a client asks for (SNI), in small letters. */
+  /** The keys of {@code byName} are the host names that clients ask for (SNI), in lowercase. */
   NodeKeyManager(KeyWithChain key, Map<String, KeyWithChain> byName) {
     this.key = key;
     this.byName = byName;
@@ -75,7 +75,7 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
         type);
   }
 
-  /** A server is asked for a key of each type in turn. */
+  /** TLS asks a server for a key of each type in turn, so only a matching one is returned. */
   private @Nullable String ofType(String alias, String type) {
     return type.startsWith(getPrivateKey(alias).getAlgorithm()) ? alias : null;
   }

@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Certificates and keys as text (RFC 7468). */
+/** Reads and writes certificates and keys in the PEM format (RFC 7468). */
 public final class Pem {
   private static final String SECRET = "PRIVATE KEY";
   private static final String CERTIFICATE = "CERTIFICATE";
@@ -21,9 +21,9 @@ public final class Pem {
   private Pem() {}
 
   /**
-   * All of them, in their order.
+   * Returns all certificates in the text, in their order.
    *
-   * @throws IOException when there is none, or a damaged one
+   * @throws IOException if there is none, or one is damaged
    */
   public static List<X509Certificate> certificates(String text) throws IOException {
     List<X509Certificate> chain = new ArrayList<>();

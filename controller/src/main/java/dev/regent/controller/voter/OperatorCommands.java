@@ -131,7 +131,7 @@ final class OperatorCommands {
     };
   }
 
-  /** Returns whether something is proposed. */
+  /** Acts on a verdict, and returns whether an event was proposed. */
   private static boolean carryOut(
       Turn turn, VoterState.Ask ask, CommandRules.Verdict.Settled verdict) {
     if (ask.command() instanceof Command.Try) {

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What an operator asks of a database. {@code by} names the person in the ledger. */
+/** A request to a database cluster. {@code by} names its author for the ledger. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "command")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.Switchover.class, name = "switchover"),
@@ -85,35 +85,35 @@ import java.util.SortedMap;
 public sealed interface Command {
   String by();
 
-  /** The format that whoever is to read its event must know (M17). */
+  /** Returns the format that a node must know to read this command's event (M17). */
   default int format() {
     return CommandFormat.of(this);
   }
 
-  /** Planned change of the primary, nothing lost (R3). */
+  /** Changes the primary in a planned way, without losing data (R3). */
   record Switchover(Optional<NodeId> target, boolean immediateOnBound, String by)
       implements Command {}
 
-  /** Give up the present primary now; loses an acknowledged write only if accepted (S3). */
+  /** Forces a failover. Acknowledged writes are lost only if that is accepted (S3). */
   record Failover(Optional<NodeId> target, boolean acceptDataLoss, String by) implements Command {}
 
-  /** No automatic role change from here on (H6). */
+  /** Stops automatic role changes until a resume (H6). */
   record Pause(String by) implements Command {}
 
   /** Ends the pause (H6). */
   record Resume(String by) implements Command {}
 
-  /** A person confirms that the revoked or resuming primary's machine is off (V1, H6). */
+  /** Confirms that the machine of the revoked or resuming primary is off (V1, H6). */
   record ConfirmFenced(NodeId node, String by) implements Command {}
 
-  /** A person confirms that a voter's old journal is gone for good (L6). */
+  /** Confirms that a voter's old journal is permanently lost (L6). */
   record ConfirmVoterGone(NodeId node, String by) implements Command {}
 
-  /** Another protection for the running database (M12); what is absent stays as it is. */
+  /** Changes the replication mode (M12). An absent value stays as it is. */
   record SetMode(Optional<ProtectionMode> mode, Optional<Integer> confirmations, String by)
       implements Command {}
 
-  /** Other timings for the running database (V8). */
+  /** Changes the timings of a running cluster (V8). */
   record SetProfile(ProfileName profile, String by) implements Command {}
 
   /**
@@ -133,29 +133,29 @@ public sealed interface Command {
   /** Changes the webhooks, or records what was sent to them. */
   record Notify(Notifications.Change change, String by) implements Command {}
 
-  /** Changes who belongs to the database, or who votes. */
+  /** Changes the members of the cluster, their votes or their tags. */
   sealed interface OfMembers extends Command {
     NodeId node();
   }
 
   /**
-   * A node that says hello becomes a member (M8).
+   * Adds a node that has announced itself with a hello (M8).
    *
-   * @param votes whether it is to have a vote, too; a witness always has one
+   * @param votes whether it also gets a vote; a witness always does
    */
   record AddNode(NodeId node, boolean votes, String by) implements OfMembers {}
 
-  /** A standby or a witness leaves the database for good (M9). */
+  /** Removes a standby or a witness permanently (M9). */
   record RemoveNode(NodeId node, String by) implements OfMembers {}
 
-  /** A member gets a vote, or loses it and stays a plain standby (M1). */
+  /** Gives a member a vote, or takes its vote away and leaves it a plain standby (M1). */
   record SetVote(NodeId node, boolean votes, String by) implements OfMembers {}
 
   /**
-   * A data node's priority, and what it may do; what is absent stays as it is.
+   * Changes a data node's priority and tags. An absent value stays as it is.
    *
-   * @param follows {@link #PRIMARY} for the primary, whoever that is
-   * @param delay zero for none
+   * @param follows the upstream standby, or {@link #PRIMARY} for whichever node is the primary
+   * @param delay the apply delay, or zero for none
    */
   record SetNode(
       NodeId node,
@@ -173,9 +173,9 @@ public sealed interface Command {
   }
 
   /**
-   * Something is done once to the PostgreSQL of a data node; of all where none is named.
+   * Orders a one-time operation on one data node's PostgreSQL, or on all if no node is named.
    *
-   * @param source whom to copy from; without one the primary
+   * @param source the node to copy from; if empty, the primary
    */
   record RunTask(Optional<NodeId> node, NodeTask.Kind kind, Optional<NodeId> source, String by)
       implements Command {}
@@ -198,21 +198,21 @@ public sealed interface Command {
     }
   }
 
-  /** Sets parameters, and takes others back. */
+  /** Sets some parameters, and resets others. */
   record SetParameters(
       SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
-    /** Without what may hold passwords. */
+    /** Leaves out the rules, which may hold passwords. */
     @Override
     public String toString() {
       return "SetParameters[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
     }
   }
 
-  /** Writes the access rules for all data nodes; without any, each node's own file counts. */
+  /** Sets the pg_hba.conf rules of all data nodes. Without rules, each uses its own file. */
   record SetAccessRules(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
       implements OfSettings {
-    /** Without what may hold passwords. */
+    /** Leaves out the rules, which may hold passwords. */
     @Override
     public String toString() {
       return "SetAccessRules[by=%s]".formatted(by);
@@ -220,9 +220,10 @@ public sealed interface Command {
   }
 
   /**
-   * A change of settings, with all of them as a data node signed them.
+   * A change of settings, together with all the resulting settings, signed by a data node.
    *
-   * @param after its {@code since} is that of the ledger's settings which that node saw
+   * @param after the result, whose {@code since} is the revision of the settings that the signer
+   *     saw
    */
   record Signed(OfSettings change, ServerSettings after) implements Command {
     @Override
@@ -231,7 +232,7 @@ public sealed interface Command {
     }
   }
 
-  /** Has {@code command} given at that time, by the clock of whoever leads then. */
+  /** Schedules {@code command} for a time on the wall clock of the leader at that time. */
   record Schedule(Command command, Instant at) implements Command {
     @Override
     public String by() {
@@ -239,10 +240,10 @@ public sealed interface Command {
     }
   }
 
-  /** Takes back what was scheduled by that entry. */
+  /** Cancels the command that the entry {@code operation} scheduled. */
   record Cancel(Revision operation, String by) implements Command {}
 
-  /** A daemon tells how a program of the operator's ended, for the history. */
+  /** A daemon reports the result of a hook, for the history. */
   record RecordHook(HookResult result) implements Command {
     @Override
     public String by() {
@@ -250,10 +251,10 @@ public sealed interface Command {
     }
   }
 
-  /** The fence program turned off the machine that held this token, and no later one (V1). */
+  /** The fence program has powered off this token's holder. It covers no later token (V1). */
   record RecordFence(Token token, String by) implements Command {}
 
-  /** A daemon whose file names a second site tells what it heard from there, if anything. */
+  /** A daemon whose file names a second site reports what it has heard from there, if anything. */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
   /** Concerns the backups. */
@@ -362,7 +363,7 @@ public sealed interface Command {
   /** The commands with a signed order have a file of their own. */
   sealed interface OfOrders extends Command permits OrderCommand {}
 
-  /** Is not carried out again while the ledger has a receipt of its key. */
+  /** A command that is not repeated while the ledger has a receipt for its key. */
   record Once(Command command, IdempotencyKey key) implements Command {
     @Override
     public String by() {

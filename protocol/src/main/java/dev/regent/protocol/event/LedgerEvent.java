@@ -43,7 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** One entry's event. Past tense; applied only by {@code StateChange}. */
+/** The event of a ledger entry, named in the past tense. Only {@code StateChange} applies it. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = LedgerEvent.Genesis.class, name = "genesis"),
@@ -110,19 +110,19 @@ public sealed interface LedgerEvent {
   /** The first entry: a pure function of the confirmed vector and the settings hash (L6). */
   record Genesis(FormationId formation, List<Voter> voters) implements LedgerEvent {}
 
-  /** A candidate won its term and re-proposed the highest accepted state (L3). */
+  /** A candidate won its term, and proposed the highest accepted state again (L3). */
   record LeaderElected(NodeId leader) implements LedgerEvent {}
 
-  /** Every data directory was empty: this node creates the database. */
+  /** Every data directory was empty, so this node creates the database cluster. */
   record BootstrapStarted(NodeId node) implements LedgerEvent {}
 
   /**
-   * The right to become primary; its revision is the token.
+   * A session got the right to become the primary. The entry's revision is its fencing token.
    *
-   * @param timeline reserved, above all reserved or reported (S5)
-   * @param considered the candidates' reports by which this one was chosen (S2)
-   * @param bytesPossiblyLost only in performance mode or with accepted data loss; {@link
-   *     Long#MAX_VALUE} when nobody knows
+   * @param timeline the timeline for the promotion, above all that were reserved or reported (S5)
+   * @param considered the reports of the candidates from which the holder was chosen (S2)
+   * @param bytesPossiblyLost nonzero only in performance mode or with accepted data loss; {@link
+   *     Long#MAX_VALUE} if the amount is unknown
    */
   record PrimaryGranted(
       Session holder,
@@ -133,27 +133,27 @@ public sealed interface LedgerEvent {
       long bytesPossiblyLost)
       implements LedgerEvent {}
 
-  /** A restart in place under an unbroken lease, onto a new timeline (R5, S5). */
+  /** The primary is to restart in place, under an unbroken lease, on a new timeline (R5, S5). */
   record RestartPlanned(TimelineId timeline) implements LedgerEvent {}
 
-  /** The grantee left recovery on the granted timeline (S4). */
+  /** The granted node has left recovery on the granted timeline (S4). */
   record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery, SyncSet sync)
       implements LedgerEvent {}
 
-  /** The token's right ended (V6). */
+  /** The right to write under this token has ended (V6). */
   record PrimaryRevoked(
       Token token, RevokeReason reason, Optional<NodeId> preferred, boolean acceptDataLoss)
       implements LedgerEvent {}
 
-  /** STONITH, or a named person, confirmed that the revoked or resuming holder is off (V1, H6). */
+  /** STONITH or a named operator confirmed that the revoked or resuming holder is off (V1, H6). */
   record PrimaryFenced(Token token, String by) implements LedgerEvent {}
 
-  /** Authorises the stop of the primary (R3). */
+  /** Authorizes the stop of the primary for a switchover (R3). */
   record SwitchoverStarted(NodeId target, boolean immediateOnBound, String by)
       implements LedgerEvent {}
 
   /**
-   * The switchover is given up (R3).
+   * The switchover was aborted (R3).
    *
    * @param stillServing whether the primary declined before it began to stop. It then keeps its
    *     token, and otherwise it needs a new grant. Older releases read this from the entry's state.
@@ -167,7 +167,7 @@ public sealed interface LedgerEvent {
     }
   }
 
-  /** PostgreSQL is to tighten first; the ledger follows (S1). */
+  /** PostgreSQL is to tighten its synchronous rule first, and the ledger then follows (S1). */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}
 
   /** The promise (S, k) changes (S1). If S has the witness, the event may name its store (N6). */
@@ -182,66 +182,66 @@ public sealed interface LedgerEvent {
   record VoterReplaced(Voter successor) implements LedgerEvent {}
 
   /**
-   * No automatic role change from here on (H6).
+   * Automatic role changes have stopped until a resume (H6).
    *
-   * @param running the primary over which the formation begins; empty for every later pause
+   * @param running the running primary that a new formation adopts; empty for every later pause
    */
   record Paused(String by, Optional<Running> running) implements LedgerEvent {
-    /** Of a database that Regent serves. */
+    /** Pauses a database that Regent already manages. */
     public Paused(String by) {
       this(by, Optional.empty());
     }
   }
 
-  /** A writable PostgreSQL that was there before the formation, and is to go on. */
+  /** A writable PostgreSQL server that ran before the formation, and is to keep running. */
   record Running(NodeId node, SystemId systemId) {}
 
   /**
-   * A grant of its own: the holder takes the lease over the PostgreSQL that runs (H6).
+   * A grant with its own token. The holder takes the lease and leaves PostgreSQL as it is (H6).
    *
-   * @param ttl the maximum TTL from here on; only after a pause may it be another one (V3)
+   * @param ttl the maximum TTL from now on, which this event can change only after a pause (V3)
    */
   record ResumeRequested(Session holder, TimelineId timeline, Lsn position, Optional<Duration> ttl)
       implements LedgerEvent {}
 
-  /** The holder has lease and armed guard (H6). */
+  /** The holder has the lease and an armed guard, so the pause has ended (H6). */
   record Resumed(TimelineId timeline) implements LedgerEvent {}
 
-  /** A person ordered another protection, by their name (M12). */
+  /** A named operator ordered another replication mode (M12). */
   record ModeOrdered(ProtectionMode mode, int confirmations, String by) implements LedgerEvent {}
 
   /**
    * The ordered asynchronous mode is in force (M12).
    *
-   * @param reached read once the primary waited for nobody: all that was promised lies before it
+   * @param reached a position after all writes of the synchronous mode, read once waiting ended
    */
   record ModeRelaxed(WalPosition reached) implements LedgerEvent {}
 
-  /** Who belongs to the database changes, or who votes; the primary stays as it is (M11). */
+  /** The members or the voters change. The primary stays the same (M11). */
   sealed interface OfMembers extends LedgerEvent {}
 
   /** The nodes of the configuration, before they first change (M8) or at new addresses (M19). */
   record MembersRecorded(List<Member> members) implements OfMembers {}
 
-  /** A person added a node; it has no vote yet, and nobody counts on it (M8). */
+  /** An operator added a node. It has no vote yet, and no commit depends on it (M8). */
   record NodeAdded(Member member, String by) implements OfMembers {}
 
-  /** A person gave a node a vote, or took it away; the voters follow one by one (M1). */
+  /** An operator gave a node a vote, or took it away. Voters then change one at a time (M1). */
   record VoteOrdered(NodeId node, boolean votes, String by) implements OfMembers {}
 
-  /** A person removes a node: from here on nobody is to count on it (M9). */
+  /** An operator began to remove a node, so the cluster stops relying on it (M9). */
   record NodeLeaving(NodeId node, String by) implements OfMembers {}
 
-  /** Nobody counts on the node any more (M9). */
+  /** The node was removed, after the cluster had stopped relying on it (M9). */
   record NodeRemoved(NodeId node) implements OfMembers {}
 
-  /** A node that has the whole ledger votes from here on, once it has heard of it (M1, M3). */
+  /** A node with the whole ledger became a voter. It votes once it learns of that (M1, M3). */
   record VoterAdded(Voter voter) implements OfMembers {}
 
-  /** The newest voter votes and gives leases: the voters before it decide nothing more (M2). */
+  /** The newest voter now votes and grants leases, so the former set no longer decides (M2). */
   record VotersSettled() implements OfMembers {}
 
-  /** A node votes no more; decided by the voters with it (M1, M5). */
+  /** A node lost its vote. The voter set that still includes it decides this event (M1, M5). */
   record VoterRemoved(NodeId node) implements OfMembers {}
 
   /** An operator confirmed that all other nodes are gone. No leader proposes this event (L9). */
@@ -249,58 +249,58 @@ public sealed interface LedgerEvent {
       FormationId formation, Voter voter, Member member, List<NodeId> gone, String by)
       implements OfMembers {}
 
-  /** A person said what a data node may do, and who is taken first. */
+  /** An operator set the priority and the tags of a data node. */
   record NodeTagged(NodeId node, int priority, NodeTags tags, String by) implements OfMembers {}
 
-  /** A person wants something done once to the PostgreSQL of these nodes. */
+  /** An operator ordered a one-time operation on the PostgreSQL servers of these nodes. */
   record TaskOrdered(List<NodeId> nodes, NodeTask.Kind kind, Optional<NodeId> source, String by)
       implements OfMembers {}
 
-  /** The node did what was ordered. */
+  /** The node has completed its task. */
   record TaskEnded(NodeId node) implements OfMembers {}
 
-  /** PostgreSQL's settings for all data nodes change; each of them found nothing wrong (M14). */
+  /** PostgreSQL's settings for all data nodes change, after the nodes have checked them (M14). */
   sealed interface OfSettings extends LedgerEvent {}
 
-  /** A person set some of PostgreSQL's parameters, and took others back. */
+  /** An administrator set some of PostgreSQL's parameters, and reset others. */
   record ParametersChanged(
       SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
-    /** Without what may hold passwords. */
+    /** Leaves out the rules, which may hold passwords. */
     @Override
     public String toString() {
       return "ParametersChanged[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
     }
   }
 
-  /** A person wrote the access rules; without any, each node's own file counts. */
+  /** An administrator set the pg_hba.conf rules. Without rules, each node uses its own file. */
   record AccessRulesChanged(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
       implements OfSettings {
-    /** Without what may hold passwords. */
+    /** Leaves out the rules, which may hold passwords. */
     @Override
     public String toString() {
       return "AccessRulesChanged[by=%s]".formatted(by);
     }
   }
 
-  /** Either of them, with the signed settings that replace whatever the ledger had. */
+  /** A change of either kind, with the signed settings that replace those in the ledger. */
   record SettingsSigned(OfSettings change, ServerSettings after) implements OfSettings {}
 
-  /** The commands for later change. */
+  /** The list of scheduled commands changes. */
   sealed interface OfSchedule extends LedgerEvent {}
 
-  /** A person wants a command given at that time. */
+  /** An operator scheduled a command for this time. */
   record CommandScheduled(Command command, Instant at) implements OfSchedule {
-    /** As it was asked for. */
+    /** Returns the event for a request to schedule a command. */
     public static CommandScheduled of(Command.Schedule order) {
       return new CommandScheduled(order.command(), order.at());
     }
   }
 
   /**
-   * A command waits no more.
+   * A command was removed from the schedule.
    *
-   * @param given the entry that it became, if it was given
+   * @param given the entry that the command became, if it was carried out
    */
   record ScheduleEnded(
       Revision operation,
@@ -372,12 +372,10 @@ public sealed interface LedgerEvent {
   /** A signed order is stored. The events have a file of their own. */
   sealed interface OfOrders extends LedgerEvent permits OrderEvent {}
 
-  /** A program of the operator's ended; for people, decides nothing. */
+  /** A hook has ended. The event is only for the history, and no decision depends on it. */
   record HookRan(HookResult result) implements LedgerEvent {}
 
-  /**
-   * Another site is active, or has another primary; a site that is not active has no token (X1).
-   */
+  /** The active site, or its primary, has changed. A site that is not active has no token (X1). */
   record SiteChanged(
       SiteState site, Optional<SystemId> systemId, @Limit(bytes = Limit.MESSAGE_BYTES) String why)
       implements LedgerEvent {}

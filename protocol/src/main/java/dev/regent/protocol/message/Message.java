@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything that crosses the network between Regent's nodes, each without its addresses. */
+/** The messages between Regent's nodes. An {@link Envelope} adds the sender and the receiver. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "message")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Message.Hello.class, name = "hello"),
@@ -87,13 +87,13 @@ public sealed interface Message
         Message.SettingsTried {
 
   /**
-   * Sent by whoever does not vote yet: unformed, or with a new journal (L6).
+   * Announces a node that does not vote yet, because it is unformed or has a new journal (L6).
    *
    * @param lastExchange the newest exchange in which this voter confirmed a vector
-   * @param settingsHash of the shared settings; a difference is reported on both sides
+   * @param settingsHash the hash of the shared settings; both sides report a difference
    * @param machine tells whether a new journal is on the same machine as the old one
-   * @param member what the sender's own file says of it, for whoever adds it (M8); empty from a
-   *     release that did not say so
+   * @param member the sender as its own file describes it, which the leader needs to add it (M8);
+   *     empty from an older release
    */
   record Hello(
       Incarnation incarnation,
@@ -110,52 +110,55 @@ public sealed interface Message
   /** This voter confirmed the vector of the exchange durably (L6). */
   record VectorConfirmed(long exchange, List<Voter> vector, Voter voter) implements Message {}
 
-  /** The genesis: every voter confirmed this vector in this exchange. */
+  /** Delivers the genesis, after every voter has confirmed its vector in this exchange. */
   record Form(long exchange, Entry genesis) implements Message {}
 
-  /** Would you promise this term? Persists nothing (L8). */
+  /** Asks whether the receiver would promise this term. Neither side persists anything (L8). */
   record PreVote(Term term, Revision accepted) implements Message {}
 
-  /** Whether the voter would promise; {@code promised} is what it promised last (L8). */
+  /** Says whether the voter would promise. {@code promised} is its last promised term (L8). */
   record PreVoteReply(Term term, boolean granted, Voter voter, Term promised) implements Message {}
 
   /**
-   * L1.
+   * A candidate asks a voter to promise its term (L1).
    *
-   * @param handOver the leader asked this candidate to stand; overrides L8 (R7)
+   * @param handOver whether the leader asked this candidate to stand, which overrides L8 (R7)
    * @param settings the revision of the candidate's settings if they are large, so that a promise
    *     can leave them out (M18)
    */
   record Prepare(Term term, boolean handOver, Optional<Revision> settings) implements Message {
-    /** From a candidate without large settings. */
+    /** Creates the request of a candidate without large settings. */
     public Prepare(Term term, boolean handOver) {
       this(term, handOver, Optional.empty());
     }
   }
 
-  /** The promise, with what the voter accepted and its lease slot (L1). */
+  /** A voter's promise, with its accepted entry and its lease slot (L1). */
   record Promise(Term term, Voter voter, Optional<Entry> accepted, SlotReport slot)
       implements Message {}
 
-  /** L1 or L8. {@code shielded}: L8 refused it, so the term is no reason to stop leading (L4). */
+  /**
+   * Refuses a Prepare (L1). If it is {@code shielded}, L8 refused it, and the term is no reason to
+   * stop leading (L4).
+   */
   record PrepareRefused(Term term, Term promised, boolean shielded) implements Message {}
 
-  /** L2. The term of sending is the entry's. */
+  /** A leader asks a voter to store an entry (L2). The leader's term is that of the entry. */
   record Accept(Entry entry) implements Message {}
 
-  /** The entry is durable at the voter (L2). */
+  /** The voter has stored the entry durably (L2). */
   record Accepted(Revision revision, Voter voter) implements Message {}
 
-  /** A higher promise stands (L2, L4). */
+  /** The voter refuses the entry, because it has a higher promise or entry (L2, L4). */
   record AcceptRefused(Revision revision, Term promised) implements Message {}
 
   /** The voter lacks the settings that an abridged entry builds on, and needs it whole (M18). */
   record EntryWanted(Revision revision) implements Message {}
 
   /**
-   * The leader lives; everything up to {@code committed} is committed.
+   * The leader's heartbeat. It says that all entries up to {@code committed} are committed.
    *
-   * @param voters those of whom there is something to say; empty from a release that did not
+   * @param voters the voters that have something to report; empty from an older release
    * @param format the newest format that the leader reads (M17); empty before format 7
    */
   record Beat(
@@ -165,17 +168,17 @@ public sealed interface Message
       Optional<List<VoterHealth>> voters,
       Optional<Integer> format)
       implements Message {
-    /** A beat that does not name a format. */
+    /** Creates a heartbeat that names no format. */
     public Beat(Term term, Revision committed, long sequence, Optional<List<VoterHealth>> voters) {
       this(term, committed, sequence, voters, Optional.empty());
     }
   }
 
   /**
-   * A voter heard the beat; sequence 0 is news of its slot outside the beat.
+   * A voter's answer to a heartbeat. Sequence 0 reports its slot between two heartbeats.
    *
-   * @param warnings what a person should mend at the voter; empty from a release that did not say
-   * @param format the newest format that it reads (M17); empty from a release that reads the first
+   * @param warnings what the operator should fix on the voter's node; empty from an older release
+   * @param format the newest format that the voter reads (M17); empty if it reads only the first
    */
   record BeatReply(
       Term term,
@@ -187,7 +190,7 @@ public sealed interface Message
       Optional<Integer> format)
       implements Message {}
 
-  /** The leader stops leading and asks the receiver to stand (R7). */
+  /** The leader has stopped leading, and asks the receiver to stand for election (R7). */
   record HandOver(Term term) implements Message {}
 
   /** Asks for the lease (V1, V5). It has terms once an operator has set a profile. */
@@ -223,44 +226,45 @@ public sealed interface Message
     }
   }
 
-  /** The slot is not given, and why. */
+  /** The voter refuses the lease, and says why. */
   record LeaseRefused(Token token, Session session, Round round, String reason)
       implements Message {}
 
-  /** V4: the holder is certainly not writable. */
+  /** The holder releases the lease, because its server is certainly not writable (V4). */
   record Release(Token token, Session session, Round round) implements Message {}
 
-  /** The slot was taken back. */
+  /** The voter has freed its lease slot. */
   record ReleaseAck(Token token, Session session, Round round, Voter voter) implements Message {}
 
   /**
-   * Asks for the promise of S2, after the wait for the old holder ended; a session that follows, as
-   * the target of a switchover does, only looks (R3).
+   * Asks a candidate for the report and the promise of S2, after the wait for the old holder has
+   * ended. A node that follows a primary, such as the target of a switchover, only probes its
+   * server and reports (R3).
    *
    * @param revision the committed revision whose Instruction the session has obeyed
    */
   record ReportRequest(Session receiver, Revision revision, long request) implements Message {}
 
-  /** An agent tells of its node. */
+  /** An agent reports the state of its node. */
   record Report(NodeReport report) implements Message {}
 
   /**
-   * A person's command on its way to the leader. Its key travels beside it, so that a leader of an
-   * older release still takes it.
+   * Forwards a command to the leader. The idempotency key is a separate field, so that a leader of
+   * an older release still accepts the command.
    */
   record CommandRequest(long id, Command command, Optional<IdempotencyKey> key)
       implements Message {}
 
-  /** The answer to a command, on its way back. */
+  /** The leader's answer to a forwarded command. */
   record CommandReply(long id, CommandResult result) implements Message {}
 
-  /** Asks a data node whether its PostgreSQL would take these settings (M14); nothing changes. */
+  /** Asks a data node whether its PostgreSQL would accept these settings. Nothing changes (M14). */
   record TrySettings(long id, ServerSettings settings) implements Message {}
 
   /**
-   * What this node's PostgreSQL finds wrong with the settings.
+   * The problems that a node's PostgreSQL has found in the settings.
    *
-   * @param problems one sentence each; none when it would take them
+   * @param problems one sentence for each; empty if the server would accept the settings
    */
   record SettingsTried(
       long id, NodeId node, @Limit(bytes = Limit.MESSAGE_BYTES, items = 100) List<String> problems)
@@ -289,7 +293,7 @@ public sealed interface Message
     return settings.base().isEmpty() && settings.isLarge();
   }
 
-  /** Whether the receiving node's agent is meant; otherwise its voter is. */
+  /** Returns whether the message is for the receiving node's agent, and not for its voter. */
   default boolean isForAgent() {
     return this instanceof Instruction
         || this instanceof ReportRequest

@@ -32,22 +32,21 @@ import java.util.function.Consumer;
  * The whole state of a database at one revision, carried by every ledger entry (L2). It takes about
  * 2 KB without the settings, which are abridged when they are large (M18).
  *
- * <p>Changed only by {@link StateChange#apply}.
+ * <p>Only {@link StateChange#apply} changes it.
  *
- * @param mode the protection in force: by it a new primary is chosen
- * @param sync what every acknowledged write is worth (S1)
- * @param plan the tightening under way
+ * @param mode the replication mode in force, whose rules choose a new primary
+ * @param sync the synchronous set, which says where every acknowledged write is stored (S1)
+ * @param plan the tightening of the synchronous set that is under way
  * @param lastPromoted the last committed promotion; its node stays a candidate (S2)
  * @param highestTimeline the highest timeline ever reserved or promoted (S5)
- * @param ttl the formation's maximum TTL (V1, V3), whatever the file of a node says by now; absent
- *     in what was stored before this was recorded
- * @param order the protection that was ordered last; absent until then, while the settings of the
- *     formation hold (M12)
- * @param members all nodes of the database; absent until they change for the first time, while
- *     those of the formation's files hold (M8)
- * @param serverSettings PostgreSQL's settings for all data nodes; absent until somebody sets some
- *     (M14)
- * @param schedule commands for later, the next first; absent until an event needs {@link
+ * @param ttl the maximum TTL (V1, V3), regardless of what a node's file says; absent in states that
+ *     were stored before this field existed
+ * @param order the mode that was ordered last; absent while the formation's settings apply (M12)
+ * @param members all nodes of the database; absent until their first change, while the
+ *     configuration files define them (M8)
+ * @param serverSettings PostgreSQL's settings for all data nodes; absent until an operator sets
+ *     some (M14)
+ * @param schedule the scheduled commands, the earliest first; absent until an event needs {@link
  *     Format#SCHEDULE}
  * @param site absent without a second site
  * @param backups absent until backups are set up
@@ -83,7 +82,7 @@ public record DatabaseState(
     Optional<WitnessWal> witnessWal,
     Optional<List<SignedOrder.Stored>> signatures) {
 
-  /** The rule that the primary's PostgreSQL is to run at this revision. */
+  /** Returns the synchronous rule that the primary must use at this revision. */
   public SyncRule syncRule() {
     if (!wantedMode().isSynchronous()) {
       return SyncRule.NONE;
@@ -97,24 +96,25 @@ public record DatabaseState(
     return sync.rule();
   }
 
-  /** The mode that was ordered, or that of the formation; in force by now or not (M12). */
+  /** Returns the ordered mode, even if it is not in force yet, or else the formation's (M12). */
   public ProtectionMode wantedMode() {
     return order.map(ModeOrder::mode).orElse(mode);
   }
 
-  /** How many standbys are to confirm each write; {@code configured} until a person orders it. */
+  /** Returns the wanted k, which is {@code configured} until an operator orders another. */
   public int wantedConfirmations(int configured) {
     return order.map(ModeOrder::confirmations).orElse(configured);
   }
 
   /**
-   * Whether a write that is acknowledged from now on survives any failover that nobody forces (S3).
+   * Returns whether a write that is acknowledged from now on survives every failover in which no
+   * operator accepts data loss (S3).
    */
   public boolean isSynchronous() {
     return mode.isSynchronous() && wantedMode().isSynchronous();
   }
 
-  /** Whether performance is ordered, and PostgreSQL may or may not wait for standbys (M12). */
+  /** Returns whether performance mode is ordered, but PostgreSQL may still be waiting (M12). */
   public boolean isRelaxing() {
     return mode.isSynchronous() && !wantedMode().isSynchronous();
   }
@@ -129,7 +129,7 @@ public record DatabaseState(
     return lastPromoted.filter(promotion -> promotion.node().equals(node)).isPresent();
   }
 
-  /** The member of that name, if the ledger names the members. */
+  /** Returns the member with this name, if the ledger records the members. */
   public Optional<Member> member(NodeId node) {
     return members.stream()
         .flatMap(List::stream)
@@ -137,14 +137,14 @@ public record DatabaseState(
         .findFirst();
   }
 
-  /** Whether it is on its way out (M9). */
+  /** Returns whether the node is being removed (M9). */
   public boolean isLeaving(NodeId node) {
     return member(node).filter(Member::leaving).isPresent();
   }
 
   /**
-   * Whether commits may wait for this standby: not for one that leaves, that a person set aside, or
-   * whose PostgreSQL is about to stop (S1, M9).
+   * Returns whether commits may wait for this standby. They may not if it is leaving, if its tags
+   * exclude it, or if a task is about to stop its PostgreSQL (S1, M9).
    */
   public boolean mayConfirm(NodeId node) {
     return member(node)
@@ -155,12 +155,12 @@ public record DatabaseState(
         .isEmpty();
   }
 
-  /** What a person lets this node do. */
+  /** Returns the operator's restrictions on this node. */
   public NodeTags tags(NodeId node) {
     return member(node).flatMap(Member::tags).orElse(NodeTags.NONE);
   }
 
-  /** Whether a promise, a plan or PostgreSQL's own rule names this standby (M9). */
+  /** Returns whether S, a planned set or PostgreSQL's rule names this standby (M9). */
   public boolean countsOn(NodeId node) {
     return sync.contains(node)
         || syncRule().standbys().contains(node)
@@ -176,7 +176,7 @@ public record DatabaseState(
     return witnessWal.filter(one -> sync.contains(one.node()));
   }
 
-  /** Commands for later, the next first. */
+  /** Returns the scheduled commands, the earliest first. */
   public List<Scheduled> scheduled() {
     return schedule.orElse(List.of());
   }
@@ -316,7 +316,7 @@ public record DatabaseState(
     return draft.state();
   }
 
-  /** The next state while it is put together. */
+  /** A mutable copy from which the next state is built. */
   private static final class Draft {
     private FormationId formation;
     private VoterSet voters;

@@ -18,10 +18,10 @@ public final class StateChange {
   private StateChange() {}
 
   /**
-   * The state after {@code event} at {@code revision}.
+   * Returns the state after {@code event} at {@code revision}.
    *
-   * @throws Invariants.InvariantViolation when the event cannot follow the state: the proposer is
-   *     wrong, and nobody may accept it
+   * @throws Invariants.InvariantViolation if the event cannot follow this state. The proposer then
+   *     has a bug, and no voter may accept the entry.
    */
   public static DatabaseState apply(DatabaseState state, Revision revision, LedgerEvent event) {
     return WitnessChange.tidied(after(state, revision, event));
@@ -94,7 +94,7 @@ public final class StateChange {
     };
   }
 
-  /** A database is created where none ever was (L6): over another it would be lost. */
+  /** A database is created only where none has been, because an existing one would be lost (L6). */
   private static DatabaseState bootstrapping(
       DatabaseState state, LedgerEvent.BootstrapStarted started) {
     Invariants.require(
@@ -181,7 +181,7 @@ public final class StateChange {
             revoked.acceptDataLoss()));
   }
 
-  /** Fencing follows the revocation; while resuming it is the revocation too (H6). */
+  /** Fencing follows a revocation. For a resuming holder, it is also the revocation (H6). */
   private static DatabaseState fenced(DatabaseState state, LedgerEvent.PrimaryFenced fenced) {
     Phase.Revoked revoked =
         state.phase() instanceof Phase.Resuming resuming
@@ -239,7 +239,7 @@ public final class StateChange {
             false));
   }
 
-  /** S1: PostgreSQL may run the rule under the ledger's old promise, then the promise follows. */
+  /** The old promise must hold under the planned rule, because PostgreSQL changes first (S1). */
   private static DatabaseState planned(
       DatabaseState state, Revision revision, LedgerEvent.SyncPlanned planned) {
     requireStandbys(state, planned.target());
@@ -255,7 +255,7 @@ public final class StateChange {
         state.sync(), Optional.of(new SyncPlan(revision, planned.rule(), planned.target())));
   }
 
-  /** S1: the rule in force keeps the new promise; k = 0 promises nothing. */
+  /** The rule in force must keep the new promise, unless k = 0, which promises nothing (S1). */
   private static DatabaseState changed(DatabaseState state, LedgerEvent.SyncSetChanged changed) {
     requireStandbys(state, changed.sync());
     Invariants.require(
@@ -273,7 +273,7 @@ public final class StateChange {
         "the primary is no member of S (S4)");
   }
 
-  /** H6: from anything else a role transition would be cut off in the middle (R4). */
+  /** A pause in other phases would interrupt a role transition, so it is refused (H6, R4). */
   private static DatabaseState paused(DatabaseState state, LedgerEvent.Paused paused) {
     return paused
         .running()
@@ -281,7 +281,7 @@ public final class StateChange {
         .orElseGet(() -> paused(state));
   }
 
-  /** L6: over a primary that runs the formation begins as a pause; only a resume grants it. */
+  /** A formation over a running primary begins as a pause, and only a resume grants it (L6). */
   private static DatabaseState begunPaused(DatabaseState state, LedgerEvent.Running running) {
     Invariants.require(
         state.phase() instanceof Phase.Vacant,

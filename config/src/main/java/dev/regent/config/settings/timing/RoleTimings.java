@@ -14,7 +14,8 @@ import java.time.Duration;
  *     aborted or made immediate (R3). It ends before the stopping primary's lease would.
  * @param standbyGrace how long a lost standby may stall writes before k = 0 is committed
  * @param restartDeadline how long the holder keeps renewing the lease while the recovery before a
- *     promotion makes no progress (R5)
+ *     promotion makes no progress (R5). It also bounds the replay for which a failover is preferred
+ *     to a restart, and the start of a restored copy.
  * @param restartFirst how long a restart in place is preferred to a failover if PostgreSQL has died
  *     while its daemon lives (R5). With zero, an eligible standby takes over immediately.
  * @param candidateWait how long the leader waits for the remaining candidates once enough have

@@ -27,9 +27,9 @@ public final class ChangeCounts {
   private Instant since = Instant.EPOCH;
 
   /**
-   * How often a phase was left, and how long it lasted in all.
+   * How often a phase has ended, and its total duration.
    *
-   * @param total by the wall clocks of the leaders, which may have been set meanwhile
+   * @param total measured by the leaders' wall clocks, which may have been adjusted meanwhile
    */
   public record Stay(long count, Duration total) {
     private Stay and(Duration more) {
@@ -37,10 +37,12 @@ public final class ChangeCounts {
     }
   }
 
-  /** How often a primary was revoked for each reason, and the stays in each phase of a change. */
+  /** The number of revocations for each reason, and the time spent in each phase of a change. */
   public record Counted(Map<RevokeReason, Long> revoked, Map<String, Stay> stays) {}
 
-  /** Nothing is counted yet; each reason is there, since a rise from nothing is none. */
+  /**
+   * Starts every counter at zero, because Prometheus sees no increase in a series that was absent.
+   */
   public ChangeCounts() {
     for (RevokeReason reason : RevokeReason.values()) {
       revoked.put(reason, 0L);
@@ -67,7 +69,7 @@ public final class ChangeCounts {
     }
   }
 
-  /** What was counted until now. */
+  /** Returns the counts so far. */
   public synchronized Counted counted() {
     return new Counted(new EnumMap<>(revoked), new TreeMap<>(stays));
   }

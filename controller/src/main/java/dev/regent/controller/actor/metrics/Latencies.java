@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** A histogram of durations, as Prometheus reads one. Thread-safe. */
+/** A histogram of durations in the form that Prometheus uses. It is thread-safe. */
 public final class Latencies {
   /** The buckets' upper bounds. */
   public static final List<Duration> BOUNDS =
@@ -14,10 +14,12 @@ public final class Latencies {
   private long count;
   private Duration sum = Duration.ZERO;
 
-  /** All so far; {@code within} has for each bound how many took no longer. */
+  /**
+   * The totals so far. For each bound, {@code within} counts the durations that do not exceed it.
+   */
   public record Counts(List<Long> within, long count, Duration sum) {}
 
-  /** Counts one. */
+  /** Records one duration. */
   public synchronized void add(Duration took) {
     for (int i = 0; i < within.length; i++) {
       within[i] += took.compareTo(BOUNDS.get(i)) <= 0 ? 1 : 0;
@@ -26,7 +28,7 @@ public final class Latencies {
     sum = sum.plus(took);
   }
 
-  /** As of one moment. */
+  /** Returns a consistent snapshot. */
   public synchronized Counts counts() {
     return new Counts(LongStream.of(within).boxed().toList(), count, sum);
   }

@@ -9,29 +9,30 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What this node did for the last changes of one database's primary, and when. In memory only: it
- * is gone with the daemon. Any thread may add and read.
+ * Records the steps that this node took in recent changes of one database's primary, and their
+ * times. They are kept only in memory. This class is thread-safe.
  */
 public final class Milestones {
-  /** About forty failovers of a node that leads and is promoted each time. */
+  /** Enough for about 40 failovers on a node that is both the leader and the new primary. */
   private static final int KEPT = 400;
 
   private final InstantSource wall;
   private final Deque<Reached> reached = new ArrayDeque<>();
 
-  /** The times are those of {@code wall}, for people: nothing is decided by them. */
+  /** The times come from {@code wall}. They are for display, and no decision depends on them. */
   public Milestones(InstantSource wall) {
     this.wall = wall;
   }
 
   /**
-   * One milestone.
+   * A milestone, and when it was reached.
    *
-   * @param about the entry that it belongs to, or the grant under whose token it was done
+   * @param about the revision of the entry that it belongs to, or of the grant whose token it was
+   *     reached under
    */
   public record Reached(Milestone milestone, Revision about, Instant at) {}
 
-  /** Adds it at this moment, unless it is there already: only the first time counts. */
+  /** Records the milestone with the current time, unless it has been recorded before. */
   public synchronized void add(Milestone milestone, Revision about) {
     boolean known =
         reached.stream().anyMatch(one -> one.milestone() == milestone && one.about().equals(about));
@@ -44,7 +45,7 @@ public final class Milestones {
     reached.addLast(new Reached(milestone, about, wall.instant()));
   }
 
-  /** All that is kept, oldest first. */
+  /** Returns the recorded milestones, oldest first. */
   public synchronized List<Reached> all() {
     return List.copyOf(reached);
   }

@@ -27,16 +27,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the kernel drop what comes to a socket from anywhere but the cell's nodes.
+ * Makes the kernel drop the packets to a socket that do not come from one of the cluster's nodes.
  *
- * <p>A handshake costs this node 10 ms and more, on the threads that renew leases, and anybody
- * could ask for a thousand. So whoever is no node does not get as far as that. It is no proof of
- * who somebody is: that is TLS.
+ * <p>A TLS handshake costs this node 10 ms or more, on the threads that renew leases, and any host
+ * could request thousands. The filter keeps other hosts from getting that far. It does not
+ * authenticate a peer; TLS does that.
  *
- * <p><b>Failure modes.</b> Until the address of each node was found once, everybody gets to the
- * handshake: a name server that is down parts no cell.
+ * <p>Until every node's name has been resolved once, all hosts are admitted to the handshake. A
+ * name server that is down therefore cannot split the cluster.
  *
- * <p><b>Source.</b> socket(7), SO_ATTACH_FILTER; Linux's Documentation/networking/filter.rst.
+ * <p>See SO_ATTACH_FILTER in socket(7), and Linux's Documentation/networking/filter.rst.
  */
 public final class AddressFilter {
   private static final Logger LOG = LoggerFactory.getLogger(AddressFilter.class);
@@ -66,7 +66,7 @@ public final class AddressFilter {
   private final Map<String, Set<InetAddress>> found = new TreeMap<>();
   private volatile List<InetAddress> admitted = List.of();
 
-  /** Lets the machines of these names and addresses in. */
+  /** Creates a filter that admits the machines with these names and addresses. */
   public AddressFilter(Supplier<List<String>> hosts) {
     this(hosts, InetAddress::getAllByName);
   }
@@ -76,7 +76,7 @@ public final class AddressFilter {
     this.resolver = resolver;
   }
 
-  /** Knows the addresses of names; may take its time. */
+  /** Resolves a host name, which may block. */
   @FunctionalInterface
   interface Resolver {
     InetAddress[] all(String host) throws UnknownHostException;
@@ -98,7 +98,7 @@ public final class AddressFilter {
         });
   }
 
-  /** What a name led to once stays: the address may be changing at this moment. */
+  /** Resolves the names. Earlier addresses of a name stay admitted, because it may be changing. */
   synchronized void resolve() {
     List<String> now = hosts.get();
     found.keySet().retainAll(now);
@@ -115,15 +115,15 @@ public final class AddressFilter {
     admitted = isWhole ? all : List.of();
   }
 
-  /** The addresses of the moment; empty while everybody is let in. */
+  /** Returns the admitted addresses, or an empty list while all hosts are admitted. */
   List<InetAddress> admitted() {
     return admitted;
   }
 
   /**
-   * Sets it on a socket that listens; those that it accepts from then on have it, too.
+   * Attaches the filter to a listening socket. Connections that it accepts later inherit it.
    *
-   * @return whether the kernel took it
+   * @return whether the kernel accepted the filter
    */
   static boolean set(PeerSockets.Option option, int socket, List<InetAddress> admitted) {
     try (Arena arena = Arena.ofConfined()) {

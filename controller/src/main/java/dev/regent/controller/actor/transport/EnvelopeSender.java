@@ -37,8 +37,8 @@ public interface EnvelopeSender {
    * overhead of a message is several times the cost of its content.
    */
   static EnvelopeSender gathering(Duration hold, Consumer<Bundle> road) {
-    // Not on a virtual thread: a disk that stalls may hold the carriers of all of them, and the
-    // leases of healthy primaries wait here.
+    // This avoids virtual threads. A stalled disk can block all their carrier threads, and the
+    // lease renewals of healthy primaries wait in this queue.
     return new Gathering(
         road, CompletableFuture.delayedExecutor(hold.toNanos(), TimeUnit.NANOSECONDS)::execute);
   }
@@ -68,7 +68,7 @@ public interface EnvelopeSender {
       }
     }
 
-    // Whoever adds from now on asks for a departure of its own, whether or not this one takes it.
+    // Sends the queued envelopes. Any later one schedules a new flush, even if this flush takes it.
     private void leave() {
       isLeaving.set(false);
       List<Envelope> bundle = new ArrayList<>(MOST);

@@ -14,15 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The door through which everything reaches the voters and agents of a node; its path is the node's
- * address on the wire.
+ * The actor through which envelopes from other nodes reach this node's voters and agents. Its path
+ * is the node's address on the wire.
  *
- * <p>Only bundles are let in, and of those only what is addressed to this node.
+ * <p>It accepts only bundles, and passes on only the envelopes that are addressed to this node.
  */
 public final class NodeInbox {
   public static final String NAME = "door";
 
-  /** The whole path, which is all that a peer may select. */
+  /** The inbox's full path, by which a peer selects it. */
   public static final String PATH = "/user/" + NAME;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeInbox.class);
@@ -33,7 +33,7 @@ public final class NodeInbox {
    * Creates the inbox.
    *
    * @param admits judges an envelope by the proof of its bundle
-   * @param inside must not block
+   * @param inside receives each admitted envelope, and must not block
    */
   public static Behavior<Bundle> create(
       NodeId self, BiPredicate<Envelope, Optional<SenderProof>> admits, Consumer<Envelope> inside) {

@@ -24,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the kernel give up a connection to a peer that stops acknowledging.
+ * Makes the kernel close a connection to a peer that stops acknowledging.
  *
- * <p>Left alone, Linux retries for some 15 minutes with ever longer pauses: after a cable was out
- * for 10 s, nothing gets through for up to 10 s more, and after a minute for up to a minute. Akka
- * cannot set TCP_USER_TIMEOUT, so it is set from outside on this process's own sockets, found in
- * {@code /proc/self/fd} by their ports.
+ * <p>By default, Linux retransmits for about 15 minutes, with growing pauses. After a link was down
+ * for 10 s, nothing gets through for up to another 10 s, and after a minute for up to another
+ * minute. Akka cannot set TCP_USER_TIMEOUT, so this class finds the process's sockets in {@code
+ * /proc/self/fd} by their ports, and sets the option on them.
  *
  * <p>It also limits the segment size of the listening sockets, which both directions of an accepted
  * connection inherit. On a path that silently drops large packets, one ledger entry would otherwise
  * block the connection, and with it the renewals of the lease.
  *
- * <p><b>Failure modes.</b> Where this is not Linux, or native access is denied, nothing is set:
- * broken connections then take long to heal, and a warning says so once.
+ * <p>Without Linux or native access, no option is set. Broken connections then take long to
+ * recover, and a warning says so once.
  *
- * <p><b>Source.</b> tcp(7).
+ * <p>See tcp(7).
  */
 public final class PeerSockets {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSockets.class);
@@ -73,7 +73,7 @@ public final class PeerSockets {
   private long quietRounds;
   private Map<String, String> settled = new HashMap<>();
 
-  /** What the sockets that listen let in. */
+  /** The addresses that the listening sockets admit. */
   private List<InetAddress> filtered = List.of();
 
   PeerSockets(Set<Integer> ports, Optional<AddressFilter> filter) {
@@ -110,7 +110,7 @@ public final class PeerSockets {
     return Stream.concat(Stream.of(watching), filter.stream().map(AddressFilter::watch)).toList();
   }
 
-  /** An option of a socket that is more than a number. */
+  /** Sets a socket option whose value is a structure and not a number. */
   @FunctionalInterface
   interface Option {
     boolean set(int socket, MemorySegment value);
@@ -139,7 +139,7 @@ public final class PeerSockets {
         || !filter.map(AddressFilter::admitted).orElse(List.of()).equals(filtered);
   }
 
-  /** One look that fails, for want of a file descriptor say, must not be the last. */
+  /** Scans the sockets. A failure, such as a lack of file descriptors, must not end the scans. */
   private boolean lookAgain(boolean failing) {
     try {
       look();
@@ -153,8 +153,8 @@ public final class PeerSockets {
   }
 
   /**
-   * Sets up the peers' sockets that were not before; how many that were. One without a far end is
-   * looked at again each time: it may be connecting, to whom is not known before it is connected.
+   * Sets up the peers' new sockets, and returns their number. An unrelated socket that is not
+   * connected is checked again each time, because it may be connecting to a peer.
    */
   int look() throws IOException {
     Map<String, String> present = new HashMap<>();
@@ -190,7 +190,7 @@ public final class PeerSockets {
     return found;
   }
 
-  /** A descriptor may be closed while it is looked at; then it is nothing. */
+  /** Returns the descriptor's target, or an empty text if it has been closed meanwhile. */
   private static String target(Path descriptor) {
     try {
       return Files.readSymbolicLink(descriptor).toString();
@@ -231,7 +231,7 @@ public final class PeerSockets {
     }
   }
 
-  /** The port of a socket's end, or 0 where it has none; IPv4 and IPv6 keep it in one place. */
+  /** Returns the port of one end of a socket, or 0. IPv4 and IPv6 store it at the same offset. */
   private static int port(MethodHandle ask, int descriptor) {
     byte[] address = new byte[ADDRESS_BYTES];
     int[] length = {ADDRESS_BYTES};
@@ -246,8 +246,7 @@ public final class PeerSockets {
     }
   }
 
-  // Restricted: the calls go to libc. "critical" lets them use the Java arrays; they return at
-  // once.
+  // Binds a libc function. These calls return at once, so "critical" lets them use Java arrays.
   @SuppressWarnings("restricted")
   private static MethodHandle bind(String name, FunctionDescriptor descriptor) {
     Linker linker = Linker.nativeLinker();

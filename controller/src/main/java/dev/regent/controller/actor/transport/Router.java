@@ -3,10 +3,10 @@ package dev.regent.controller.actor.transport;
 import dev.regent.protocol.message.Envelope;
 
 /**
- * Carries an envelope to the voter or agent that it names, on this node or another.
+ * Delivers an envelope to the voter or agent that it names, on this node or another.
  *
- * <p><b>Failure modes.</b> It never blocks and never fails: an envelope may be lost, late, repeated
- * or overtaken, and nobody is told.
+ * <p>Sending never blocks and never fails. An envelope may be lost, delayed, duplicated or
+ * reordered, and the sender is not told.
  */
 @FunctionalInterface
 public interface Router {

@@ -29,24 +29,29 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The shell of one voter: reads the clock, lets the core decide, stores what it says, and only then
- * carries out the rest. It decides nothing itself.
+ * The actor that runs one voter. It reads the clock, lets the core decide, persists the resulting
+ * events, and only then performs the effects. It makes no decisions itself.
  *
- * <p><b>Invariants.</b> (1) No effect of a step leaves before its events are durable, its early
- * ones excepted. (2) While a write is under way nothing else is decided. (3) Every life begins with
- * {@link VoterInput.Recovered}, and none of its volatile state is an earlier life's (V3). (4) The
- * second place hears of what was stored after the journal has it, and before anybody else (L6).
+ * <p>It keeps these invariants:
  *
- * <p><b>Failure modes.</b> A failed write, or journal that cannot be read, ends the life: after a
- * pause the next one begins from the journal. So does an unforeseen exception. A broken invariant
- * stops the voter until the daemon restarts. {@link VoterView} says which.
+ * <ol>
+ *   <li>Apart from the early ones, no effect of a step happens before its events are durable.
+ *   <li>Nothing else is decided while a write is in progress.
+ *   <li>Each start of the voter begins with {@link VoterInput.Recovered}, and keeps no volatile
+ *       state from before (V3).
+ *   <li>The high-water mark is written after the journal, and before the other effects (L6).
+ * </ol>
+ *
+ * <p>After a failed write, an unreadable journal or an unexpected exception, the voter pauses and
+ * then restarts from its journal. A broken invariant stops it until the daemon restarts. {@link
+ * VoterView} shows which has happened.
  */
 public final class DatabaseActor
     extends EventSourcedBehavior<DatabaseCommand, JournalEvent, Replica> {
   private static final int EVENTS_A_SNAPSHOT = 200;
   private static final int SNAPSHOTS_KEPT = 2;
 
-  /** The journal is this node's own: nobody tries again beside it, so there is nobody to avoid. */
+  /** Restarts need no jitter, because no other node retries on this node's journal. */
   private static final double NO_JITTER = 0;
 
   private final ActorContext<DatabaseCommand> context;
@@ -56,7 +61,7 @@ public final class DatabaseActor
   private final VoterEffectRunner runner;
   private VoterShell shell;
 
-  /** The voter of {@code setup.voter()}. */
+  /** Creates the actor for the voter that {@code setup.voter()} describes. */
   public static Behavior<DatabaseCommand> create(DatabaseSetup setup, DatabasePorts ports) {
     Behavior<DatabaseCommand> voter =
         Behaviors.setup(context ->

@@ -5,20 +5,23 @@ import dev.regent.controller.voter.VoterInput;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;
 
-/** What a {@link DatabaseActor} is told; never leaves the process. */
+/** The messages of a {@link DatabaseActor}. They never leave the process. */
 public sealed interface DatabaseCommand {
-  /** Something happened to the voter. */
+  /** An input for the voter's core. */
   record Input(VoterInput input) implements DatabaseCommand {}
 
-  /** A person's command; answered when it is committed or refused, or never (ask with a limit). */
+  /**
+   * An operator's command. It is answered when it is committed or refused. It may also never be
+   * answered, so the sender needs a timeout.
+   */
   record Ask(Command command, ActorRef<CommandResult> replyTo) implements DatabaseCommand {}
 
-  /** Asks for the state after everything that was told before. */
+  /** Asks for the state after all earlier messages have been processed. */
   record GetState(ActorRef<VoterView.Snapshot> replyTo) implements DatabaseCommand {}
 
   /** The time that the voter asked for has come. */
   record Wake() implements DatabaseCommand {}
 
-  /** An input of the shell's own is due, and nothing else may come first. */
+  /** The shell has queued an input of its own, which is processed before any other. */
   record Due() implements DatabaseCommand {}
 }

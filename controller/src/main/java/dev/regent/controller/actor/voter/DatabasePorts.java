@@ -4,10 +4,10 @@ import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.transport.Router;
 
 /**
- * Where a {@link DatabaseActor} speaks to.
+ * The outputs of a {@link DatabaseActor}.
  *
- * @param router to voters of other nodes, and to agents
- * @param view is shown every state
- * @param milestones takes what this node does for a change of the primary
+ * @param router sends to the voters of other nodes, and to agents
+ * @param view receives every new state
+ * @param milestones records this node's steps in a change of the primary
  */
 public record DatabasePorts(Router router, VoterView view, Milestones milestones) {}

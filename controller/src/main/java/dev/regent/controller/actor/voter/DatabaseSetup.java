@@ -9,13 +9,14 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What a {@link DatabaseActor} is given.
+ * Everything that a {@link DatabaseActor} needs to start.
  *
- * @param clock for everything that is decided
- * @param wall for people only
- * @param random draws a new journal's incarnation, and where this life's question numbers begin
- * @param diagnosis what to say of the journal when a write to it failed
- * @param secondPlace remembers how far the voter had come (L6)
+ * @param clock the monotonic clock, which all timeouts and leases use
+ * @param wall the wall clock, for display and for scheduled commands
+ * @param random draws the incarnation of a new journal, and the first ID for commands after each
+ *     start
+ * @param diagnosis describes the journal's condition after a failed write
+ * @param secondPlace stores the voter's high-water mark outside the journal (L6)
  * @param keeper extends the voter's grant while the daemon is away (G1)
  */
 public record DatabaseSetup(

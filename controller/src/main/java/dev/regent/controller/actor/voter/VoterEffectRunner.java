@@ -18,7 +18,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Carries out a voter's effects: sends, answers, notes. */
+/** Performs a voter's effects: messages, answers, log lines and milestones. */
 final class VoterEffectRunner {
   private final ActorContext<DatabaseCommand> context;
   private final DatabaseName database;
@@ -37,18 +37,20 @@ final class VoterEffectRunner {
     this.router = ports.router();
     this.milestones = ports.milestones();
     this.log = context.getLog();
-    // A late answer to a question of an earlier life must not answer one of this life.
+    // The IDs start at random, so that a late answer from before a restart matches no command.
     this.lastId = setup.random().nextLong() >>> 16;
   }
 
-  /** Remembers who asked. */
+  /** Records the sender of a command, and returns the input for the core. */
   VoterInput asked(DatabaseCommand.Ask ask) {
     lastId++;
     asking.put(lastId, ask.replyTo());
     return new VoterInput.Asked(lastId, ask.command());
   }
 
-  /** The life is over in which they asked: the core knows nothing of their questions. */
+  /**
+   * Forgets the waiting senders after a restart, because the core no longer knows their commands.
+   */
   void forget() {
     asking.clear();
   }

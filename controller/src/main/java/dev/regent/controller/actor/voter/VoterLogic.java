@@ -10,7 +10,7 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The pure core as its shell sees it; a test may put a script in its place. */
+/** The pure core as its actor sees it. A test can replace it with a script. */
 public interface VoterLogic {
   VoterState initial(VoterSetup setup, Replica recovered, MonotonicTime now);
 
@@ -24,7 +24,7 @@ public interface VoterLogic {
   }
 
   /**
-   * Returns {@link VoterRules} for all lives of one voter in one daemon.
+   * Returns {@link VoterRules} for one voter, across all its restarts within one daemon.
    *
    * @param journalOpened since when no other daemon can have run this voter. The wait of V3 begins
    *     then, but only until the voter has taken its first step, in which it may have granted a

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One life of a voter inside its actor: its volatile state, and the inputs of the shell's own that
- * must come before anything else.
+ * A voter between two restarts: its volatile state, and the shell's own inputs, which are processed
+ * before any other.
  *
- * <p>A life begins with the journal read and ends with the actor or with a failed write. Whatever
- * is here is forgotten then, which is what V3 counts on.
+ * <p>A shell is created when the journal has been read, and is discarded when the actor stops or a
+ * write fails. All its state is then forgotten, as V3 assumes.
  */
 final class VoterShell {
   private final DatabaseSetup setup;
@@ -43,12 +43,12 @@ final class VoterShell {
     return setup.logic().nextWake(state);
   }
 
-  /** Comes before every other input. */
+  /** Queues an input that is processed before any that arrives from outside. */
   void isDue(VoterInput input) {
     due.add(input);
   }
 
-  /** One step over all that is due, and then {@code input}. */
+  /** Processes all queued inputs and then {@code input}, as a single step. */
   VoterStep decide(Optional<VoterInput> input, MonotonicTime now) {
     List<VoterInput> inputs = new ArrayList<>(due);
     due.clear();
@@ -64,7 +64,7 @@ final class VoterShell {
     return all;
   }
 
-  /** What a step may do early must not overtake what the step before it persists. */
+  /** Combines two steps. The second one's early effects wait if the first one persists events. */
   private static VoterStep join(VoterStep first, VoterStep second) {
     boolean waits = !first.persist().isEmpty();
     List<JournalEvent> persist = concat(first.persist(), second.persist());
@@ -93,15 +93,15 @@ final class VoterShell {
     return stored;
   }
 
-  /** Nothing had to be stored. */
+  /** Moves to the next state after a step that had no events to store. */
   void become(VoterState next) {
     state = next;
   }
 
   /**
-   * The step's events are stored, and {@code stored} is what they made of the replica.
+   * Moves to the next state after the step's events were stored and produced {@code stored}.
    *
-   * @throws Invariants.InvariantViolation when the core holds another replica than its journal
+   * @throws Invariants.InvariantViolation if the core's replica differs from the journal's
    */
   void become(VoterState next, Replica stored) {
     Invariants.require(

@@ -22,9 +22,10 @@ final class VoterTimer {
   }
 
   /**
-   * Replaces whatever it was set to; most steps do not change it, and cost nothing here.
+   * Sets the timer, replacing its previous time. Most steps keep the time, which costs nothing.
    *
-   * <p>One that rang into a full stash was dropped there and is heard by nobody: it is set again.
+   * <p>A timer that is no longer active is set again even for the same time, because a full stash
+   * may have dropped its message.
    */
   void set(MonotonicTime when) {
     if (armed.equals(Optional.of(when)) && timers.isTimerActive(RINGING)) {
@@ -40,7 +41,7 @@ final class VoterTimer {
     return new VoterInput.Wake();
   }
 
-  /** A new life sets it anew. */
+  /** Forgets the time, so that a restarted voter sets the timer again. */
   void forget() {
     armed = Optional.empty();
   }

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What a node's voter is at this moment, for readers of any thread; the actor is not asked.
+ * Publishes a voter's current state, so that any thread can read it without asking the actor.
  *
- * <p>It outlives the actor. While the voter is starting over there is no state, but a reason.
+ * <p>The view outlives the actor. While the voter restarts, it has a reason in place of a state.
  */
 public final class VoterView {
   private final AtomicReference<Snapshot> latest =
@@ -27,24 +27,24 @@ public final class VoterView {
 
   /** A voter's state, or why it has none. */
   public sealed interface Snapshot {
-    /** It runs. */
+    /** The voter is running. */
     record Up(VoterState state) implements Snapshot {}
 
-    /** It does not; whatever it knew that is not in its journal is gone. */
+    /** The voter is not running, and has lost all state that is not in its journal. */
     record Down(String why) implements Snapshot {}
   }
 
-  /** Of all lives of the voter, and of its node's agent. */
+  /** Returns the metrics of the voter and of its node's agent, which outlast their restarts. */
   public VoterMetrics measures() {
     return measures;
   }
 
-  /** What a voter is, now. */
+  /** Returns the latest snapshot. */
   public Snapshot snapshot() {
     return latest.get();
   }
 
-  /** The voter's state, if it runs. */
+  /** Returns the voter's state, if it is running. */
   public Optional<VoterState> state() {
     return switch (latest.get()) {
       case Snapshot.Up(var state) -> Optional.of(state);
@@ -53,8 +53,8 @@ public final class VoterView {
   }
 
   /**
-   * Offers each later snapshot to {@code subscriber}, on the actor's thread: it must only hand it
-   * over, never block.
+   * Passes each later snapshot to {@code subscriber}. It is called on the actor's thread, and must
+   * not block.
    */
   public Subscription subscribe(Consumer<Snapshot> subscriber) {
     subscribers.add(subscriber);

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** How often and why the primary changed, how long that took, and how near the next time is. */
+/** Writes how often and why the primary changed, how long that took, and how fresh its lease is. */
 final class ChangeMetrics {
   private static final double MILLIS = 1000.0;
 
   private ChangeMetrics() {}
 
   /**
-   * A database on this node, and what was counted of it.
+   * A database on this node, with its counters.
    *
    * @param redundantAt when this node last found it redundant
    */

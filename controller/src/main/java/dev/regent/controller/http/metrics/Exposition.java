@@ -3,11 +3,11 @@ package dev.regent.controller.http.metrics;
 import java.math.BigDecimal;
 import java.util.Optional;
 
-/** Writes Prometheus' text format: a head for each metric, then its samples. */
+/** Writes Prometheus's text format, in which each metric has a header followed by its samples. */
 final class Exposition {
   private final StringBuilder text = new StringBuilder();
 
-  /** Of a number that goes up and down. */
+  /** Writes the header of a gauge. */
   void head(String name, String help) {
     head(name, "gauge", help);
   }
@@ -22,7 +22,7 @@ final class Exposition {
     return name + "=\"" + escaped + '"';
   }
 
-  /** A value that is not known has no sample. */
+  /** Writes a sample, or nothing if its value is unknown. */
   void sample(String name, String labels, Optional<? extends Number> value) {
     value.ifPresent(known ->
         text.append(name)
@@ -33,7 +33,7 @@ final class Exposition {
             .append('\n'));
   }
 
-  /** Without an exponent, which people read badly. */
+  /** Formats a number without an exponent, which is easier to read. */
   private static String plain(Number value) {
     return new BigDecimal(value.toString()).toPlainString();
   }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** How long the journal and the lease take, and how often the node fenced itself. */
+/** Writes how long journal writes and lease renewals take, and how often the node fenced itself. */
 final class MeasuredMetrics {
   private static final String JOURNAL = "regent_journal_write_seconds";
   private static final String RENEWAL = "regent_lease_renewal_seconds";
@@ -14,7 +14,7 @@ final class MeasuredMetrics {
 
   private MeasuredMetrics() {}
 
-  /** {@code measures} are by the labels of their database. */
+  /** The keys of {@code measures} are the labels of each database. */
   static void write(Exposition text, Map<String, VoterMetrics> measures) {
     text.head(JOURNAL, "histogram", "Time to write a ledger event to this node's disk.");
     measures.forEach((labels, one) -> histogram(text, JOURNAL, labels, one.journal().counts()));

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The body of {@code GET /metrics}: Prometheus' text format, for all databases of a node. */
+/** Builds the body of {@code GET /metrics} for all databases of a node, in Prometheus's format. */
 public final class Metrics {
 
   /** A database on this node. */
@@ -36,10 +36,10 @@ public final class Metrics {
     }
   }
 
-  /** A number of a database on this node. */
+  /** A gauge with one sample for each database on this node. */
   private record Gauge(String name, String help, Function<Sample, Optional<Number>> value) {}
 
-  /** A number of a data node, as this node knows it. */
+  /** A gauge with one sample for each data node, as this node knows it. */
   private record MemberGauge(String name, String help, Function<NodeView, Optional<Long>> value) {}
 
   private static final List<Gauge> GAUGES =
@@ -147,12 +147,12 @@ public final class Metrics {
 
   private Metrics() {}
 
-  /** The label of a machine with that id, which it does not tell. */
+  /** Returns a label that identifies the machine without revealing its ID. */
   public static String machineLabel(String id) {
     return "machine=\"%08x\"".formatted(id.hashCode());
   }
 
-  /** The numbers of {@code nodes}: this node, once for each database. */
+  /** Returns the metrics of {@code nodes}, which has this node once for each database. */
   public static String of(
       List<LocalNode> nodes,
       MetricsMemory memory,
@@ -220,7 +220,7 @@ public final class Metrics {
     }
   }
 
-  /** One sample for each, as long as it is there. */
+  /** Writes one sample for each current warning. */
   private void writeWarnings(List<Sample> samples) {
     text.head("regent_node_warning", "1 for each current warning on a data node, by its code.");
     for (Sample sample : samples) {

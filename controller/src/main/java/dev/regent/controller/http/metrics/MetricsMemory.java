@@ -21,7 +21,7 @@ public final class MetricsMemory {
     this.wall = wall;
   }
 
-  /** When it was last found redundant; that is now, if it is. */
+  /** Returns when the database was last found redundant, which is the present time if it is now. */
   Optional<Instant> redundantAt(DatabaseName database, boolean now) {
     if (now) {
       redundantAt.put(database, wall.instant());

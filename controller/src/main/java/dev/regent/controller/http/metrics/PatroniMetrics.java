@@ -240,7 +240,7 @@ public final class PatroniMetrics {
                 .map(node -> mayLead ? Math.max(1, node.priority()) : 0));
   }
 
-  /** {@code 4.1.0} is 40100, which Patroni writes 040100. */
+  /** Converts {@code 4.1.0} to 40100, which Patroni writes as 040100. */
   private static int padded(String version) {
     int number = 0;
     for (String part : version.split("\\.", -1)) {

@@ -26,8 +26,9 @@ public record ClusterView(
   /**
    * A data node.
    *
-   * @param timeline 0 when nobody knows it: tools look at it whatever the state is
-   * @param lag what it has not replayed, in bytes, or "unknown", as the others are
+   * @param timeline 0 if it is unknown, because tools read this field in every state
+   * @param lag the bytes that it has not replayed. Like the other lags and positions, it may be
+   *     "unknown".
    * @param lsn the position to which {@code lag} refers
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
@@ -49,7 +50,7 @@ public record ClusterView(
       @JsonProperty("pending_restart") Optional<Boolean> pendingRestart,
       @JsonProperty("scheduled_restart") Optional<Map<String, String>> restart) {}
 
-  /** The members as {@code status} shows them; {@code nodes} is where each answers HTTP. */
+  /** Builds the body from the status. {@code nodes} has the HTTP address of each node. */
   public static ClusterView of(StatusView status, Map<NodeId, Endpoint> nodes) {
     return new ClusterView(
         status.nodes().stream()

@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The body of {@code GET /config}: what is in force, with the names of Patroni's dynamic
- * configuration. It is another one whenever a shared setting is, on the node that answers.
+ * The body of {@code GET /config}: the settings in force, under the names of Patroni's dynamic
+ * configuration. It changes whenever a shared setting changes on the answering node.
  *
- * <p>Times are seconds.
+ * <p>Times are in seconds.
  *
  * @param synchronousMode {@code quorum}, or false
  * @param settings a hash of all settings that the nodes share
- * @param postgresqlRevision of the last change of PostgreSQL's settings or access rules, which are
- *     not shown here: they may hold passwords, and this path asks for no token
+ * @param postgresqlRevision the revision of the last change of PostgreSQL's settings or {@code
+ *     pg_hba.conf} rules. They are not shown here, because they may hold passwords.
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record ConfigView(
@@ -32,7 +32,7 @@ public record ConfigView(
     String settings,
     @JsonProperty("postgresql_revision") Optional<String> postgresqlRevision) {
 
-  /** The configuration as a node has it. */
+  /** Returns the configuration as the given node has it. */
   public static ConfigView of(LocalNode node) {
     VoterState voter = node.voter();
     ProtectionMode mode = voter.replica().mode(voter.setup().database().mode());

@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The query parameters of a health path.
+ * The query parameters of a health check.
  *
  * @param lagBytes how far a standby may be behind
  * @param replicationState {@code streaming} or {@code in archive recovery}
- * @param written judge {@code lag} by what was received, not by what was replayed
- * @param tags that the node is to have, each with its value
+ * @param written whether {@code lag} refers to the received WAL instead of the replayed WAL
+ * @param tags the tags that the node must have, with their values
  */
 public record Filter(
     Optional<Long> lagBytes,
@@ -23,10 +23,10 @@ public record Filter(
 
   /** The filter, or what is wrong with the parameters. */
   public sealed interface Parsed {
-    /** It can be used. */
+    /** The parameters are valid. */
     record Good(Filter filter) implements Parsed {}
 
-    /** One sentence. */
+    /** The parameters are invalid, and one sentence says why. */
     record Bad(String message) implements Parsed {}
   }
 
@@ -56,7 +56,7 @@ public record Filter(
                         asked -> asked.getKey().substring(TAG.length()), Map.Entry::getValue))));
   }
 
-  /** The same, with a bound on the lag where none was asked for. */
+  /** Returns this filter with a limit on the lag, unless the request has set its own. */
   Filter withinAtMost(long bytes) {
     return new Filter(lagBytes.or(() -> Optional.of(bytes)), replicationState, written, tags);
   }
@@ -79,7 +79,7 @@ public record Filter(
     return replicationState.isEmpty() || replicationState.get().equals(state);
   }
 
-  /** A lag that is not known is not within any bound. */
+  /** An unknown lag is not within any limit. */
   private boolean isWithinLag(LocalNode node) {
     Optional<Long> lag = written ? node.writeLagBytes() : node.replayLagBytes();
     return lagBytes.isEmpty() || lag.filter(behind -> behind <= lagBytes.get()).isPresent();

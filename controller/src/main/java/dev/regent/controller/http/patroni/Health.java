@@ -4,13 +4,13 @@ import dev.regent.controller.http.view.Quorum;
 import dev.regent.protocol.pooler.PoolerVerdict;
 import java.time.Duration;
 
-/** The answers to Patroni's health paths. */
+/** Decides the results of Patroni's health checks. */
 public final class Health {
   private Health() {}
 
-  /** Whether the path answers 200; otherwise it answers 503. */
+  /** Returns whether the check answers 200. Otherwise it answers 503. */
   public static boolean isPassed(Probe probe, Filter filter, LocalNode node) {
-    // Who reads old rows is to have said how old they may be.
+    // A delayed standby passes only if the request says how much lag it accepts.
     boolean current = !node.isDelayed() || filter.lagBytes().isPresent();
     boolean replica = node.isReplica() && node.takesReaders() && current && filter.admits(node);
     return switch (probe) {
@@ -29,7 +29,10 @@ public final class Health {
     };
   }
 
-  /** The agent worked within the lease's time, twice that on a standby; a witness has no agent. */
+  /**
+   * Returns whether the agent has reported within the TTL, or twice that on a standby. A witness
+   * has no agent, and passes like a node of a paused cluster.
+   */
   private static boolean isAlive(LocalNode node) {
     Duration ttl = node.voter().replica().ttl(node.voter().setup().lease().ttl());
     Duration bound = node.isPrimary() ? ttl : ttl.multipliedBy(2);
@@ -39,8 +42,8 @@ public final class Health {
   }
 
   /**
-   * A witness is ready when it is part of a majority, a standby when it is not far behind: by
-   * {@code max-lag} unless the question has a bound of its own.
+   * A witness is ready when it is part of a majority. A standby is ready when it streams and its
+   * lag is within {@code max-lag}, or within the request's own limit.
    */
   private static boolean isReady(Filter filter, LocalNode node) {
     if (node.isWitness()) {

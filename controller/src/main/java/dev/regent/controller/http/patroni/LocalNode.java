@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * This node as its own agent and replica see it: what a health path is answered from.
+ * This node as its own agent and voter see it. Health checks are answered from this view.
  *
- * @param report the newest report of the node's own agent, fresh or not
+ * @param report the newest report of the node's own agent, however old it is
  */
 public record LocalNode(
     VoterState voter, Optional<Observations.Heard<NodeReport>> report, MonotonicTime now) {
@@ -33,7 +33,7 @@ public record LocalNode(
     return voter.setup().self();
   }
 
-  /** The report, if it is younger than the suspect time: an older one says nothing about now. */
+  /** Returns the report if it is recent enough to describe the present. */
   public Optional<NodeReport> fresh() {
     return report
         .filter(heard -> heard.isWithin(voter.setup().lease().patience(), now))
@@ -50,7 +50,7 @@ public record LocalNode(
         .flatMap(PoolerReport::verdict);
   }
 
-  /** How old the newest report is. */
+  /** Returns the age of the newest report. */
   public Optional<Duration> age() {
     return report.map(heard -> now.since(heard.at()));
   }
@@ -60,9 +60,9 @@ public record LocalNode(
   }
 
   /**
-   * PostgreSQL is really writable, open, and rightfully so: under a live lease, or in a committed
-   * pause that names this node, until the lease is taken again (leases lapse in a pause, and
-   * clients are to go on: H6).
+   * Returns whether PostgreSQL is writable, admits clients, and has the right to. That right comes
+   * from a live lease, or from a committed pause that names this node and lasts until the lease is
+   * taken again. Leases lapse during a pause, but clients must be able to continue (H6).
    */
   public boolean isPrimary() {
     return fresh()
@@ -82,7 +82,7 @@ public record LocalNode(
             .isPresent();
   }
 
-  /** Nobody else can be granted the right to write before this node has it again. */
+  /** Returns the node that may write during a pause. No other can be granted before it resumes. */
   private static Optional<NodeId> writableInPause(Phase phase) {
     return switch (phase) {
       case Phase.Paused paused -> paused.primary();
@@ -93,7 +93,7 @@ public record LocalNode(
     };
   }
 
-  /** A standby that answers and admits readers. */
+  /** Returns whether this node is a standby that answers and admits readers. */
   public boolean isReplica() {
     return fresh()
         .filter(NodeReport::open)
@@ -101,17 +101,17 @@ public record LocalNode(
         .isPresent();
   }
 
-  /** In Patroni's words. */
+  /** Returns this node's tags under Patroni's names. */
   Optional<SortedMap<String, Object>> tags() {
     return PatroniTags.of(NodeViews.tags(ordered()), ordered().follows().map(NodeId::name));
   }
 
-  /** Unless a person keeps readers away from this node, or works on it. */
+  /** Returns false if an operator has excluded readers or put the node into maintenance. */
   public boolean takesReaders() {
     return !ordered().noReaders() && !ordered().maintenance();
   }
 
-  /** By order it shows what was written some time ago. */
+  /** Returns whether an operator has set an apply delay for this node. */
   public boolean isDelayed() {
     return ordered().delay().isPresent();
   }
@@ -120,12 +120,12 @@ public record LocalNode(
     return voter.replica().state().map(state -> state.tags(self())).orElse(NodeTags.NONE);
   }
 
-  /** PostgreSQL answers, as primary or standby. */
+  /** Returns whether PostgreSQL answers, as a primary or as a standby. */
   public boolean isRunning() {
     return fresh().filter(told -> told.postgres().status().answers()).isPresent();
   }
 
-  /** PostgreSQL here has settings that wait for its next start. */
+  /** Returns whether changed settings are waiting for a restart of this node's PostgreSQL. */
   public boolean isRestartPending() {
     return fresh().flatMap(NodeReport::warnings).orElse(List.of()).stream()
         .anyMatch(warning -> warning.is(WarningCode.PENDING_RESTART));
@@ -138,7 +138,7 @@ public record LocalNode(
         .isPresent();
   }
 
-  /** A member of S while writes wait for k > 0 of its members. */
+  /** Returns whether this node is in S, and commits wait for at least one member of S. */
   public boolean isSynchronous() {
     return syncRole() != SyncRole.REPLICA;
   }
@@ -162,12 +162,12 @@ public record LocalNode(
         .isPresent();
   }
 
-  /** Bytes not replayed here yet; empty when the primary's or the own position is not known. */
+  /** Returns the bytes not yet replayed here, or nothing if either position is unknown. */
   public Optional<Long> replayLagBytes() {
     return fresh().flatMap(told -> Positions.replayLagBytes(reference(), told.postgres()));
   }
 
-  /** Bytes not received here yet; empty when the primary's or the own position is not known. */
+  /** Returns the bytes not yet received here, or nothing if either position is unknown. */
   public Optional<Long> writeLagBytes() {
     return fresh().flatMap(told -> Positions.lagBytes(reference(), told.postgres()));
   }

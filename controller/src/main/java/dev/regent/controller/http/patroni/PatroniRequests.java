@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * is ignored here too. A field that Patroni obeys is either obeyed or refused.
  */
 public final class PatroniRequests {
-  /** Who asks, in the history: these bodies do not say. */
+  /** The author that the history shows, because Patroni's request bodies name none. */
   public static final String BY = "a tool, by Patroni's API";
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
@@ -29,7 +29,7 @@ public final class PatroniRequests {
 
   private PatroniRequests() {}
 
-  /** The commands by their path. */
+  /** The commands, each of which has its own method and path. */
   public enum Verb {
     SWITCHOVER,
     FAILOVER,
@@ -43,7 +43,7 @@ public final class PatroniRequests {
     /** {@code DELETE /restart}. */
     CANCEL_RESTART;
 
-    /** The command of that path, which has no leading slash, if that method gives it. */
+    /** Returns the command for a method and a path, which has no leading slash. */
     public static Optional<Verb> of(String method, String path) {
       return Arrays.stream(values())
           .filter(verb -> verb.request().equalsIgnoreCase(method + " " + path))
@@ -60,19 +60,19 @@ public final class PatroniRequests {
     }
   }
 
-  /** What a body stands for. */
+  /** The result of parsing a body. */
   public sealed interface Parsed {
-    /** To be given in this order. */
+    /** The commands to give, in this order. */
     record Good(List<Command> commands) implements Parsed {}
 
-    /** The code and the words for who asked. */
+    /** The status code and the message of a refusal. */
     record Bad(int code, String message) implements Parsed {}
   }
 
   /**
-   * Reads {@code body} as {@code node} is asked for it.
+   * Parses the body of a request that {@code node} has received.
    *
-   * @param by who asks, as the history is to have it
+   * @param by the caller's name for the history
    */
   public static Parsed parse(Verb verb, byte[] body, LocalNode node, String by) {
     return switch (JsonBody.parse(body)) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a person lets a node do, in Patroni's words. */
+/** Translates a node's tags into Patroni's names. */
 final class PatroniTags {
   private static final Map<String, String> WORDS =
       Map.of(
@@ -16,7 +16,7 @@ final class PatroniTags {
 
   private PatroniTags() {}
 
-  /** Left out where there is none, as Patroni does. */
+  /** Returns nothing if there is no tag, because Patroni then omits the field. */
   static Optional<SortedMap<String, Object>> of(Collection<String> tags, Optional<String> follows) {
     TreeMap<String, Object> words = new TreeMap<>();
     follows.ifPresent(node -> words.put("replicatefrom", node));

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The body of {@code GET /patroni} and of every health path, with Patroni's field names.
+ * The body of {@code GET /patroni} and of every health check, with Patroni's field names.
  *
- * <p>Positions are numbers here, as Patroni has them. What is not known is left out.
+ * <p>WAL positions are numbers, as in Patroni. Unknown values are omitted.
  *
- * @param syncStandby every acknowledged write is on this standby
- * @param quorumStandby writes wait for a number of standbys that this one is among
+ * @param syncStandby whether every acknowledged write is on this standby
+ * @param quorumStandby whether this standby is one of those from which commits need a quorum
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record PatroniView(
@@ -49,8 +49,8 @@ public record PatroniView(
     Product patroni,
     Build regent) {
   /**
-   * The release of Patroni whose paths and fields these are. Tools compare it to know what the
-   * fields mean, so it is a number of Patroni's.
+   * The release of Patroni whose API this follows. Tools compare it to learn what the fields mean,
+   * so it must be one of Patroni's version numbers.
    */
   public static final String SPOKEN = "4.1.0";
 
@@ -75,13 +75,13 @@ public record PatroniView(
       String state,
       @JsonProperty("sync_state") String syncState) {}
 
-  /** What answers, to tools that know Patroni. */
+  /** The product that tools for Patroni expect to see. */
   public record Product(String version, String scope, String name) {}
 
-  /** What really answers. */
+  /** The version of Regent that really answers. */
   public record Build(String version) {}
 
-  /** This node's body. */
+  /** Builds the body for this node. */
   public static PatroniView of(
       LocalNode node, String version, Optional<ServerInfo> server, Instant quorumAt) {
     Optional<ServerInfo> info = server.filter(_ -> node.isRunning());
@@ -126,7 +126,7 @@ public record PatroniView(
     };
   }
 
-  /** Left out when it is not so, as Patroni does. */
+  /** Omits a flag that is false, as Patroni does. */
   static Optional<Boolean> flag(boolean set) {
     return set ? Optional.of(true) : Optional.empty();
   }

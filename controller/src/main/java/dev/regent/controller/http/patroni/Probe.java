@@ -2,15 +2,15 @@ package dev.regent.controller.http.patroni;
 
 import java.util.Optional;
 
-/** Patroni's health paths; each is a question about the node that is asked. */
+/** Patroni's health checks. Each asks about the node that receives it. */
 public enum Probe {
-  /** The writable primary is here. */
+  /** This node is the writable primary. */
   PRIMARY,
-  /** A primary that follows another cluster: Regent has none. */
+  /** Patroni's leader of a standby cluster. This check never passes. */
   STANDBY_LEADER,
   REPLICA,
   READ_ONLY,
-  /** A member of S; Regent's synchronous commit is always by quorum, so {@code /quorum} too. */
+  /** This node is in S. Regent always uses quorum commit, so {@code /quorum} means the same. */
   SYNCHRONOUS,
   READ_ONLY_SYNC,
   ASYNCHRONOUS,
@@ -19,10 +19,10 @@ public enum Probe {
   READINESS,
   /** Regent's own path: the managed pooler on this node takes clients. */
   POOLER,
-  /** Information only: always passed. */
+  /** Gives information only, and always passes. */
   PATRONI;
 
-  /** The probe of a path without its leading slash. */
+  /** Returns the check for a path, which has no leading slash. */
   public static Optional<Probe> of(String path) {
     return switch (path) {
       case "", "primary", "read-write", "master", "leader" -> Optional.of(PRIMARY);

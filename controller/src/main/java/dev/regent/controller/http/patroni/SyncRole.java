@@ -1,17 +1,17 @@
 package dev.regent.controller.http.patroni;
 
 /**
- * What a standby is to the writes, in Patroni's words.
+ * A standby's part in synchronous replication, in Patroni's terms.
  *
- * <p>PostgreSQL always waits for a number of standbys out of a set here. When it waits for all of
- * them, each surely has every acknowledged write, as Patroni's synchronous standby has.
+ * <p>Under Regent, PostgreSQL always waits for a number of standbys out of a set. If it waits for
+ * all of them, each has every acknowledged write, like Patroni's synchronous standby.
  */
 public enum SyncRole {
-  /** Every acknowledged write is on its disk. */
+  /** Every acknowledged write is on this standby's disk. */
   SYNC_STANDBY("sync_standby"),
-  /** Every acknowledged write is on the disks of enough of its set, perhaps not on its own. */
+  /** Every acknowledged write is on enough standbys of its set, but perhaps not on this one. */
   QUORUM_STANDBY("quorum_standby"),
-  /** No write waits for it. */
+  /** No write waits for this standby. */
   REPLICA("replica");
 
   private final String word;

@@ -21,9 +21,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Takes fields out of a body and notes what is wrong with them, all of it, not only the first. */
+/** Reads the fields of a request body, and collects all their problems, not only the first. */
 public final class BodyFields {
-  /** Stands in for a node that is missing, so that the other fields are still looked at. */
+  /** Replaces a missing node, so that the other fields can still be checked. */
   private static final NodeId NOBODY = new NodeId("nobody");
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");
@@ -60,12 +60,12 @@ public final class BodyFields {
     return value.map(JsonNode::booleanValue).orElse(false);
   }
 
-  /** Absent leaves it as it is. */
+  /** Reads a flag whose absence means that the current value stays. */
   Optional<Boolean> optionalFlag(String name) {
     return field(name).isPresent() ? Optional.of(flag(name)) : Optional.empty();
   }
 
-  /** An object of texts; a number or a truth value is taken as it is written. */
+  /** Reads an object of strings. A number or a boolean is taken as its text. */
   SortedMap<String, String> texts(String name) {
     TreeMap<String, String> texts = new TreeMap<>();
     Optional<JsonNode> value = field(name);
@@ -87,7 +87,7 @@ public final class BodyFields {
     return texts;
   }
 
-  /** A list of texts. */
+  /** Reads a list of strings. */
   List<String> names(String name) {
     List<String> names = new ArrayList<>();
     field(name)
@@ -104,7 +104,7 @@ public final class BodyFields {
     return List.copyOf(names);
   }
 
-  /** Text of several lines; {@code null} is said on purpose, and stands for none. */
+  /** Reads a required text of several lines. An explicit {@code null} means no text. */
   Optional<String> lines(String name) {
     known.add(name);
     JsonNode value = body.get(name);
@@ -156,7 +156,7 @@ public final class BodyFields {
     return whole.map(JsonNode::intValue);
   }
 
-  /** A time from zero on. */
+  /** Reads a duration from zero to {@code longest}. */
   Optional<Duration> time(String name, Duration longest) {
     Optional<JsonNode> value = field(name);
     Optional<Duration> time =
@@ -183,13 +183,13 @@ public final class BodyFields {
         .orElse(Revision.NONE);
   }
 
-  /** Who asks; in the ledger for good. */
+  /** Returns the caller's name, which the ledger stores permanently. */
   public String by() {
     return caller.signed(
         text("by", BY, "a name of 1 to 100 characters on one line").orElse("an HTTP client"));
   }
 
-  /** What is wrong, unknown fields included; to be asked when all fields were taken. */
+  /** Returns all problems, including unknown fields. Call it after all fields have been read. */
   public List<String> problems() {
     List<String> all = new ArrayList<>(problems);
     body.fieldNames()

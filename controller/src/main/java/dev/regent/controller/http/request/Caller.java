@@ -4,21 +4,21 @@ import dev.regent.config.settings.AccessRole;
 import java.util.Optional;
 
 /**
- * Who asks.
+ * The sender of a request.
  *
- * @param role empty for somebody who is not known
- * @param proof by what it is known, as {@code the key of a}; empty where everybody may do
- *     everything
+ * @param role empty if the caller is not authenticated
+ * @param proof what authenticated the caller, such as {@code the key of a}; empty in an open
+ *     cluster
  */
 public record Caller(Optional<AccessRole> role, Optional<String> proof) {
   public static final Caller NOBODY = new Caller(Optional.empty(), Optional.empty());
 
-  /** Whether that is enough for what asks for {@code needed}; empty asks for nothing. */
+  /** Returns whether the caller has at least the role {@code needed}. Empty requires no role. */
   public boolean may(Optional<AccessRole> needed) {
     return needed.isEmpty() || role.filter(own -> own.compareTo(needed.get()) >= 0).isPresent();
   }
 
-  /** The name for the history: what the caller says of itself, and what is proven. */
+  /** Returns the name for the history: the one that the caller gives, followed by its proof. */
   public String signed(String by) {
     return proof.map(with -> "%s, with %s".formatted(by, with)).orElse(by);
   }

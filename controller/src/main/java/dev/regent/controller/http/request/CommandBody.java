@@ -12,20 +12,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the body of a command; a field that is not known is refused, not ignored. */
+/** Parses the body of a command. An unknown field is refused, not ignored. */
 public final class CommandBody {
   private CommandBody() {}
 
   /** A command, or everything that is wrong with the body. */
   public sealed interface Parsed {
-    /** Well formed; whether it can be carried out is the leader's to say. */
+    /** The command is well formed. The leader decides whether it can be carried out. */
     record Good(Command command) implements Parsed {}
 
     /** One sentence for each problem. */
     record Bad(List<String> problems) implements Parsed {}
   }
 
-  /** The commands by their path. */
+  /** The commands, each with its path. */
   public enum Verb {
     SWITCHOVER("switchover"),
     FAILOVER("failover"),
@@ -74,7 +74,7 @@ public final class CommandBody {
     }
   }
 
-  /** {@code caller} is in the command with what it is known by. */
+  /** Parses a body. The command records the caller's name and how the caller was authenticated. */
   public static Parsed parse(Verb verb, byte[] body, Caller caller) {
     return switch (JsonBody.parse(body)) {
       case JsonBody.Valid(var fields) -> read(verb, new BodyFields(fields, caller));

@@ -12,15 +12,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of the page, as it is in the jar.
+ * A file of the live page, read from the jar.
  *
- * @param content never changed
+ * @param content must not be modified
  */
-@SuppressWarnings("ArrayRecordComponent") // Handed on as it is, and never compared.
+@SuppressWarnings("ArrayRecordComponent") // It is only passed on, and never compared.
 public record PageFile(ContentType type, byte[] content) {
   private static final String INDEX = "index.html";
 
-  /** What is served, by its ending; nothing else of this package is. */
+  /** The content types by file extension. No other file of this package is served. */
   private static final Map<String, ContentType> TYPES =
       Map.of(
           "html", ContentTypes.TEXT_HTML_UTF8,
@@ -33,7 +33,7 @@ public record PageFile(ContentType type, byte[] content) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]+\\.([a-z0-9]+)");
   private static final Map<String, PageFile> READ = new ConcurrentHashMap<>();
 
-  /** The file of that name; the page itself has the empty one. */
+  /** Returns the file with this name. The empty name stands for the page itself. */
   public static Optional<PageFile> of(String name) {
     String file = name.isEmpty() ? INDEX : name;
     Matcher parts = NAME.matcher(file);
@@ -42,7 +42,7 @@ public record PageFile(ContentType type, byte[] content) {
         : Optional.empty();
   }
 
-  /** Only what is there is kept, so that nobody fills the memory with names. */
+  /** Caches only files that exist, so that requests for other names cannot fill the memory. */
   private static Optional<PageFile> kept(String file, ContentType type) {
     PageFile known = READ.get(file);
     Optional<PageFile> found =

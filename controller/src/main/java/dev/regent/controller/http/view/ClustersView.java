@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The body of {@code GET /api/v1/cells}. It is read from metrics, which a secured cell tells too.
+ * The body of {@code GET /api/v1/cells}. It is built from the nodes' metrics, which even a secured
+ * cluster serves without credentials.
  */
 public record ClustersView(List<Row> cells) {
   private static final Pattern FLAG =
@@ -27,12 +28,12 @@ public record ClustersView(List<Row> cells) {
               + "member=\"\\2\",code=\"([^\"]+)\"} 1$");
 
   /**
-   * A database of a cell, or a cell of which nothing is known.
+   * One database of a cluster, or a cluster about which nothing is known.
    *
    * @param state no-answer, no-majority, no-primary, hindered, paused, not-redundant or redundant
-   * @param primary the node that says of itself that it takes writes
-   * @param page of a node that answered
-   * @param silent addresses that did not
+   * @param primary the node that reports itself as the writable primary
+   * @param page the address of the live page on a node that answered
+   * @param silent the addresses that did not answer
    */
   public record Row(
       String cell,
@@ -49,7 +50,7 @@ public record ClustersView(List<Row> cells) {
     return FLAG.matcher(line).matches();
   }
 
-  /** The rows of a cell, by what those of its nodes said that answered. */
+  /** Returns the rows of a cluster, from the metrics of those of its nodes that answered. */
   public static List<Row> rows(OtherCluster cell, Map<Endpoint, String> metrics) {
     List<Flag> flags =
         cell.nodes().stream()

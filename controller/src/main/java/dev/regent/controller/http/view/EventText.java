@@ -5,7 +5,7 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
 
-/** What a ledger event says to people; the components are those of {@link HistoryView}'s entry. */
+/** The description of a ledger event. Its components are those of a {@link HistoryView} entry. */
 public record EventText(
     String event, Optional<NodeId> node, Optional<String> reason, String why, String details) {
 

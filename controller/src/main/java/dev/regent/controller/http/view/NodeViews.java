@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The nodes of a database as the reports that a voter heard show them. */
+/** Describes the nodes of a database, from the reports that a voter has received. */
 public final class NodeViews {
   private final VoterState voter;
   private final MonotonicTime now;
@@ -33,7 +33,7 @@ public final class NodeViews {
     this.now = now;
   }
 
-  /** Data nodes and witnesses, by name. */
+  /** Returns the data nodes and the witnesses, sorted by name. */
   static List<NodeView> of(VoterState voter, MonotonicTime now) {
     NodeViews views = new NodeViews(voter, now);
     TreeSet<NodeId> nodes = new TreeSet<>(voter.setup().order());
@@ -140,7 +140,7 @@ public final class NodeViews {
     return voter.replica().state().map(state -> state.tags(node)).orElse(NodeTags.NONE);
   }
 
-  /** As the command line and the API name them. */
+  /** Returns the tags under the names that the command line and the API use. */
   public static List<String> tags(NodeTags tags) {
     return Stream.of(
             tags.neverPrimary() ? "never-primary" : "",

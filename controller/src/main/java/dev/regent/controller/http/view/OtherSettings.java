@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a node's file says something else than what the ledger has in force. */
+/** Finds the settings in a node's file that differ from those that the ledger has in force. */
 final class OtherSettings {
   private OtherSettings() {}
 

@@ -10,12 +10,12 @@ import dev.regent.protocol.state.Phase;
 import java.util.Optional;
 
 /**
- * A phase in the API's words.
+ * A phase as the API describes it.
  *
  * @param primary the node that the ledger names as the primary now
  * @param target the node that is to become primary
  * @param reason why the last primary was revoked
- * @param text one sentence
+ * @param text a description in one sentence
  */
 public record PhaseView(
     String name,
@@ -25,11 +25,11 @@ public record PhaseView(
     Optional<String> reason,
     String text) {
 
-  /** What differs from phase to phase. */
+  /** The fields that depend on the kind of phase. */
   private record Roles(
       String name, Optional<NodeId> primary, Optional<NodeId> target, String text) {}
 
-  /** The words for {@code phase}. */
+  /** Describes {@code phase}. */
   public static PhaseView of(Phase phase) {
     Roles roles = roles(phase);
     Optional<Phase.Revoked> revoked =

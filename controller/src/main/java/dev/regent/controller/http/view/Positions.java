@@ -11,13 +11,13 @@ import dev.regent.protocol.state.DatabaseState;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** How far nodes are, and how far behind. */
+/** Computes the nodes' WAL positions and their replication lag. */
 public final class Positions {
   private Positions() {}
 
   /**
-   * The position that lag counts from: the primary's, else the highest that any node reported;
-   * empty when nobody reported one.
+   * Returns the position from which lag is measured: the primary's, or else the highest that any
+   * node has reported. It is empty if no position is known.
    */
   public static Optional<Lsn> reference(VoterState voter) {
     return voter
@@ -31,7 +31,7 @@ public final class Positions {
         .map(WalPosition::lsn);
   }
 
-  /** The node that the ledger names as the primary. */
+  /** Returns the node that the ledger names as the primary. */
   public static Optional<NodeId> primaryOf(DatabaseState state) {
     return PhaseView.of(state.phase()).primary();
   }
@@ -47,12 +47,12 @@ public final class Positions {
     return !position.equals(WalPosition.NONE);
   }
 
-  /** Bytes that are not on the node yet; never negative. */
+  /** Returns the bytes that the node has not received yet, which is never negative. */
   public static Optional<Long> lagBytes(Optional<Lsn> reference, PostgresView postgres) {
     return behind(reference, postgres.rank().lsn());
   }
 
-  /** Bytes that the node has not replayed yet; never negative. */
+  /** Returns the bytes that the node has not replayed yet, which is never negative. */
   public static Optional<Long> replayLagBytes(Optional<Lsn> reference, PostgresView postgres) {
     return behind(reference, postgres.replayed());
   }

@@ -11,11 +11,14 @@ import dev.regent.protocol.journal.Entry;
 import java.util.List;
 import java.util.Optional;
 
-/** A failover that a person alone can end: whoever is left may lack acknowledged writes. */
+/**
+ * Detects a failover that only an operator can finish, because the remaining standbys may lack
+ * acknowledged writes.
+ */
 final class PossibleDataLoss {
   private PossibleDataLoss() {}
 
-  /** Who is left. Every voter can tell, since agents report to all. */
+  /** Returns those standbys. Any voter can find them, because agents report to all voters. */
   static List<NodeId> survivors(VoterState voter, MonotonicTime now) {
     return voter
         .replica()
@@ -38,7 +41,7 @@ final class PossibleDataLoss {
         now);
   }
 
-  /** What is wrong and what to do; empty when nobody has to choose. */
+  /** Says what is wrong and what to do, or returns nothing if no operator has to decide. */
   static Optional<String> problem(VoterState voter, List<NodeId> survivors) {
     if (survivors.isEmpty()) {
       return Optional.empty();

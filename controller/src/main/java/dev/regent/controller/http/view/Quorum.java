@@ -11,16 +11,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Whether a voter takes part in a majority, as far as it can know by itself.
+ * Whether a voter is part of a majority, as far as it can tell by itself.
  *
- * <p>A leader that lost its majority stops beating after one election timeout, so a follower's
- * "yes" is at most two election timeouts old.
+ * <p>A leader that has lost its majority stops sending heartbeats after one election timeout, so a
+ * follower's positive answer is at most two election timeouts out of date.
  *
- * @param reason one sentence, for a yes too
+ * @param reason one sentence that explains the answer, whether it is yes or no
  */
 public record Quorum(boolean held, String reason) {
 
-  /** Judges by what {@code voter} was told until {@code now}. */
+  /** Judges by what {@code voter} has heard up to {@code now}. */
   public static Quorum of(VoterState voter, MonotonicTime now) {
     if (!voter.replica().isFormed()) {
       return new Quorum(false, unformed(voter, now));

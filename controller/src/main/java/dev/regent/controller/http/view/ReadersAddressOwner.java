@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The node that has the addresses for readers: the first standby that serves them, or the primary
- * where none does.
+ * Chooses the node that holds the addresses for readers: the first standby that serves readers, or
+ * the primary if there is none.
  *
- * <p>Every node finds it by itself in the reports that all of them hear, so two may differ for a
- * moment. Whoever is in no majority has it no more: what it reads there would grow old.
+ * <p>Each node derives the choice from the reports that all nodes receive, so two nodes may
+ * disagree for a moment. A node without a majority gives the addresses up, because its data would
+ * become stale.
  */
 public final class ReadersAddressOwner {
   private ReadersAddressOwner() {}
 
-  /** By what {@code voter} was told until {@code now}. */
+  /** Chooses by what {@code voter} has heard up to {@code now}. */
   public static Optional<NodeId> of(VoterState voter, MonotonicTime now) {
     return of(Quorum.of(voter, now), NodeViews.of(voter, now)).map(NodeId::new);
   }

@@ -18,10 +18,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether one more failure of any node would be survived with a writable primary: one primary that
- * serves, every other data node streams from it, in the synchronous modes each is a member of S
- * with as many confirmations as wanted (I8), and every voter can be counted on: with one that is
- * silent, the next loss leaves no majority.
+ * Checks whether the cluster would still have a writable primary after the failure of any one node.
+ *
+ * <p>That requires a serving primary from which every other data node streams. In the synchronous
+ * modes, each standby must be in S, and commits must wait for the wanted number of them (I8). Every
+ * voter must be available too, because with a silent one the next loss may leave no majority.
  */
 final class Redundancy {
   private Redundancy() {}
@@ -93,7 +94,7 @@ final class Redundancy {
         : Optional.of("no other node may become the primary");
   }
 
-  /** Then its agent's silence is said already. */
+  /** Returns whether the node is a silent data node, which has been reported already. */
   private static boolean isSilent(List<NodeView> nodes, NodeId node) {
     return nodes.stream()
         .anyMatch(one ->
@@ -183,8 +184,9 @@ final class Redundancy {
   }
 
   /**
-   * From the primary, or from whom it is to follow. A delayed one asks for more WAL only when it
-   * has applied what it has; nobody counts on it meanwhile.
+   * Returns whether a standby streams from the primary or from its configured upstream. A delayed
+   * standby always passes: it asks for more WAL only after applying what it has, and no commit
+   * depends on it.
    */
   private static boolean isFollowing(NodeView node, String primary) {
     boolean streams =
@@ -194,7 +196,7 @@ final class Redundancy {
     return streams || node.delayMs().isPresent();
   }
 
-  /** Where no write waits for it, a standby that is far behind takes over only if a person says. */
+  /** In asynchronous mode, a standby beyond max-lag takes over only on an operator's command. */
   private static Optional<String> ofLag(VoterState voter, NodeView node, DatabaseState state) {
     long most = voter.setup().database().maxLagBytes();
     return node.lagBytes()

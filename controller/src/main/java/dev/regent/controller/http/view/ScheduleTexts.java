@@ -11,7 +11,7 @@ import dev.regent.protocol.text.MessageText;
 import java.util.List;
 import java.util.Optional;
 
-/** Scheduled commands in words. */
+/** Describes scheduled commands. */
 public final class ScheduleTexts {
   private ScheduleTexts() {}
 
@@ -36,7 +36,7 @@ public final class ScheduleTexts {
     };
   }
 
-  /** Those that have not been given yet, the next first. */
+  /** Returns the commands that have not been carried out yet, the earliest first. */
   static List<StatusView.ScheduledView> waiting(Entry entry) {
     return entry.waiting().stream()
         .map(one ->
@@ -49,7 +49,7 @@ public final class ScheduleTexts {
         .toList();
   }
 
-  /** As in the API and on the command line. */
+  /** Returns the command's name in the API and on the command line. */
   private static String verb(Command command) {
     return switch (command) {
       case OrderCommand.Signed signed -> verb(signed.change());

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 /**
  * PostgreSQL's settings for all data nodes, as this node's replica has them.
  *
- * @param revision the entry that changed them last; null when there never was one
- * @param accessRules lines as in pg_hba.conf; null when each node's own file counts
+ * @param revision the entry that last changed them; null if they have never been changed
+ * @param accessRules the lines of pg_hba.conf; null if each node uses its own file
  */
 public record SettingsView(
     String answeredBy,
@@ -20,10 +20,10 @@ public record SettingsView(
     Optional<String> revision,
     SortedMap<String, String> parameters,
     Optional<String> accessRules) {
-  /** Where they are read, and changed by {@code POST}. */
+  /** The paths at which the settings are read, and are changed with {@code POST}. */
   public static final List<String> PATHS = List.of("settings", "access-rules");
 
-  /** As {@code voter} knows them. */
+  /** Returns the settings as {@code voter} knows them. */
   public static SettingsView of(VoterState voter) {
     Optional<ServerSettings> settings =
         voter.replica().state().flatMap(DatabaseState::serverSettings);

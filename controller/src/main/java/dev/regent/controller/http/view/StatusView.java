@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The body of {@code GET /api/v1/databases/NAME}. Documented in docs/http-api.md: a field keeps its
- * name and meaning, new ones may be added.
+ * The body of {@code GET /api/v1/databases/NAME}, which docs/http-api.md documents. Fields may be
+ * added, but an existing one keeps its name and meaning.
  *
- * <p>Positions are PostgreSQL's text form, durations milliseconds; what is not known is null.
+ * <p>WAL positions are in PostgreSQL's text form, durations are in milliseconds, and unknown values
+ * are null.
  *
- * @param answeredBy the node whose replica this is
+ * @param answeredBy the node whose replica gave this status
  * @param revision the newest entry that this replica accepted, {@code term.index}
- * @param timeline of the last promotion
- * @param mayLackWrites standbys that a failover promotes only if somebody accepts the loss
+ * @param timeline the timeline of the last promotion
+ * @param mayLackWrites the standbys that a failover promotes only if an operator accepts data loss
  * @param upstream the other site's primary, while this site follows it
  * @param backups null until backups are set up
  * @param pooler null unless the managed pooler is enabled
@@ -96,18 +97,19 @@ public record StatusView(
   /** What the coordinator waits for, as a code and as a sentence; null on other nodes. */
   public record Waiting(Optional<String> waitingFor, Optional<String> waitingForText) {}
 
-  /** The address for readers, and the node that is to have it. */
+  /** The address for readers, and the node that should hold it. */
   public record Readers(Optional<String> readersVip, Optional<String> readersAt) {}
 
-  /** A command that waits for its time; {@code node} is whom it names. */
+  /** A scheduled command. The {@code node} is the one that the command names. */
   public record ScheduledView(
       String operation, String at, String command, Optional<String> node, String by) {}
 
   /**
-   * S, k and the rule that PostgreSQL runs (S1).
+   * The synchronous set S, the number k, and the rule that PostgreSQL uses (S1).
    *
-   * @param wantedConfirmations k of the settings, or as ordered since
-   * @param planned the tightening under way
+   * @param wantedConfirmations the k in the configuration, or the one that an operator has ordered
+   *     since
+   * @param planned the tightening that is under way
    * @param orderedMode the mode that was ordered, until it is in force
    */
   public record SyncView(
@@ -118,24 +120,28 @@ public record StatusView(
       Optional<PlannedSync> planned,
       Optional<String> orderedMode) {}
 
-  /** A tightening under way: the promise it leads to. */
+  /** The synchronous set to which a tightening leads. */
   public record PlannedSync(List<String> members, int confirmations) {}
 
   /**
-   * A node and its last report. The fields after {@code reportFresh} are what it said then.
+   * A node and its last report. What the node says about itself may be as old as that report.
    *
-   * @param role primary, standby or witness, by the ledger
-   * @param reportFresh younger than the suspect time
-   * @param postgres absent, stopped, dying, starting, standby, primary, unresponsive or unknown
-   * @param lagBytes what it has not received; {@code replayLagBytes}: not replayed
-   * @param backlogBytes what it has received and not replayed
-   * @param backlogMs how long it takes to replay that, at the pace seen; null when it has none
-   * @param priority who is taken first of those that are equally far; null for a witness
-   * @param tags what a person said of it: never-primary, never-synchronous, no-readers,
-   *     maintenance, follows NODE, delay TIME
-   * @param follows the standby that it is to stream from; null for the primary
-   * @param delayMs how late it is to apply WAL; null for at once
-   * @param task restart, copy or reload, until its agent has done it
+   * @param role primary, standby or witness, according to the ledger
+   * @param reportFresh whether the report is recent enough to describe the present
+   * @param postgres absent, stopped, dying, starting, standby, primary, stalled, unresponsive or
+   *     unknown
+   * @param lagBytes the bytes that it has not received; {@code replayLagBytes} counts those that it
+   *     has not replayed
+   * @param backlogBytes the bytes that it has received but not replayed
+   * @param backlogMs the time to replay the backlog at the recent rate; null if that rate is
+   *     unknown
+   * @param priority decides between candidates that have the same WAL position; null for a witness
+   * @param tags the operator's tags: never-primary, never-synchronous, no-readers, maintenance,
+   *     follows NODE and delay TIME
+   * @param follows the standby that it should stream from; null if it should stream from the
+   *     primary
+   * @param delayMs its apply delay; null if it has none
+   * @param task the pending task, such as restart, copy or reload
    */
   public record NodeView(
       String node,
@@ -175,16 +181,17 @@ public record StatusView(
   /** A copy of the database that is being made on a node; the total is an estimate. */
   public record CopyView(long doneBytes, long totalBytes, int percent, Optional<Long> leftMs) {}
 
-  /** What keeps an agent from doing its instruction. */
+  /** What keeps an agent from carrying out its Instruction. */
   public record ProblemView(String revision, String code, String message, boolean retry) {}
 
-  /** What a person should mend on a node though nothing failed yet. */
+  /** What the operator should fix on a node, although nothing has failed yet. */
   public record WarningView(String code, String message) {}
 
   /**
-   * A voter as this node knows it. A leader knows all; others know themselves and the leader.
+   * A voter as this node knows it. The leader knows all voters, and any other node knows only
+   * itself and the leader.
    *
-   * @param contactAgeMs since the last sign of life that counts for leadership
+   * @param contactAgeMs the time since the last contact that counts for the leadership
    * @param acceptedRevision the newest entry that it is known to have accepted
    */
   public record VoterView(
@@ -196,10 +203,10 @@ public record StatusView(
       Optional<SlotView> slot) {}
 
   /**
-   * A voter's lease slot by its own clock, as of {@code ageMs} ago.
+   * A voter's lease slot, as that voter's clock showed it {@code ageMs} ago.
    *
-   * @param remainingMs until it runs out; 0 when free
-   * @param silentMs since the last renewal of the watched token
+   * @param remainingMs the time until the slot expires; 0 if it is free
+   * @param silentMs the time since the last renewal of the watched token
    * @param opinion whether the voter may say that the primary is silent (V3)
    */
   public record SlotView(

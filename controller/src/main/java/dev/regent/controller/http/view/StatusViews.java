@@ -209,14 +209,14 @@ public final class StatusViews {
         orderedMode(state));
   }
 
-  /** The mode that was ordered and is not in force yet (M12). */
+  /** Returns the mode that has been ordered but is not in force yet (M12). */
   private static Optional<String> orderedMode(Optional<DatabaseState> state) {
     return state
         .filter(one -> one.wantedMode() != one.mode())
         .map(one -> Words.of(one.wantedMode()));
   }
 
-  /** As in {@code synchronous_standby_names}; empty means asynchronous. */
+  /** Formats the rule as in {@code synchronous_standby_names}, where empty means asynchronous. */
   public static String rule(SyncRule rule) {
     if (rule.required() == 0) {
       return "";
@@ -254,7 +254,7 @@ public final class StatusViews {
                 + " library, so a failover can lose a canceled commit; upgrade that node");
   }
 
-  /** While voters come and go one by one that is so for a while. */
+  /** Warns of an even number of voters, except while they are being changed one at a time. */
   private static Optional<String> oddVoters(VoterState voter) {
     return voter
         .replica()

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The body of {@code GET /api/v1/databases}: all databases of the cell, in short.
+ * The body of {@code GET /api/v1/databases}: a summary of all databases of the cluster.
  *
  * @param version the release that the answering node runs
  * @param nodes the address at which each node answers HTTP
@@ -25,7 +25,9 @@ public record SummaryView(
       boolean redundant,
       boolean paused) {}
 
-  /** A database whose replica is down here: {@code phase} is unknown. */
+  /**
+   * Returns the line of a database whose voter is down on this node, so that its phase is unknown.
+   */
   public static Line down(String name, String reason) {
     return new Line(
         name,
@@ -39,7 +41,7 @@ public record SummaryView(
         false);
   }
 
-  /** The line of a database. */
+  /** Summarizes the status of a database. */
   public static Line line(StatusView status) {
     return new Line(
         status.name(),

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The voters as one of them knows them. */
+/** Describes the voters as one of them knows them. */
 final class VoterViews {
   private final VoterState voter;
   private final MonotonicTime now;
@@ -21,7 +21,7 @@ final class VoterViews {
     this.now = now;
   }
 
-  /** In the order in which they stand for leader. */
+  /** Returns the voters in the order in which they stand for election. */
   static List<VoterView> of(VoterState voter, MonotonicTime now) {
     VoterViews views = new VoterViews(voter, now);
     return voter.setup().order().stream().map(views::of).toList();

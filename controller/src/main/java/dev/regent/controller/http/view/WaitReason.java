@@ -13,11 +13,11 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.NodeReport;
 import java.util.Optional;
 
-/** Why a leader does nothing at the moment: its own decision, asked once more for people. */
+/** Explains why the leader is taking no action, by running its decision again for the status. */
 final class WaitReason {
   private WaitReason() {}
 
-  /** Empty when it is not the leader, or about to do something. */
+  /** Returns nothing if this voter is not the leader, or is about to act. */
   static Optional<Reason> of(VoterState voter, MonotonicTime now) {
     if (!(voter.leadership() instanceof Leadership.Leading leading)
         || !leading.active()
@@ -29,7 +29,7 @@ final class WaitReason {
         : Optional.empty();
   }
 
-  /** The reason as a sentence; how long a promotion takes is told as far as it is known. */
+  /** Returns the reason as a sentence, with the expected time of a promotion if that is known. */
   static String text(Reason reason, VoterState voter, MonotonicTime now) {
     if (reason == Reason.PAUSED && voter.leadership() instanceof Leadership.Leading leading) {
       return text(reason) + "; " + CommandRules.advice(voter.roleView(leading, now)).resume();

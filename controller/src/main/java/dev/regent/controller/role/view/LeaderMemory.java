@@ -14,16 +14,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a leader remembers while it leads, and forgets with its term. Nothing here is needed for
- * safety: a new leader starts with none of it (R2).
+ * What a leader remembers during its term. Nothing here is needed for safety, and a new leader
+ * starts without it (R2).
  *
  * @param leadingSince when the term was won
  * @param committedAt when the newest entry was committed
  * @param phaseSince when the newest change of phase was committed
- * @param round the report requests under way (S2)
+ * @param round the round of report requests that is under way (S2)
  * @param standbys how well each standby keeps up
- * @param judged the look at a primary that they were last judged by
- * @param touchedAt when the primary's agent last heard this leader, by its own word (R7)
+ * @param judged the probe of the primary by which the standbys were last judged
+ * @param touchedAt when the primary's agent last heard this leader, according to its reports (R7)
  * @param transfers when large settings were last sent (M18)
  */
 public record LeaderMemory(

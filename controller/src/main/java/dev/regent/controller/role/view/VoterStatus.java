@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * What a voter keeps for its status and for its high-water mark. No role depends on it.
  *
- * @param committed the highest entry that it knows to be committed
- * @param warnings what a person should mend here; one of a code
- * @param voters what its leader last said of all voters
+ * @param committed the highest entry that the voter knows to be committed
+ * @param warnings what the operator should fix on this node, with at most one warning for each code
+ * @param voters the voters' health, as the leader last reported it
  * @param leaderFormat the newest format that its leader reads, if the leader said so (M17)
  */
 public record VoterStatus(

@@ -27,7 +27,7 @@ import dev.regent.protocol.text.DurationFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says in plain words what happened and why. */
+/** Describes what a ledger event did and why, for the history. */
 final class EventTexts {
   private EventTexts() {}
 

@@ -6,10 +6,13 @@ import java.util.Optional;
 /**
  * The body of {@code GET /api/v1/databases/NAME/history}, newest first.
  *
- * @param entries of the answering node's replica: the newest may not be committed yet
- * @param cell what the transitions happened in
- * @param missing this node was down when older entries were made: ask another one for them
- * @param next the entry before the last one here, to go on from; null after the very first
+ * @param entries the entries of the answering node's replica, of which the newest may not be
+ *     committed yet
+ * @param cell the cluster in which the events happened
+ * @param missing whether this node lacks the older entries because it was down; another node may
+ *     have them
+ * @param next the revision before the oldest entry here, from which a client can continue; null
+ *     after the first entry of all
  */
 public record HistoryView(
     String name,
@@ -22,11 +25,11 @@ public record HistoryView(
     List<EntryView> entries) {
 
   /**
-   * As much of the settings as it takes to replay a history; as they are now.
+   * The current values of the settings that are needed to replay a history.
    *
-   * @param mode of protection, as {@code availability}
-   * @param confirmations how many standbys are to confirm a commit in the synchronous modes
-   * @param suspectTimeMs silence after which a voter suspects the primary
+   * @param mode the replication mode, such as {@code availability}
+   * @param confirmations how many standbys should confirm each commit in the synchronous modes
+   * @param suspectTimeMs how long the primary must be silent before a voter suspects it
    */
   public record CellView(
       List<String> dataNodes,
@@ -36,15 +39,15 @@ public record HistoryView(
       long suspectTimeMs) {}
 
   /**
-   * One transition.
+   * One entry of the history.
    *
-   * @param event the name of the event, as {@code primary-revoked}
-   * @param node whom it concerns
-   * @param reason the reason's name, for events that have several
-   * @param why one sentence
+   * @param event the name of the event, such as {@code primary-revoked}
+   * @param node the node that the event concerns
+   * @param reason the name of the reason, for an event that can have several
+   * @param why the cause, in one sentence
    * @param details what changed, in plain words
-   * @param at ISO 8601, UTC
-   * @param phase the phase that it led to
+   * @param at the time in ISO 8601 and UTC
+   * @param phase the phase after the event
    */
   public record EntryView(
       String revision,

@@ -42,7 +42,7 @@ public final class HistoryViews {
         setup.lease().suspectTime().toMillis());
   }
 
-  /** What the history would say of an event that may come next. */
+  /** Returns what the history would say about an event if it came next. */
   public static EntryView planned(Entry now, LedgerEvent next) {
     return entry(
         new Entry(
@@ -55,7 +55,7 @@ public final class HistoryViews {
             Optional.empty()));
   }
 
-  /** One entry, as people read it. */
+  /** Describes one entry. */
   public static EntryView entry(Entry entry) {
     EventText text = EventTexts.of(entry);
     return new EntryView(

@@ -11,7 +11,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Says in plain words who came, who went and who votes. */
+/** Describes the events that change the members, their votes, their tags and their tasks. */
 final class MemberTexts {
   private static final String NO_LONGER_COUNTS = "no longer counts toward a majority";
 

@@ -6,21 +6,21 @@ import dev.regent.protocol.DatabaseName;
 import java.util.List;
 
 /**
- * The body of {@code GET /api/v1/databases/NAME/milestones}, oldest first: what the answering node
- * itself did for the last changes of the primary, since its daemon started.
+ * The body of {@code GET /api/v1/databases/NAME/milestones}. It lists the answering node's own
+ * steps in the changes of the primary since its daemon started, oldest first.
  */
 public record MilestonesView(String name, String answeredBy, List<Line> milestones) {
 
   /**
    * One milestone.
    *
-   * @param milestone its name, as {@code left-recovery}
+   * @param milestone its name, such as {@code left-recovery}
    * @param about the revision of the entry, or of the grant, that it belongs to
-   * @param at ISO 8601, UTC, by the wall clock of the answering node
+   * @param at the time in ISO 8601 and UTC, on the answering node's wall clock
    */
   public record Line(String milestone, String about, String at) {}
 
-  /** What is kept of a database. */
+  /** Builds the body from the recorded milestones of a database. */
   public static MilestonesView of(
       DatabaseName database, String self, List<Milestones.Reached> reached) {
     return new MilestonesView(

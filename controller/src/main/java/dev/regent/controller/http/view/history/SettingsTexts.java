@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Says in plain words how PostgreSQL's settings changed. */
+/** Describes the events that change PostgreSQL's settings. */
 final class SettingsTexts {
   /** One command can change a thousand settings, and every reader gets the entry's text. */
   private static final int MAX_CHARACTERS = 10_000;

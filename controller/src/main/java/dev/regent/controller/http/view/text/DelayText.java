@@ -6,11 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A time as people order it and read it again: {@code 45s}, {@code 90m}, {@code 1h}. */
+/** Parses and formats durations in a short form, such as {@code 45s}, {@code 90m} or {@code 1h}. */
 public final class DelayText {
   public static final String ALLOWED = "a time as 45s, 30m or 1h, or 0";
 
-  /** From the longest on. */
+  /** The units, longest first. */
   private enum Unit {
     D(Duration.ofDays(1)),
     H(Duration.ofHours(1)),
@@ -27,13 +27,13 @@ public final class DelayText {
 
   private DelayText() {}
 
-  /** Seconds where there is no unit; empty when it is no time. */
+  /** Parses a duration, in which a bare number means seconds. Returns nothing for other text. */
   public static Optional<Duration> parse(String text) {
     return DurationText.parse(text, ChronoUnit.SECONDS)
         .map(time -> time.truncatedTo(ChronoUnit.MILLIS));
   }
 
-  /** In the longest unit of which it is a whole number. */
+  /** Formats a duration in the longest unit that needs no fraction. */
   public static String of(Duration time) {
     for (Unit unit : Unit.values()) {
       if (time.toMillis() % unit.length.toMillis() == 0) {

@@ -4,7 +4,7 @@ import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.event.SyncReason;
 
-/** The reasons of role transitions as sentences. */
+/** The reasons for role transitions, as sentences. */
 public final class EventReasons {
   private EventReasons() {}
 

@@ -17,7 +17,7 @@ public final class Words {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** {@code a, b, c}, or "nobody". */
+  /** Returns the values as in {@code a, b, c}, or "nobody" if there are none. */
   public static String list(Collection<?> values) {
     return values.isEmpty()
         ? "nobody"
