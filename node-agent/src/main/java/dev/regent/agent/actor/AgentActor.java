@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The shell of one data node's agent: reads the clock, lets the core decide, carries out what it
- * says. It decides nothing itself.
+ * The actor around one data node's agent. It reads the clock, passes inputs to the pure core and
+ * carries out the resulting effects. It makes no decisions itself.
  *
- * <p><b>Failure modes.</b> When the guard is lost the daemon is told to end. An exception that
- * nobody foresaw stops the actor; the guard then ends the lease in time (H3), and the daemon ends.
+ * <p>If the guard is lost, the daemon is told to exit. An unexpected exception stops the actor; the
+ * daemon then exits, and the guard enforces the lease's deadline (H3).
  */
 public final class AgentActor {
   private static final Duration QUICK_PROBE = Duration.ofMillis(10);
@@ -50,7 +50,7 @@ public final class AgentActor {
     this.state = Agent.initial(ports.setup(), takeOver(ports), ports.clock().get());
   }
 
-  /** The agent of {@code ports.setup()}. */
+  /** Creates the actor for the agent that {@code ports.setup()} describes. */
   public static Behavior<AgentCommand> create(AgentPorts ports) {
     return Behaviors.setup(
         context -> Behaviors.withTimers(timers -> new AgentActor(context, timers, ports).start()));

@@ -6,26 +6,26 @@ import dev.regent.agent.holder.AgentInput;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Envelope;
 
-/** What an {@link AgentActor} is told; never leaves the process. */
+/** A message to an {@link AgentActor}. It never leaves the process. */
 public sealed interface AgentCommand {
-  /** An envelope for this agent arrived. */
+  /** An envelope for this agent has arrived. */
   record Delivered(Envelope envelope) implements AgentCommand {}
 
-  /** Something happened to the agent. */
+  /** An input for the agent's core. */
   record Input(AgentInput input) implements AgentCommand {}
 
-  /** The time that the agent asked for has come. */
+  /** The wake-up time that the agent requested has come. */
   record Wake() implements AgentCommand {}
 
-  /** PostgreSQL may have changed, or a beat has passed: look at it. */
+  /** Requests a probe of PostgreSQL, periodically or because its state may have changed. */
   record LookNow() implements AgentCommand {}
 
-  /** A look ended. */
+  /** A probe has ended. */
   record Looked(Observation observation, MonotonicTime begun) implements AgentCommand {}
 
   /** The daemon is about to stop PostgreSQL: cancel the running job and start no other. */
   record SuspendJobs(Runnable done) implements AgentCommand {}
 
-  /** A job ended. */
+  /** A job has ended. */
   record JobEnded(long number, JobResult result) implements AgentCommand {}
 }

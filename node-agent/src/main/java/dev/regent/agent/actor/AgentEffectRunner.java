@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out an agent's effects: what is quick at once, what blocks on workers. */
+/** Carries out an agent's effects. Quick ones run at once, and blocking ones run on workers. */
 final class AgentEffectRunner {
   private static final Logger LOG = LoggerFactory.getLogger("dev.regent.agent");
 
@@ -38,10 +38,10 @@ final class AgentEffectRunner {
   private final AgentPorts ports;
   private final Map<Long, Workers.Running> jobs = new TreeMap<>();
 
-  /** VIP orders keep their order, and wait for no kill. */
+  /** Runs changes to the VIP in order, without waiting for a kill. */
   private final Executor vip;
 
-  /** The disk that orders are kept on may stall; a renewal does not wait for it. */
+  /** Stores Instructions in the background, so that a stalled disk cannot delay a renewal. */
   private final Executor orders;
 
   private final AtomicReference<Optional<Instruction>> toKeep =
@@ -120,7 +120,7 @@ final class AgentEffectRunner {
     jobs.remove(number);
   }
 
-  /** Only the newest matters: it takes the place of one that still waits. */
+  /** Stores an Instruction. Only the newest matters, so it replaces one that is still queued. */
   private void keep(Instruction newest) {
     boolean oneWaits = toKeep.getAndSet(Optional.of(newest)).isPresent();
     if (!oneWaits) {
@@ -174,7 +174,9 @@ final class AgentEffectRunner {
                 () -> work(job, result -> self.tell(new AgentCommand.JobEnded(number, result)))));
   }
 
-  /** However a job ends, its end is told: until then the agent begins no other. */
+  /**
+   * Reports the job's end even after an Error, because the agent starts no other job until then.
+   */
   private void work(Job job, Consumer<JobResult> end) {
     try {
       end.accept(outcome(job));
@@ -184,7 +186,7 @@ final class AgentEffectRunner {
     }
   }
 
-  /** An engine that breaks its contract has still told nothing wrong: the job failed. */
+  /** Runs a job. An unexpected exception from the engine is reported as a failure of the job. */
   private JobResult outcome(Job job) {
     try {
       Optional<JobResult> refusal =
@@ -212,7 +214,7 @@ final class AgentEffectRunner {
     }
   }
 
-  /** H2: the VIP first, then every process; needs no free job slot and waits for nothing. */
+  /** Drops the VIP and then kills every process, without waiting for a running job (H2). */
   private void fence() {
     var self = context.getSelf();
     var _ =

@@ -22,19 +22,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What an {@link AgentActor} is given.
+ * The dependencies of an {@link AgentActor}.
  *
- * @param lastOrder outlives the daemon
- * @param workers runs what blocks
- * @param clock CLOCK_BOOTTIME
- * @param network sends an envelope; may lose it
- * @param voter what the node's own voter knows
- * @param reports is shown every report
- * @param milestones takes what this node does for a change of the primary
- * @param lost is called when the guard is gone or serves another daemon: the daemon ends itself
- * @param gate says why a promotion may not begin; may block
+ * @param lastOrder stores the last Instruction across restarts of the daemon
+ * @param workers runs blocking work
+ * @param clock reads CLOCK_BOOTTIME
+ * @param network sends an envelope, which may be lost
+ * @param voter supplies what this node's voter knows
+ * @param reports receives every report of the agent
+ * @param milestones receives the milestones that this node reaches during a change of primary
+ * @param lost called when the guard has exited or serves another daemon; the daemon then exits
+ * @param gate returns the reason why a promotion must not begin, if any; may block
  * @param silences receives this node's silences as the primary
- * @param pooler gives what reports say about the managed pooler; never blocks
+ * @param pooler supplies the managed pooler's part of a report; never blocks
  */
 public record AgentPorts(
     AgentSetup setup,

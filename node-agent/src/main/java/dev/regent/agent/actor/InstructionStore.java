@@ -4,16 +4,20 @@ import dev.regent.protocol.message.Instruction;
 import java.util.Optional;
 
 /**
- * Where the Instruction that was obeyed last outlives the daemon, so that the next one need not
- * hear the leader before it renews the lease (H3, L5). Need not outlive the machine: a session does
- * not.
+ * Stores the last obeyed Instruction across restarts of the daemon, so that a new daemon can renew
+ * the lease before it hears from the leader (H3, L5). It need not survive a reboot, because a
+ * session does not.
  *
- * <p>It may be an older one or none at all: whoever reads it compares it with what the guard knows.
+ * <p>The stored Instruction may be outdated or missing, so the reader must compare it with the
+ * guard's revision.
  */
 public interface InstructionStore {
-  /** What was kept last, if it can be read. */
+  /** Returns the stored Instruction, if it can be read. */
   Optional<Instruction> read();
 
-  /** Keeps it if it can; may wait for a disk, so no actor waits for it. One call at a time. */
+  /**
+   * Stores an Instruction if possible. This may block on the disk, so actors must not wait for it.
+   * Calls must not overlap.
+   */
   void keep(Instruction instruction);
 }

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the voter of an agent's own node knows.
+ * What the voter on an agent's own node knows.
  *
- * @param formation its formation once it has one (L6)
- * @param nodes all that have the ledger: also those that this node's file does not name, one of
- *     which may lead by now (M8)
+ * @param formation the voter's formation, once it has one (L6)
+ * @param nodes all nodes that hold the ledger, including those that this node's configuration file
+ *     does not name, because one of them may have become the leader (M8)
  */
 public record LocalVoter(Optional<FormationId> formation, List<NodeId> nodes) {
-  /** One that does not run knows nothing. */
+  /** Extracts the values from a voter's state. They are empty if the voter is not running. */
   public static LocalVoter of(Optional<VoterState> voter) {
     return new LocalVoter(
         voter.flatMap(state -> state.replica().state()).map(DatabaseState::formation),

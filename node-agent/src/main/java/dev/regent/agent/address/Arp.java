@@ -7,10 +7,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * {@link Neighbours} for IPv4.
+ * Implements {@link Neighbours} for IPv4 with ARP.
  *
- * <p><b>Source.</b> RFC 5227 (probe: no sender address; announcement: sender and target the same);
- * RFC 826.
+ * <p>See RFC 826 and RFC 5227. A probe has no sender address, and an announcement has the same
+ * address as sender and target.
  */
 final class Arp implements Neighbours {
   private static final int PACKET_BYTES = 28;
@@ -40,7 +40,7 @@ final class Arp implements Neighbours {
     socket.send(packet(REQUEST, NOBODY), RawSocket.everybody());
   }
 
-  /** Anything said with that sender address by other hardware. */
+  /** Any packet from other hardware with this address as its sender reveals an owner. */
   @Override
   public Optional<String> owner(byte[] heard, int length) {
     boolean other =
@@ -60,7 +60,7 @@ final class Arp implements Neighbours {
         : Optional.empty();
   }
 
-  /** Gratuitous: a request and a reply, since some neighbours learn from only one of them. */
+  /** Sends a gratuitous request and a reply, because some neighbors learn from only one of them. */
   @Override
   public void announce() throws IOException {
     try (RawSocket socket = open()) {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One address on one network device, by rtnetlink(7).
+ * One IP address on one network device, managed through rtnetlink(7).
  *
- * @param prefix how many bits of it name the network
+ * @param prefix the length of the network prefix in bits
  * @param device the device's index
  * @param isRouted whether another address of the device already provides the route to the subnet
  */
@@ -26,7 +26,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   private static final byte AF_INET = 2;
   private static final byte AF_INET6 = 10;
 
-  /** The neighbours were asked before: the kernel need not, which takes a second. */
+  /** IFA_F_NODAD skips the kernel's duplicate check, which takes a second. Regent probes first. */
   private static final byte NO_QUESTION = 2;
 
   private static final int ADDRESS = 1;
@@ -81,11 +81,11 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   /**
    * Adds the address, or changes its lifetime.
    *
-   * <p>IPv6 has no secondary addresses, so two precautions take their place. The address has no
-   * preferred lifetime, or else it would become the source of the machine's own connections. And it
-   * leaves the subnet's route alone, or else that route would expire with the address.
+   * <p>IPv6 has no secondary addresses, so it needs two precautions. The preferred lifetime is
+   * zero, or else the address would become the source of the machine's own connections. The address
+   * also leaves the subnet's route alone, or else that route would expire with it.
    *
-   * @param lifetime whole seconds after which the kernel removes it; zero is for ever
+   * @param lifetime whole seconds after which the kernel removes the address, or zero for no limit
    */
   void put(Duration lifetime) throws IOException {
     int valid = lifetime.isZero() ? FOR_EVER : Math.toIntExact(lifetime.toSeconds());
@@ -106,8 +106,8 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   }
 
   /**
-   * Packets to it are no longer taken for this machine's, nor is ARP answered for it, while this
-   * machine can still send from it. Nothing happens where that is so already.
+   * Deletes the address's local route, if it exists. The machine then accepts no packets and
+   * answers no ARP requests for the address, but can still send from it.
    */
   void refuse() throws IOException {
     ByteBuffer body = buffer();
@@ -118,7 +118,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
     askUnless(ESRCH, DELETE_ROUTE, body);
   }
 
-  /** Removes it; nothing happens where it is not. */
+  /** Removes the address, if the device has it. */
   void delete() throws IOException {
     askUnless(EADDRNOTAVAIL, DELETE_ADDRESS, body());
   }
@@ -141,7 +141,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
     }
   }
 
-  // struct ifaddrmsg, and the address as both its own and its peer's.
+  // Builds a struct ifaddrmsg, with the address as both the local and the peer address.
   private ByteBuffer body() {
     byte scope = address.isLoopbackAddress() ? HOST_SCOPE : 0;
     ByteBuffer body = buffer();

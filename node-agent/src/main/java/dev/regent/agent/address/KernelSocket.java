@@ -14,10 +14,10 @@ import java.lang.invoke.MethodHandle;
 import java.time.Duration;
 
 /**
- * A datagram socket of a family that Java has no class for: packet(7), netlink(7).
+ * A datagram socket of a family that Java does not support, such as packet(7) or netlink(7).
  *
- * <p><b>Failure modes.</b> {@link IOException} for what the kernel refuses. Receiving never waits;
- * sending to netlink takes as long as the kernel needs for what it is asked.
+ * <p>Calls that the kernel refuses throw an {@link IOException}. Receiving never blocks. Sending to
+ * netlink blocks while the kernel carries out the request.
  */
 final class KernelSocket implements AutoCloseable {
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -56,7 +56,7 @@ final class KernelSocket implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  /** As socket(2); no child process inherits it. */
+  /** Calls socket(2). Child processes do not inherit the socket. */
   static KernelSocket open(int family, int type, int protocol) throws IOException {
     int descriptor;
     try {
@@ -70,7 +70,7 @@ final class KernelSocket implements AutoCloseable {
     return new KernelSocket(descriptor);
   }
 
-  /** As bind(2), to a sockaddr. */
+  /** Calls bind(2) with a struct sockaddr. */
   void bind(byte[] address) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment to = copy(arena, address);
@@ -118,7 +118,7 @@ final class KernelSocket implements AutoCloseable {
     }
   }
 
-  /** Sends one datagram to a sockaddr. */
+  /** Sends one datagram to the address in a struct sockaddr. */
   void send(byte[] datagram, byte[] address) throws IOException {
     long sent;
     try (Arena arena = Arena.ofConfined()) {
@@ -135,7 +135,7 @@ final class KernelSocket implements AutoCloseable {
     }
   }
 
-  /** The length of the datagram that was waiting, now in {@code into}; below 1 when none was. */
+  /** Reads a waiting datagram and returns its length, or less than 1 if none is waiting. */
   int receive(byte[] into) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment buffer = arena.allocate(into.length);

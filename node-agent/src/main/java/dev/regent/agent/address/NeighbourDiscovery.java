@@ -7,11 +7,11 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * {@link Neighbours} for IPv6. The kernel would ask by itself, but takes a second for it, in which
- * the address is of no use.
+ * Implements {@link Neighbours} for IPv6. The kernel's own duplicate address detection takes a
+ * second, during which the address cannot be used.
  *
- * <p><b>Source.</b> RFC 4861 (neighbour solicitation and advertisement), RFC 4862 section 5.4
- * (duplicates).
+ * <p>See RFC 4861 for neighbor solicitations and advertisements, and RFC 4862, section 5.4, for
+ * duplicate address detection.
  */
 final class NeighbourDiscovery implements Neighbours {
   private static final int IP_BYTES = 40;
@@ -19,7 +19,7 @@ final class NeighbourDiscovery implements Neighbours {
   private static final int NEXT_HEADER = 6;
   private static final byte ICMP = 58;
 
-  /** Whoever got it from further away is to drop it. */
+  /** Receivers drop packets with a lower hop limit, because those have passed a router. */
   private static final byte HOPS = (byte) 255;
 
   private static final byte SOLICITATION = (byte) 135;

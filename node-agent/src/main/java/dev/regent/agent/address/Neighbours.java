@@ -5,14 +5,15 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.Optional;
 
-/** The other machines of one network, as they are asked for an address and told of it. */
+/** Probes the other machines of a local network for an address, and announces it to them. */
 interface Neighbours {
   int HARDWARE_BYTES = 6;
 
   /**
-   * For an address on a device; empty where nobody can be asked: loopback, tunnels.
+   * Returns the implementation for an address on a device, or nothing if the device has no
+   * neighbors, as with loopback devices and tunnels.
    *
-   * @throws IOException when the device cannot be looked at
+   * @throws IOException if the device cannot be inspected
    */
   static Optional<Neighbours> of(NetworkInterface device, InetAddress address) throws IOException {
     byte[] hardware = device.getHardwareAddress();
@@ -26,15 +27,17 @@ interface Neighbours {
             : new NeighbourDiscovery(device.getIndex(), hardware, bytes));
   }
 
-  /** Where questions are sent and answers heard; whoever opens it closes it. */
+  /** Opens a socket for probes and their answers. The caller must close it. */
   RawSocket open() throws IOException;
 
-  /** Asks who has the address, as one that has none yet. */
+  /** Sends a probe for the address, without a source address. */
   void ask(RawSocket socket) throws IOException;
 
-  /** The hardware address of the machine that a packet names as another holder. */
+  /**
+   * Returns the hardware address of another machine, if the packet shows that it has the address.
+   */
   Optional<String> owner(byte[] heard, int length);
 
-  /** Tells all of them that the address is here now. */
+  /** Announces to all neighbors that this machine now has the address. */
   void announce() throws IOException;
 }

@@ -8,25 +8,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Asks the kernel's networking by netlink(7): what {@code ip} and {@code ss} do, without starting a
- * program, which on a busy machine takes longer than the whole of a fence may.
+ * Sends networking requests to the kernel through netlink(7), as {@code ip} and {@code ss} do. On a
+ * busy machine, starting those programs would take longer than is allowed for all of fencing.
  *
- * <p>The kernel carries a request out while it is being sent, so that its answer never has to be
- * waited for.
- *
- * <p><b>Failure modes.</b> {@link Refused}, with errno, for what the kernel does not do.
+ * <p>The kernel carries out a request during the call that sends it, so there is never a wait for
+ * the answer. A request that the kernel rejects throws {@link Refused} with the errno.
  */
 final class Netlink implements AutoCloseable {
-  /** Addresses and routes: rtnetlink(7). */
+  /** The protocol for addresses and routes, rtnetlink(7). */
   static final int ROUTE = 0;
 
-  /** Sockets: sock_diag(7). */
+  /** The protocol for sockets, sock_diag(7). */
   static final int SOCK_DIAG = 4;
 
-  /** Flag of a request: one answer for each entry that fits. */
+  /** The flag that requests one answer for each matching entry. */
   static final int DUMP = 0x300;
 
-  /** Flag of a request: in place of what there is, if anything. */
+  /** The flags that create an entry or replace the existing one. */
   static final int REPLACE_OR_CREATE = 0x500;
 
   private static final int AF_NETLINK = 16;
@@ -36,7 +34,7 @@ final class Netlink implements AutoCloseable {
   private static final int ERROR = 2;
   private static final int DONE = 3;
 
-  /** The kernel makes its answers no longer. */
+  /** The kernel sends no datagram that is larger than this. */
   private static final int BUFFER_BYTES = 32 * 1024;
 
   private static final byte[] TO_KERNEL =
@@ -56,10 +54,10 @@ final class Netlink implements AutoCloseable {
   }
 
   /**
-   * Has a request carried out.
+   * Sends a request and reads all of its answers.
    *
    * @param flags {@link #DUMP}, {@link #REPLACE_OR_CREATE} or 0
-   * @param answers takes the body of each answer, valid until it returns
+   * @param answers receives the body of each answer, which is valid only during that call
    */
   void ask(int type, int flags, byte[] body, Consumer<ByteBuffer> answers) throws IOException {
     sequence++;
@@ -83,7 +81,7 @@ final class Netlink implements AutoCloseable {
     socket.close();
   }
 
-  /** Whether there is more to come after these messages. */
+  /** Processes the messages of one datagram, and returns whether more will follow. */
   private boolean read(ByteBuffer messages, Consumer<ByteBuffer> answers) throws Refused {
     while (messages.remaining() >= HEADER_BYTES) {
       int start = messages.position();
@@ -117,7 +115,7 @@ final class Netlink implements AutoCloseable {
     return (length + 3) & ~3;
   }
 
-  /** Appends an attribute: its length, its type, and its value up to a multiple of four bytes. */
+  /** Appends an attribute's length, type and value, padded to a multiple of four bytes. */
   static void put(ByteBuffer body, int type, byte[] value) {
     int header = 2 * Short.BYTES;
     body.putShort((short) (header + value.length)).putShort((short) type).put(value);
@@ -137,9 +135,9 @@ final class Netlink implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** The kernel did not do it. */
+  /** Thrown when the kernel rejects a request. */
   static final class Refused extends IOException {
-    /** Not permitted: CAP_NET_ADMIN is missing. */
+    /** The errno when the process lacks CAP_NET_ADMIN. */
     static final int EPERM = 1;
 
     private static final long serialVersionUID = 1L;

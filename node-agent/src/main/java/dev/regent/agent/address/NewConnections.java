@@ -30,14 +30,14 @@ public final class NewConnections implements AutoCloseable {
   private static final int SKIP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
 
-  /** Loads whom a packet was sent to. Zero is this machine. */
+  /** The offset from which BPF loads the packet's type. Zero means that it is for this machine. */
   private static final int PACKET_TYPE = -0x1000 + 4;
 
   private final RawSocket socket;
   private final int addressBytes;
   private final byte[] buffer = new byte[HEADER_BYTES];
 
-  /** Starts to collect them. That needs CAP_NET_RAW. */
+  /** Starts to collect new connections, which requires CAP_NET_RAW. */
   public NewConnections(InetAddress address) throws IOException {
     this.addressBytes = address.getAddress().length;
     this.socket =
@@ -46,12 +46,12 @@ public final class NewConnections implements AutoCloseable {
             program(address.getAddress()));
   }
 
-  /** Returns when there is a new connection, and at the limit at the latest. */
+  /** Waits until there is a new connection or the limit has passed. */
   public void await(Duration limit) {
     socket.await(limit);
   }
 
-  /** Visits at most so many of the connections that have arrived. It does not wait. */
+  /** Visits at most {@code most} of the connections that have arrived. It does not wait. */
   public void take(int most, ConnectionTable.Visitor visitor) {
     ByteBuffer packet = ByteBuffer.wrap(buffer);
     boolean isIpv4 = addressBytes == Integer.BYTES;

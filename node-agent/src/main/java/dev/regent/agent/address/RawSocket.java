@@ -10,9 +10,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A packet(7) socket for one protocol on one device. Only {@link #await} waits.
- *
- * <p><b>Failure modes.</b> Opening needs CAP_NET_RAW.
+ * A packet(7) socket for one protocol on one device. Only {@link #await} blocks. Opening a socket
+ * requires CAP_NET_RAW.
  */
 final class RawSocket implements AutoCloseable {
   static final short IPV4 = 0x0800;
@@ -46,17 +45,17 @@ final class RawSocket implements AutoCloseable {
     this.protocol = protocol;
   }
 
-  /** Opens it on the device of that index. */
+  /** Opens a socket on the device with this index. */
   static RawSocket open(int device, short protocol) throws IOException {
     return bound(unbound(SOCK_DGRAM), device, protocol);
   }
 
-  /** The same for packets with their Ethernet headers. */
+  /** Opens a socket whose packets include their Ethernet headers. */
   static RawSocket forFrames(int device, short protocol) throws IOException {
     return bound(unbound(SOCK_RAW), device, protocol);
   }
 
-  /** Opens it on all devices, for the packets that a classic BPF program accepts. */
+  /** Opens a socket on all devices, for the packets that a classic BPF program accepts. */
   static RawSocket filtered(short protocol, byte[] program) throws IOException {
     KernelSocket socket = unbound(SOCK_DGRAM);
     try {
@@ -80,12 +79,12 @@ final class RawSocket implements AutoCloseable {
     }
   }
 
-  /** The hardware address that every neighbour listens to. */
+  /** Returns the Ethernet broadcast address. */
   static byte[] everybody() {
     return new byte[] {BROADCAST, BROADCAST, BROADCAST, BROADCAST, BROADCAST, BROADCAST};
   }
 
-  /** Sends to whoever listens to a hardware address. */
+  /** Sends a packet to a hardware address. */
   void send(byte[] packet, byte[] hardware) throws IOException {
     try {
       socket.send(packet, address(hardware));
@@ -94,12 +93,12 @@ final class RawSocket implements AutoCloseable {
     }
   }
 
-  /** The length of the packet that was waiting, now in {@code into}; below 1 when none was. */
+  /** Reads a waiting packet and returns its length, or less than 1 if none is waiting. */
   int receive(byte[] into) {
     return socket.receive(into);
   }
 
-  /** Returns when a packet is waiting, and at the limit at the latest. */
+  /** Waits until a packet has arrived or the limit has passed. */
   void await(Duration limit) {
     socket.await(limit);
   }

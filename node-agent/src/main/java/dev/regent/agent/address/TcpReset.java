@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Ends every TCP connection of one address of this machine, by SOCK_DESTROY of sock_diag(7): the
- * other end gets a reset at once. Also those that are only being opened, or wait to be accepted.
+ * Resets the TCP connections of a local address with SOCK_DESTROY of sock_diag(7), so that the
+ * peers are told at once. This includes connections that are still being opened or are waiting to
+ * be accepted.
  *
- * <p><b>Failure modes.</b> {@link IOException} where the kernel has no such call
- * (CONFIG_INET_DIAG_DESTROY) or does not permit it; connections that are left when the limit is
- * reached stay.
+ * <p>The methods throw an {@link IOException} if the kernel lacks this call
+ * (CONFIG_INET_DIAG_DESTROY) or does not permit it.
  */
 public final class TcpReset {
   private static final int BY_FAMILY = 20;
@@ -25,10 +25,10 @@ public final class TcpReset {
   private static final byte AF_INET6 = 10;
   private static final byte TCP = 6;
 
-  /** By state, as TCP_ESTABLISHED is 1: all but TIME_WAIT (6), CLOSE (7) and LISTEN (10). */
+  /** A bit mask of all TCP states except TIME_WAIT (6), CLOSE (7) and LISTEN (10). */
   private static final int OPEN = ~(1 << 6 | 1 << 7 | 1 << 10);
 
-  /** Family, state, timer and retransmits are before the connection's identity in an answer. */
+  /** In an answer, the family, state, timer and retransmit count precede the connection's ID. */
   private static final int ID_OFFSET = 4;
 
   private static final int ID_BYTES = 48;
@@ -42,7 +42,7 @@ public final class TcpReset {
   /** A connection as the kernel names it, by a struct inet_diag_sockid. */
   record Connection(byte family, ByteBuffer id) {}
 
-  /** Ends them; returns when all of them are, or at the limit. */
+  /** Resets all connections of an address. Those that remain at the time limit stay open. */
   static void all(InetAddress address, Duration limit) throws IOException {
     long deadline = System.nanoTime() + limit.toNanos();
     try (Netlink kernel = Netlink.to(Netlink.SOCK_DIAG)) {
@@ -69,10 +69,10 @@ public final class TcpReset {
   }
 
   /**
-   * Goes through all of it for an address that has no connections: its classes are loaded then,
-   * which takes longer than the rest and cannot be done once an upgrade replaced their files.
+   * Rehearses a reset on an address without connections, which loads the necessary classes. Loading
+   * takes longer than the reset, and is impossible once an upgrade has replaced the files.
    *
-   * @throws IOException saying why this process or this kernel cannot reset connections
+   * @throws IOException with the reason why this process or kernel cannot reset connections
    */
   public static void rehearse() throws IOException {
     try (Netlink kernel = Netlink.to(Netlink.SOCK_DIAG)) {
@@ -91,7 +91,7 @@ public final class TcpReset {
   static void forEach(Netlink kernel, byte[] address, Consumer<Connection> visitor)
       throws IOException {
     byte[] filter = filter(address);
-    // A server that listens to both families has its IPv4 connections among those of IPv6.
+    // The kernel lists the IPv4 connections of a dual-stack server under IPv6.
     for (byte family : new byte[] {AF_INET, AF_INET6}) {
       var any = new Connection(family, ByteBuffer.allocate(ID_BYTES));
       kernel.ask(
@@ -114,14 +114,14 @@ public final class TcpReset {
         throw new IOException(
             "this kernel cannot reset connections (CONFIG_INET_DIAG_DESTROY)", refused);
       }
-      // It ended by itself.
+      // ENOENT means that the connection has already ended.
       if (refused.errno() != ENOENT) {
         throw refused;
       }
     }
   }
 
-  // struct inet_diag_req_v2, and the filter as an attribute where there is one.
+  // Builds a struct inet_diag_req_v2, followed by the filter as an attribute if there is one.
   private static byte[] request(Connection connection, byte[] filter) {
     int room = filter.length == 0 ? 0 : Integer.BYTES + filter.length;
     ByteBuffer body = ByteBuffer.allocate(8 + ID_BYTES + room).order(ByteOrder.nativeOrder());
@@ -133,7 +133,8 @@ public final class TcpReset {
     return body.array();
   }
 
-  // One instruction: is the source this address? Its "no" leads behind the end, which is a no.
+  // The filter is one instruction that compares the source address. On a mismatch it jumps past the
+  // end of the program, which rejects the socket.
   private static byte[] filter(byte[] address) {
     int length = 12 + address.length;
     ByteBuffer code = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());

@@ -10,14 +10,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * An address that moves with a role, on this machine. Whoever adds it has asked for it before, by
- * {@link DuplicateAddressProbe}.
+ * An IP address that moves with a role, as seen on this machine. Before adding it, the caller must
+ * check with {@link DuplicateAddressProbe} that it is free.
  *
- * <p><b>Failure modes.</b> Every change says what went wrong. The kernel's own lifetime is the
- * backstop (P1).
+ * <p>Each change returns a description of the problem if it fails. If a removal fails, the kernel
+ * still removes the address at the end of its lifetime (P1).
  */
 public final class VirtualAddress {
-  /** A courtesy to clients must not hold up the removal for long. */
+  /** Resetting connections only helps clients, so it must not delay the removal for long. */
   private static final Duration RESET_LIMIT = Duration.ofMillis(300);
 
   /** A client repeats an unanswered attempt to connect after this time. */
@@ -29,9 +29,10 @@ public final class VirtualAddress {
   private volatile long refusesUntil = System.nanoTime();
 
   /**
-   * An address on a device.
+   * Describes a VIP on a device.
    *
-   * @param address with its prefix length, as {@code 10.0.0.5/24}; alone it is a network of its own
+   * @param address the address with its prefix length, such as {@code 10.0.0.5/24}. Without one,
+   *     the prefix covers the whole address.
    * @param device the network interface
    */
   public VirtualAddress(String address, String device) {
@@ -56,15 +57,15 @@ public final class VirtualAddress {
   }
 
   /**
-   * Loads all that {@link #remove} needs, which cannot be done once an upgrade replaced its files.
+   * Loads the code for {@link #remove}, which is impossible once an upgrade has replaced its files.
    *
-   * @throws IOException saying why clients would not be told when an address goes
+   * @throws IOException with the reason why a removal could not reset the clients' connections
    */
   public static void rehearse() throws IOException {
     TcpReset.rehearse();
   }
 
-  /** Whether this machine has it; false when that cannot be told, so that it is asked for anew. */
+  /** Returns whether this machine has the address. If unknown, false causes a new probe. */
   public boolean isHere() {
     try {
       return isOnDevice();
@@ -74,9 +75,9 @@ public final class VirtualAddress {
   }
 
   /**
-   * Adds it or changes its lifetime, and tells the neighbours that it is here.
+   * Adds the address or changes its lifetime, and announces it to the neighbors.
    *
-   * @param lifetime whole seconds after which the kernel removes it; zero is for ever
+   * @param lifetime whole seconds after which the kernel removes the address, or zero for no limit
    */
   public Optional<String> add(Duration lifetime) {
     return renew(lifetime).or(this::announce);
@@ -93,21 +94,21 @@ public final class VirtualAddress {
     }
   }
 
-  // Not during a removal, which would take it away again from a client that has just come.
+  // This must not overlap a removal, which would cut off clients that have just connected.
   private synchronized void put(Duration lifetime) throws IOException {
     refusesUntil = System.nanoTime();
     onDevice().put(lifetime);
   }
 
   /**
-   * Removes it; no problem where it was not.
+   * Removes the address, if this machine has it.
    *
-   * <p>Once it is gone nothing can be sent from it any more, and a client that waits for an answer
-   * waits until its own timeout, which may be never. So first nothing more arrives for it, then its
-   * connections are reset, then it goes. Without the first step, whoever connects after the reset
-   * would wait.
+   * <p>Nothing can be sent from an address after its removal, so a client would wait for an answer
+   * until its own timeout, possibly forever. The machine therefore first stops accepting packets
+   * for the address, then resets its connections, and only then removes it. Without the first step,
+   * a client that connects after the reset would be left waiting.
    *
-   * @param untold takes why clients were not told
+   * @param untold receives the reason if clients could not be notified
    * @param background refuses new connections for a moment, for which the removal does not wait
    */
   public synchronized Optional<String> remove(Consumer<String> untold, Executor background) {
@@ -167,7 +168,7 @@ public final class VirtualAddress {
     }
   }
 
-  /** Who is to be asked and told; empty where nobody is. */
+  /** Returns the neighbors to probe and notify, or nothing if the device has none. */
   Optional<Neighbours> neighbours() throws IOException {
     return Neighbours.of(card(), host());
   }

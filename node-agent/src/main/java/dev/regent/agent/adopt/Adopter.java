@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Readies one PostgreSQL of this machine, which runs, for its daemon.
+ * Prepares a running PostgreSQL server on this machine to be managed by the daemon.
  *
- * <p><b>Guarantees.</b> Nothing is changed while there is an obstacle. Whatever step it is broken
- * off at, the server goes on, and what started it before starts it again; each step can be repeated
- * (H6: the node is durably paused before its data directory is Regent's).
+ * <p>Nothing is changed while there is an obstacle. If the adoption is interrupted at any step, the
+ * server keeps running, and whatever started it before can still start it. Every step can be
+ * repeated. The node is durably paused before Regent owns its data directory (H6).
  */
 public final class Adopter implements Takeover {
   private static final String SYNCHRONOUS = "synchronous_standby_names";
@@ -47,11 +47,11 @@ public final class Adopter implements Takeover {
   }
 
   /**
-   * Looks at the server that runs in the configured data directory.
+   * Inspects the server that is running in the configured data directory.
    *
-   * @param role a superuser who may log in by the unix socket; by default the one of the same name
-   *     as the operating system's user
-   * @throws IOException when none runs there, or when it does not answer
+   * @param role a superuser that can log in through the Unix socket. The default is the name of the
+   *     server's operating system user, or {@code postgres} in a container.
+   * @throws IOException if no server is running there, or if it does not answer
    */
   public static Adopter of(
       LocalServer local, Optional<String> role, Optional<PlannedUpgrade> upgrade)
@@ -98,7 +98,7 @@ public final class Adopter implements Takeover {
     return findings;
   }
 
-  /** Whoever manages a server here at the moment, Regent included. */
+  /** Returns findings about the programs that now manage a server here, including Regent. */
   static List<Finding> managers(GuardFiles guard) throws IOException {
     List<Finding> findings = new ArrayList<>(OtherManager.running());
     if (Files.exists(guard.session()) && !guard.isPaused()) {
@@ -119,7 +119,8 @@ public final class Adopter implements Takeover {
     }
     adoption.prepare(facts.ownFiles(), !facts.standby());
     if (altered) {
-      // It is read last: writes would wait for a standby that Regent restarts.
+      // ALTER SYSTEM would override Regent's value, so commits would wait for a standby that Regent
+      // restarts.
       sql.rows("ALTER SYSTEM RESET " + SYNCHRONOUS);
     }
     reload();

@@ -28,21 +28,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Puts a container that only sleeps in the place of one that starts PostgreSQL by itself, and
- * perhaps repmgrd: what its entry point and restart policy do would be a second manager.
+ * Replaces a container that starts PostgreSQL, and perhaps repmgrd, with one that only sleeps. The
+ * old container's entry point and restart policy would act as a second manager.
  *
- * <p><b>Guarantees.</b> The new container is made, and has read the data directory, before the
- * server is stopped. The old one's files are kept as an image, its volumes are the new one's, and
- * its description is a file. The server comes back in the role and with the settings that it had.
- * Broken off anywhere it can be repeated.
+ * <p>The new container is created, and has read the data directory, before the server is stopped.
+ * The old container's files are kept as an image, its volumes pass to the new one, and its
+ * description is saved to a file. The server restarts in the same role and with the same settings.
+ * An interrupted replacement can be repeated.
  */
 public final class ContainerReplacement {
-  /** The superuser of the usual images. */
+  /** The superuser in the common PostgreSQL images. */
   static final String ROLE = "postgres";
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** What the server has from anywhere but ALTER SYSTEM. */
+  /** Selects the settings from the command line and the files, except those of ALTER SYSTEM. */
   private static final String SETTINGS =
       """
       SELECT name, setting FROM (
@@ -66,7 +66,9 @@ public final class ContainerReplacement {
   private final String role;
 
   /**
-   * @throws IOException when the node's configuration names no container
+   * Creates the replacement for the node's container.
+   *
+   * @throws IOException if the node's configuration names no container
    */
   public ContainerReplacement(LocalServer local, Optional<String> role)
       throws IOException, Refused {
@@ -81,7 +83,7 @@ public final class ContainerReplacement {
     this.role = role.orElse(ROLE);
   }
 
-  /** What would change, and what stands in the way. */
+  /** Returns what the replacement would change, and any obstacles. */
   public List<Finding> survey() throws IOException {
     if (!isToBePrepared()) {
       return List.of(Finding.found("the container for Regent already exists"));
@@ -109,7 +111,7 @@ public final class ContainerReplacement {
   }
 
   /**
-   * Replaces it, and returns when the server answers again.
+   * Replaces the container, and returns when the server answers again.
    *
    * @throws IOException naming the step that failed
    */
@@ -132,7 +134,7 @@ public final class ContainerReplacement {
     }
   }
 
-  /** The description is the last thing that {@link #prepare} writes. */
+  /** {@link #prepare} writes the description last, so that file proves that it has finished. */
   private boolean isToBePrepared() throws IOException {
     return !(exists(next) && Files.exists(description)) && !old.isIdle();
   }
@@ -151,7 +153,7 @@ public final class ContainerReplacement {
           "pg_" + kind + ".conf", run(old, "sh", "-c", "[ ! -e \"$0\" ] || cat \"$0\"", file));
     }
     adoption.rewrite("postgresql.conf", lines + "port = " + settings.endpoint().port() + "\n");
-    // A setting that the new container cannot take ends this here, before the stop.
+    // If the new container rejects a setting, this fails before the server is stopped.
     var _ = sockets(next);
     sql.rows("CHECKPOINT");
     // A container's variables are often passwords.
@@ -178,8 +180,9 @@ public final class ContainerReplacement {
   }
 
   /**
-   * An entry point may pass no signal on to the server, which then gets its own. Not at once: the
-   * restart policy rests only when the container was told to stop.
+   * Stops the old container. Its entry point may not forward signals, so the server is also
+   * signaled directly. That signal is delayed, because the restart policy is suspended only after
+   * the container has been told to stop.
    */
   private void stopOld() throws IOException {
     Account account = settings.account();
@@ -196,7 +199,9 @@ public final class ContainerReplacement {
     }
   }
 
-  /** They name a process of the old container, whose number is somebody else's on the machine. */
+  /**
+   * Removes the lock files. Their PID is from the old container, and means another process here.
+   */
   private void removeLocks() throws IOException {
     settings.files().deleteUnsynced(settings.dataDirectory().resolve("postmaster.pid"));
     for (String directory : sockets(old).split(",", -1)) {

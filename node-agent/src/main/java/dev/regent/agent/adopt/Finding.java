@@ -3,20 +3,20 @@ package dev.regent.agent.adopt;
 import java.util.Optional;
 
 /**
- * One line of what a survey says.
+ * One line of a survey's result.
  *
- * @param command what ends it, where a command does
+ * @param command the command that resolves the finding, if there is one
  */
 public record Finding(Kind kind, String text, Optional<String> command) {
-  /** What a finding means for whoever reads it. */
+  /** What a finding means for the operator. */
   public enum Kind {
-    /** What is there, and stays as it is. */
+    /** A fact about the server, which the takeover does not change. */
     FOUND,
-    /** What a takeover changes. */
+    /** A change that the takeover makes. */
     CHANGES,
-    /** It goes on, and will cost something later. */
+    /** A problem that does not prevent the takeover, but will matter later. */
     WARNING,
-    /** Nothing is changed while this stands in the way. */
+    /** A problem that must be resolved before anything is changed. */
     OBSTACLE
   }
 

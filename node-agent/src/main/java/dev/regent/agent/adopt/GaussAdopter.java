@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The takeover of openGauss; its own files stay as they are until {@code resume}. */
+/** Takes over an openGauss server. Its own files stay unchanged until {@code resume}. */
 record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover {
   @Override
   public List<Finding> survey() throws IOException {
@@ -32,7 +32,7 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
     server.own();
   }
 
-  /** The survey has logged in as the agent does. */
+  /** Returns nothing, because the survey has already logged in as the agent will. */
   @Override
   public Optional<String> refusal() {
     return Optional.empty();

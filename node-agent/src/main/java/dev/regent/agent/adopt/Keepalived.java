@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds what keepalived does to PostgreSQL, by the words of its files and of the scripts that they
- * name. What those scripts call in turn is not read.
+ * Finds out whether keepalived promotes or stops PostgreSQL, by searching the text of its
+ * configuration files and of the scripts that they name. Scripts that those call are not read.
  */
 final class Keepalived {
   private static final Path USUAL = Path.of("/etc/keepalived/keepalived.conf");
@@ -24,7 +24,7 @@ final class Keepalived {
       Pattern.compile("(?m)^\\s*include[a-z]?\\s+\"?([^\\s\"]+)");
   private static final Pattern SCRIPT = Pattern.compile("(/[^\\s\"'\u201c\u201d;]+)");
 
-  /** As people write it. Signal 0 only asks. */
+  /** Matches common commands that promote or stop a server. Signal 0 is only a check. */
   private static final Pattern PROMOTES =
       Pattern.compile(
           String.join(
@@ -39,7 +39,7 @@ final class Keepalived {
 
   private Keepalived() {}
 
-  /** The file of a process, when it is keepalived. */
+  /** Returns the configuration file of a process, if the process is keepalived. */
   static Optional<Path> configuration(String commandLine) {
     if (!commandLine.split("\0", -1)[0].endsWith("keepalived")) {
       return Optional.empty();
@@ -48,7 +48,7 @@ final class Keepalived {
     return Optional.of(named.find() ? USUAL.resolveSibling(named.group(1)) : USUAL);
   }
 
-  /** Its scripts, and commands in its own files, that promote or stop PostgreSQL. */
+  /** Returns findings for the scripts and inline commands that promote or stop PostgreSQL. */
   static List<Finding> promoting(Path configuration) throws IOException {
     Set<Path> files = new LinkedHashSet<>();
     addWithIncluded(configuration, files);
@@ -97,7 +97,7 @@ final class Keepalived {
     }
   }
 
-  /** A compiled program has the words of all that it can do. */
+  /** Binaries are skipped, because their text shows what they can do and not what they will do. */
   private static boolean promotes(Path script) {
     try {
       String text = Files.isRegularFile(script) ? read(script) : "";
@@ -107,7 +107,7 @@ final class Keepalived {
     }
   }
 
-  /** Without comments. Such files are in any encoding. */
+  /** Reads a file in any encoding, and removes its comments. */
   private static String read(Path file) throws IOException {
     return Files.readString(file, StandardCharsets.ISO_8859_1).replaceAll("(?m)(^|\\s)[#!].*$", "");
   }

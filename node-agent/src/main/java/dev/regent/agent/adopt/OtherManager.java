@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What else makes PostgreSQL start, stop or promote: two managers make two primaries. */
+/** Other programs that start, stop or promote PostgreSQL. Two managers can make two primaries. */
 enum OtherManager {
   PATRONI(
       "(^|/)patroni(\\.py)?$",
@@ -47,7 +47,7 @@ enum OtherManager {
     this.end = end;
   }
 
-  /** Those that run on this machine. */
+  /** Returns findings for the managers that are running on this machine. */
   static List<Finding> running() throws IOException {
     Set<OtherManager> found = new LinkedHashSet<>();
     Set<Path> keepalived = new LinkedHashSet<>();
@@ -71,7 +71,7 @@ enum OtherManager {
     return Finding.obstacle(text).endedBy(end);
   }
 
-  /** By the program or, where Python or a shell runs it, by what that runs. */
+  /** Recognizes a manager by its program or, under Python or a shell, by its script. */
   static Optional<OtherManager> of(String commandLine) {
     List<String> words = Arrays.stream(commandLine.split("\0", -1)).limit(2).toList();
     return Arrays.stream(values())

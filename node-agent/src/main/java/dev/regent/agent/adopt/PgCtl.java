@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** PostgreSQL's own program for servers. */
+/** Runs {@code pg_ctl}. */
 final class PgCtl {
   private PgCtl() {}
 
-  /** As the user that runs PostgreSQL; returns when it is stopped, started or told. */
+  /** Runs an action as PostgreSQL's user, and waits for it to complete unless it is a reload. */
   static void run(PostgresSettings settings, String what, String... more) throws IOException {
     List<String> command = new ArrayList<>(settings.byHand());
     command.addAll(

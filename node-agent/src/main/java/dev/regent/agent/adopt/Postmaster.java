@@ -17,13 +17,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL server that runs on this machine.
+ * A PostgreSQL server that is running on this machine.
  *
- * @param data its data directory, without links
- * @param programs where it was started from
- * @param osUser who runs it
- * @param socket the directory of its first unix socket; empty when it has none
- * @param unit the unit of systemd that started it
+ * @param data its data directory, with symbolic links resolved
+ * @param programs the directory of its binary
+ * @param osUser the operating system user that runs it
+ * @param socket the directory of its first Unix socket, or an empty string if it has none
+ * @param unit the systemd unit that started it
  */
 record Postmaster(
     long pid,
@@ -37,12 +37,12 @@ record Postmaster(
   private static final Pattern VARIABLE = Pattern.compile("(?:^|\\x00)(\\w{1,100})=");
   private static final int ENVIRONMENT_BYTES = 1 << 17;
 
-  /** Lines of postmaster.pid: see "Database File Layout" in PostgreSQL's manual. */
+  /** Line indexes in postmaster.pid; see "Database File Layout" in the PostgreSQL manual. */
   static final int PORT = 3;
 
   static final int SOCKET = 4;
 
-  /** All of this machine, as far as the caller may see them. */
+  /** Returns all servers on this machine that the caller has permission to see. */
   static List<Postmaster> all() throws IOException {
     try (Stream<Path> processes = Files.list(PROC)) {
       return processes
@@ -54,7 +54,7 @@ record Postmaster(
     }
   }
 
-  /** The one that works in {@code data}, which may be a link. */
+  /** Returns the server whose data directory is {@code data}, which may be a symbolic link. */
   static Optional<Postmaster> in(Path data) throws IOException {
     if (!Files.isDirectory(data)) {
       return Optional.empty();
@@ -63,7 +63,7 @@ record Postmaster(
     return all().stream().filter(found -> found.data().equals(real)).findFirst();
   }
 
-  /** There users go by their numbers, and the unit would be that of Docker itself. */
+  /** Adapts this to a container, where users are numeric and the unit would be Docker's own. */
   Postmaster inContainer() throws IOException {
     Object user = Files.getAttribute(data, "unix:uid");
     return new Postmaster(pid, data, programs, user.toString(), port, socket, Optional.empty());
@@ -77,11 +77,11 @@ record Postmaster(
     }
   }
 
-  /** Backends work in the same directory, and postmaster.pid names their parent. */
+  /** Reads a process if it is a postmaster. Only postmaster.pid tells it from its backends. */
   private static Optional<Postmaster> read(Path process) {
     try {
       Path program = Files.readSymbolicLink(process.resolve("exe"));
-      // The kernel's name for a program that an upgrade replaced while it runs.
+      // The kernel appends "(deleted)" if an upgrade has replaced the running binary.
       if (!program.endsWith("postgres") && !program.endsWith("postgres (deleted)")) {
         return Optional.empty();
       }

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Hands one PostgreSQL of this machine back: a plain primary, or a standby of one.
+ * Releases a server on this machine from Regent, as an unmanaged primary or standby.
  *
- * <p><b>Guarantees.</b> Only while the database is paused and no daemon manages it here, so nobody
- * else becomes primary meanwhile. Broken off anywhere it can be repeated.
+ * <p>This requires that the database cluster is paused and that no daemon manages it here, so that
+ * no other node becomes the primary meanwhile. An interrupted release can be repeated.
  */
 public final class Releaser {
   private final LocalServer local;
@@ -30,7 +30,7 @@ public final class Releaser {
   private final GuardFiles guard;
   private final Adoption adoption;
 
-  /** For a server of this node's configuration. */
+  /** Creates the releaser for a server in this node's configuration. */
   public Releaser(LocalServer local) throws IOException, Refused {
     this.local = local;
     this.settings = local.engine();
@@ -38,7 +38,7 @@ public final class Releaser {
     this.adoption = Adoption.of(settings);
   }
 
-  /** What has to be done before; empty when it can begin. */
+  /** Returns what the operator must do first, or nothing if the release can begin. */
   public Optional<String> obstacle() throws IOException {
     if (!guard.isPaused()) {
       return Optional.of(
@@ -58,7 +58,9 @@ public final class Releaser {
         : Optional.empty();
   }
 
-  /** Whether the server ends with its guard, so that it has to be started anew. */
+  /**
+   * Returns whether the server must be started again, because it is down or ends with its guard.
+   */
   public boolean needsRestart() throws IOException {
     return local.postgres().engine() == EngineKind.OPENGAUSS
         || server().isEmpty()
@@ -70,10 +72,10 @@ public final class Releaser {
   }
 
   /**
-   * Gives it back.
+   * Releases the server.
    *
-   * @return what starts it from now on
-   * @throws IOException naming what failed
+   * @return the unit or command that starts the server from now on
+   * @throws IOException naming the step that failed
    */
   public String release() throws IOException {
     String starter =

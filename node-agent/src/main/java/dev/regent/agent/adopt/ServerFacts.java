@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a running server says of itself.
+ * The facts that a running server reports about itself.
  *
- * @param settings those that matter here, by name
- * @param slots name, kind and whether somebody uses it
- * @param standbys name, address, state, kind of confirmation, and bytes that it has not replayed
- * @param upstream of a standby: address, state and bytes not replayed
- * @param tablespaces name and place
- * @param files that its settings come from
- * @param altered settings of ALTER SYSTEM
+ * @param settings the settings that matter for a takeover, by name
+ * @param slots the name, type and activity of each replication slot
+ * @param standbys the name, address, state, sync_state and replay lag in bytes of each standby
+ * @param upstream on a standby, the sender's address, the receiver's state and the replay lag
+ * @param tablespaces the name and location of each tablespace
+ * @param files the files from which its settings come
+ * @param altered the names of the settings that were made with ALTER SYSTEM
  */
 record ServerFacts(
     boolean standby,

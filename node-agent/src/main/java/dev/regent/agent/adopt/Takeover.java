@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Readies one server of this machine, which runs, for its daemon. */
+/** Prepares a running server on this machine to be managed by the daemon. */
 public sealed interface Takeover permits Adopter, GaussAdopter {
   /**
-   * Of the configured engine.
+   * Returns the takeover for the configured engine.
    *
-   * @param role a superuser of PostgreSQL who may log in by the unix socket
+   * @param role a PostgreSQL superuser that can log in through the Unix socket
    */
   static Takeover of(LocalServer local, Optional<String> role, Optional<PlannedUpgrade> upgrade)
       throws IOException, Refused {
@@ -28,16 +28,16 @@ public sealed interface Takeover permits Adopter, GaussAdopter {
     };
   }
 
-  /** What is there, what would change, and what stands in the way. */
+  /** Reports the server's current state, what would change, and any obstacles. */
   List<Finding> survey() throws IOException;
 
   /**
-   * The takeover's part on this node. The daemon may start after it.
+   * Performs this node's part of the takeover, after which the daemon may start.
    *
-   * @throws IOException naming the step that failed; the server goes on as it was
+   * @throws IOException naming the step that failed; the server keeps running
    */
   void adopt() throws IOException;
 
-  /** Why the agent would not be let in; empty when it would. */
+  /** Returns why the agent could not log in, or nothing if it could. */
   Optional<String> refusal();
 }

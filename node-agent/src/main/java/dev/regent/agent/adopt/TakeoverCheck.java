@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a running server's own words mean for its takeover. Pure but for comparing paths.
+ * Derives the findings for a takeover from a running server's facts. Its only I/O is to inspect
+ * paths.
  *
- * @param wanted what the node's configuration says of it
+ * @param wanted the server's settings according to the node's configuration
  */
 record TakeoverCheck(
     Postmaster server, ServerFacts facts, PostgresSettings wanted, boolean willUpgrade) {
-  /** A standby that lacks more is waited for: until it has caught up, nobody can take over. */
+  /** A standby with more lag is an obstacle, because it could not take over until it catches up. */
   private static final long MOST_LAG_BYTES = 16L << 20;
 
   List<Finding> findings() {
@@ -153,7 +154,7 @@ record TakeoverCheck(
     addMismatches(obstacles);
     addTooLow(obstacles);
     for (List<String> standby : facts.standbys()) {
-      // pg_receivewal, Barman and a base backup replay nothing.
+      // pg_receivewal, Barman and base backups have no replay position.
       if (!standby.getLast().isEmpty()) {
         addLag(obstacles, "standby " + standby.get(0) + " at " + standby.get(1), standby.getLast());
       }
@@ -233,14 +234,14 @@ record TakeoverCheck(
 
   private boolean isSameProgram() {
     try {
-      // Equal paths are not looked up, so those of a container pass.
+      // Equal paths match without a lookup, so paths inside a container pass.
       return Files.isSameFile(wanted.binDirectory(), server.programs());
     } catch (IOException missing) {
       return false;
     }
   }
 
-  /** These three ask for a restart, which is the person's to choose a time for. */
+  /** Raising these three settings requires a restart, which the operator must schedule. */
   private void addTooLow(List<Finding> obstacles) {
     if (facts.setting("wal_level").equals("minimal")) {
       obstacles.add(raise("wal_level", "minimal", "replica"));

@@ -4,7 +4,7 @@ import dev.regent.agent.postgres.Adoption.Neighbour;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the data nodes are one primary and its standbys. Pure. */
+/** Checks that the data nodes form one primary with its standbys. It performs no I/O. */
 final class TopologyCheck {
   private TopologyCheck() {}
 

@@ -16,10 +16,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The distribution's unit of a server. It gets a condition instead of a mask: it starts PostgreSQL,
- * after a reboot too, for as long as Regent has not taken it over, and never after that.
+ * The distribution's systemd unit for a server. Regent adds a condition to it instead of masking
+ * it, so that the unit starts PostgreSQL, even after a reboot, exactly until Regent has taken the
+ * server over.
  *
- * @param directory where systemd's own files are changed
+ * @param directory the directory for local changes to units
  */
 record Unit(String name, Path directory) {
   private static final Path USUAL = Path.of("/etc/systemd/system");
@@ -37,15 +38,16 @@ record Unit(String name, Path directory) {
     this(name, USUAL);
   }
 
-  /** The service that a process belongs to, by its {@code /proc/PID/cgroup}. */
+  /** Returns the service of a process, given the content of its {@code /proc/PID/cgroup}. */
   static Optional<String> of(String cgroup) {
     Matcher service = IN_CGROUP.matcher(cgroup);
     return service.find() ? Optional.of(service.group(1)) : Optional.empty();
   }
 
   /**
-   * Whether a service is there to run that postmaster. One that was started from cron, sshd or
-   * Patroni is in their cgroup, and they must neither yield to Regent nor be asked to start it.
+   * Returns whether the purpose of a service is to run this postmaster. A server that was started
+   * from cron, sshd or Patroni is in their cgroup, but Regent must neither add its condition to
+   * those services nor use them to start the server.
    */
   static boolean isFor(String service, long postmaster) {
     if (OF_POSTGRES.matcher(service).find()) {
@@ -75,7 +77,7 @@ record Unit(String name, Path directory) {
         .toList();
   }
 
-  /** Regent's standby.signal is a link, and that of everybody else a file, or none. */
+  /** Returns the unit's condition. Only Regent creates standby.signal as a symbolic link. */
   static String condition(Path data) {
     return "# While Regent manages this database, only Regent may start it.\n"
         + "[Unit]\nConditionPathIsSymbolicLink=!"
@@ -83,13 +85,13 @@ record Unit(String name, Path directory) {
         + "\n";
   }
 
-  /** In force when this returns. */
+  /** Adds the condition to the unit, and reloads systemd. */
   void yieldTo(Path data) throws IOException {
     AtomicFile.of(dropIn()).write(condition(data) + ORDER, Durability.DURABLE);
     reload();
   }
 
-  /** Starts the server again as before Regent. */
+  /** Removes the condition, so that the unit can start the server again. */
   void takeBack() throws IOException {
     if (Files.deleteIfExists(dropIn())) {
       Directories.syncParentOf(dropIn());
@@ -101,7 +103,7 @@ record Unit(String name, Path directory) {
     Commands.run(List.of("systemctl", "daemon-reload"));
   }
 
-  /** The unit that yields to Regent for this data directory. */
+  /** Returns the unit that has Regent's condition for this data directory. */
   static Optional<Unit> yielding(Path data) throws IOException {
     return yielding(data, USUAL);
   }

@@ -44,7 +44,7 @@ final class BackupRun {
   private static final Duration ARCHIVE_MODE_POLL = Duration.ofSeconds(1);
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
 
-  /** What is to be done: which order, into which repository, and on which primary. */
+  /** The order to carry out, the tool for its repository, and the primary to back up. */
   record Task(Backups.Order order, PgBackRest tool, Tenure primary) {}
 
   private final ServerContext server;
@@ -56,7 +56,7 @@ final class BackupRun {
   private volatile Optional<Sample> first = Optional.empty();
   private volatile Optional<Sample> last = Optional.empty();
 
-  /** The share that was copied at a time. */
+  /** The fraction of the backup that had been copied at one moment. */
   private record Sample(long nanos, double share) {}
 
   BackupRun(ServerContext server, CatalogWatch catalogs, Task task, DatabaseState state) {
@@ -87,7 +87,7 @@ final class BackupRun {
     return result;
   }
 
-  /** What the backup is waiting for. */
+  /** Returns what the backup is waiting for, if anything. */
   Optional<String> obstacle() {
     return obstacle;
   }
@@ -165,7 +165,7 @@ final class BackupRun {
     if (second.isPresent()) {
       backUpSecond(second.get(), retention, standby);
     }
-    // The backup may have expired those of an earlier major version.
+    // This backup may have expired the backups of an earlier major version.
     catalogs.request();
     // The end is rounded up to a second, and a restore to "now" must find the completed backup.
     long early = Duration.between(Instant.now(), added.finished()).toMillis();

@@ -77,7 +77,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
                 }));
   }
 
-  /** Empty until a repository is in force on this node. */
+  /** Returns the tool for the repository, or nothing until one is in force on this node. */
   public Optional<PgBackRest> tool() {
     return keeper.tool();
   }
@@ -140,7 +140,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     if (!mayServe) {
       return Optional.empty();
     }
-    // A busy server may miss one look, which must not end a long backup.
+    // A busy server may miss one probe, which must not end a long backup.
     if (postgres.filter(view -> view.status() == PostgresStatus.UNRESPONSIVE).isPresent()) {
       return tenure;
     }
@@ -182,7 +182,10 @@ public final class BackupService implements BackupAccess, AutoCloseable {
                 .map(type -> new Command.StartBackup(type, "the schedule")));
   }
 
-  /** A summary that differs from the ledger's. A new primary does not report a loss at once. */
+  /**
+   * Returns the repository's summary if it differs from the ledger's. A new primary does not report
+   * a loss at once.
+   */
   private Optional<BackupSummary> news(Backups backups, Tenure primary) {
     List<String> knownGaps = backups.summary().map(BackupSummary::gaps).orElse(List.of());
     return reading(backups)

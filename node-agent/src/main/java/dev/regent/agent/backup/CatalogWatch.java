@@ -71,7 +71,7 @@ final class CatalogWatch implements AutoCloseable {
     this.server = server;
   }
 
-  /** Has the repository read soon. Any thread may call this. */
+  /** Requests that the repository be read soon. Any thread may call this. */
   void request() {
     requests.incrementAndGet();
   }
@@ -101,7 +101,7 @@ final class CatalogWatch implements AutoCloseable {
     return latest;
   }
 
-  /** Why the repository could not be read the last time. */
+  /** Returns why the last attempt to read the repository failed, if it did. */
   Optional<String> trouble() {
     return trouble;
   }
@@ -145,7 +145,7 @@ final class CatalogWatch implements AutoCloseable {
     }
   }
 
-  /** Reads the repository now. One reading follows the other, so the latest is the newest. */
+  /** Reads the repository now. Readings never overlap, so the last result is the newest. */
   synchronized Catalog read(PgBackRest tool, Optional<Tenure> primary) throws BackupFailed {
     boolean isSettled = primary.filter(this::isSettled).isPresent();
     Catalog catalog = upgraded(tool, primary);
@@ -170,7 +170,9 @@ final class CatalogWatch implements AutoCloseable {
   }
 
   /**
-   * Only {@code regent setup --from-backup} takes a replaced version that far above the archive.
+   * Returns whether the cluster was rebuilt from a backup of a version that an upgrade had
+   * replaced. Only {@code regent setup --from-backup} gives such a version a timeline that far
+   * above the archive's.
    */
   private boolean isRebuiltFromEarlier(PgBackRest tool, Catalog catalog, Tenure primary)
       throws BackupFailed {

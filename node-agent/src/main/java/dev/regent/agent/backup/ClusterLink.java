@@ -7,13 +7,15 @@ import java.util.Optional;
 
 /** What the backups of a data node need from the rest of its daemon. */
 public interface ClusterLink {
-  /** The ledger's state; empty while this node has none, or has an entry not yet committed. */
+  /**
+   * Returns the ledger's state, or nothing while this node has none or has an uncommitted entry.
+   */
   Optional<DatabaseState> committed();
 
-  /** The agent's last look at the local server. */
+  /** Returns the result of the agent's last probe of the local server. */
   Optional<PostgresView> postgres();
 
-  /** Gives a command to the coordinator, and waits briefly. The state shows what became of it. */
+  /** Sends a command to the coordinator, and waits briefly. The ledger's state shows the result. */
   void ask(Command command);
 
   /** Returns whether this node must give up the copy of a restore test (F4). */

@@ -61,7 +61,7 @@ final class RepositoryKeeper {
     return tool;
   }
 
-  /** Why the ledger's repository is not in force here. */
+  /** Returns why the ledger's repository is not in force on this node, if it is not. */
   Optional<String> trouble() {
     return trouble;
   }

@@ -1,16 +1,18 @@
 package dev.regent.agent.cli;
 
-/** What a script learns from a command. */
+/** The exit codes of commands. */
 public final class ExitCodes {
   public static final int OK = 0;
 
-  /** Refused, failed, or not finished in time. */
+  /** The command was refused, failed, or did not finish in time. */
   public static final int FAILED = 1;
 
-  /** The command line is wrong; nothing was done. */
+  /** The command line is invalid, and nothing was done. */
   public static final int USAGE = 2;
 
-  /** No node answered, or no majority; what was asked may or may not have been done. */
+  /**
+   * No node answered, or there was no majority. The request may or may not have been carried out.
+   */
   public static final int NO_ANSWER = 3;
 
   private ExitCodes() {}

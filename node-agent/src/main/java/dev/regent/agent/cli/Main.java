@@ -2,7 +2,7 @@ package dev.regent.agent.cli;
 
 import java.util.List;
 
-/** The program: {@code regent COMMAND [OPTION...]}. */
+/** The entry point of {@code regent COMMAND [OPTION...]}. */
 public final class Main {
   private Main() {}
 

@@ -37,7 +37,7 @@ final class Manual {
     Files.writeString(directory.resolve("regent.fish"), manual.fish());
   }
 
-  /** In the language of man(7). */
+  /** Returns the manual page in the format of man(7). */
   String page(String version) {
     StringBuilder page = new StringBuilder();
     page.append(".TH REGENT 1 \"\" \"regent %s\"\n".formatted(version));
@@ -55,7 +55,7 @@ final class Manual {
     return page.toString();
   }
 
-  /** Lines that begin with a dot or an apostrophe would be requests to man. */
+  /** Escapes text for man, which takes lines that begin with a dot or an apostrophe as requests. */
   private static String escaped(String text) {
     return text.replace("\\", "\\e").replace("-", "\\-").replaceAll("(?m)^(?=[.'])", "\\\\&");
   }
@@ -113,7 +113,7 @@ final class Manual {
     return script.append("esac\n").toString();
   }
 
-  /** The same for fish. */
+  /** Returns the completion for fish. */
   String fish() {
     StringBuilder script = new StringBuilder();
     script.append(

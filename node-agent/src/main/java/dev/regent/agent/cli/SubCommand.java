@@ -4,10 +4,10 @@ import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 
 /**
- * One command of the program.
+ * One command of {@code regent}.
  *
- * <p>Modules after this one add theirs by naming a public class with a public constructor without
- * parameters in {@code META-INF/services/dev.regent.agent.cli.SubCommand}.
+ * <p>Other modules add commands by listing public classes with public no-argument constructors in
+ * {@code META-INF/services/dev.regent.agent.cli.SubCommand}.
  */
 public interface SubCommand {
   /** Returns the name, which consists of lowercase letters and dashes. */

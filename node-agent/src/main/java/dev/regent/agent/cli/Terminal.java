@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
  * The surroundings of a command: its output streams, environment, directory and clock.
  *
  * @param interactive whether input and output are a terminal
- * @param directory relative paths start here
- * @param nanoTime a clock that never jumps
+ * @param directory the base of relative paths
+ * @param nanoTime a monotonic clock
  */
 public record Terminal(
     PrintStream out,
@@ -85,7 +85,7 @@ public record Terminal(
         && !environment.getOrDefault("TERM", "dumb").equals("dumb");
   }
 
-  /** How wide a table may be: {@code COLUMNS}, or 80 on a terminal. A script gets every column. */
+  /** Returns the width for tables: {@code COLUMNS} or 80 on a terminal, and otherwise no limit. */
   public int columns() {
     String said = environment.getOrDefault("COLUMNS", "");
     if (!interactive) {
@@ -94,7 +94,7 @@ public record Terminal(
     return said.matches("[0-9]{2,4}") ? Integer.parseInt(said) : 80;
   }
 
-  /** A console exists only when nothing is redirected. */
+  /** The console is a terminal only if neither input nor output is redirected. */
   private static boolean isTerminal() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }

@@ -10,13 +10,12 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * CLOCK_BOOTTIME: the clock of leases and deadlines (V5, H3). It counts through a suspended
- * machine, which {@link System#nanoTime} does not, and is the same for the daemon and its guard.
+ * Reads CLOCK_BOOTTIME, the clock of leases and deadlines (V5, H3). Unlike {@link System#nanoTime},
+ * it keeps counting while the machine is suspended. The daemon and its guard read the same values
+ * from it. See clock_gettime(2).
  *
- * <p><b>Failure modes.</b> {@link #open} fails, naming the reason, where there is no such clock:
- * without it no lease may be held, so nothing falls back to another clock.
- *
- * <p><b>Source.</b> clock_gettime(2).
+ * <p>{@link #open} fails if this clock is unavailable. There is no fallback, because no lease may
+ * be held without it.
  */
 public final class BootClock {
   private static final int CLOCK_BOOTTIME = 7;
@@ -31,7 +30,7 @@ public final class BootClock {
   /**
    * Opens the clock and reads it once.
    *
-   * @throws IllegalStateException when this is not Linux, is not 64 bit, or native access is denied
+   * @throws IllegalStateException if this is not a 64-bit Linux, or native access is denied
    */
   public static BootClock open() {
     String system = System.getProperty("os.name", "unknown");
@@ -46,7 +45,7 @@ public final class BootClock {
     return clock;
   }
 
-  /** The time since the machine booted, suspended time included. */
+  /** Returns the time since the machine booted, including any time that it was suspended. */
   public MonotonicTime now() {
     long[] timespec = new long[2];
     int failed;
@@ -61,8 +60,8 @@ public final class BootClock {
     return new MonotonicTime(timespec[0] * NANOS_PER_SECOND + timespec[1]);
   }
 
-  // Restricted: the call goes to libc. "critical" lets it write into the Java array; it returns in
-  // nanoseconds, so that it holds up no garbage collection.
+  // The method is restricted because it calls libc. The "critical" option lets the call write into
+  // a Java array. It returns within nanoseconds, so it does not delay garbage collection.
   @SuppressWarnings("restricted")
   private static MethodHandle bind() {
     Linker linker = Linker.nativeLinker();

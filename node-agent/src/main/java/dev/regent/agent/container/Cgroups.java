@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The control groups of a process: one in version 2, one for each controller in version 1. */
+/** The control groups of a process: one in cgroup v2, and one per controller in cgroup v1. */
 record Cgroups(List<Path> directories) {
   /**
-   * Reads {@code /proc/PID/cgroup} (cgroups(7)).
+   * Parses the content of {@code /proc/PID/cgroup} (cgroups(7)).
    *
-   * @param root where they are mounted
+   * @param root the mount point of the control groups
    */
   static Cgroups of(String lines, Path root) {
     return new Cgroups(
@@ -44,7 +44,7 @@ record Cgroups(List<Path> directories) {
     return Files.exists(file) && !Files.readString(file).strip().equals(value);
   }
 
-  /** In front of a command: move into these groups. */
+  /** Returns a command prefix that moves the process into these groups. */
   List<String> joining() {
     String script =
         "while [ \"$1\" != -- ]; do echo $$ >\"$1/cgroup.procs\"; shift; done;"

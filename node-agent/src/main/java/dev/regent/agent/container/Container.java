@@ -14,12 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A container that does nothing by itself and has a server's programs.
+ * An idle container that provides a server's binaries. This class is thread-safe.
  *
- * <p><b>Guarantees.</b> Docker or Podman is asked once in a life of the container, within a
- * deadline. One is entered only if it shares the machine's process numbers and has the server's
- * directories under the machine's paths, so that signals and files need no translation.
- * Thread-safe.
+ * <p>Docker or Podman is queried only once for each run of the container, and with a timeout. A
+ * container is entered only if it shares the host's PID namespace and has the server's directories
+ * at the host's paths, so that PIDs and paths need no translation.
  */
 public final class Container {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -31,8 +30,10 @@ public final class Container {
   private volatile Optional<RunningContainer> known = Optional.empty();
 
   /**
-   * @param user the number of who runs the server
-   * @param shared directories that machine and container have under one path
+   * Describes a container.
+   *
+   * @param user the UID that runs the server
+   * @param shared the directories that must have the same path on the host and in the container
    */
   public Container(ContainerSettings settings, String user, Path programs, List<Path> shared) {
     this.settings = settings;
@@ -45,15 +46,15 @@ public final class Container {
     return settings.name();
   }
 
-  /** Another one with the same needs. */
+  /** Returns a container with another name and the same requirements. */
   public Container named(String name) {
     return new Container(new ContainerSettings(settings.program(), name), user, programs, shared);
   }
 
   /**
-   * As it runs; one that is stopped is started.
+   * Returns the running container, after starting it if it is stopped.
    *
-   * @throws ContainerUnfit when it is gone, paused, or not made for Regent
+   * @throws ContainerUnfit if it is missing, paused, or does not meet Regent's requirements
    */
   public RunningContainer running() throws IOException {
     Optional<RunningContainer> alive = known.filter(RunningContainer::isAlive);
@@ -65,12 +66,12 @@ public final class Container {
     return running;
   }
 
-  /** Whether it only sleeps: any other program might start a server at its next start. */
+  /** Returns whether its entry point is sleep. Any other program might start a server. */
   public boolean isIdle() throws IOException {
     return inspect("{{.Path}}").matches("(.*/)?sleep");
   }
 
-  /** Fields of {@code inspect}, by a template. */
+  /** Returns the output of {@code inspect} for a Go template. */
   public String inspect(String template) throws ContainerUnfit {
     try {
       return call(List.of("container", "inspect", "--format", template, name()), LIMIT).strip();
@@ -79,13 +80,13 @@ public final class Container {
     }
   }
 
-  /** Runs Docker or Podman, and gives what it printed. */
+  /** Runs Docker or Podman, and returns its output. */
   public String call(List<String> arguments, Duration limit) throws IOException {
     return Commands.output(
         Stream.concat(Stream.of(settings.program()), arguments.stream()).toList(), limit);
   }
 
-  /** In front of a command that a person gives, in any container: run in there as the user. */
+  /** Returns a prefix that runs an operator's command as the user, in any kind of container. */
   public List<String> exec() {
     List<String> words =
         new ArrayList<>(List.of(settings.program(), "exec", "--interactive", "--user=" + user));
@@ -116,7 +117,7 @@ public final class Container {
         .toList();
   }
 
-  /** The arguments that make such a container. */
+  /** Returns the Docker or Podman arguments that create a container as Regent needs it. */
   public List<String> making(String image, List<String> options) {
     List<String> words =
         new ArrayList<>(List.of("create", "--name=" + name(), "--pid=host", "--network=host"));
@@ -127,9 +128,9 @@ public final class Container {
   }
 
   /**
-   * Changes nothing; empty when it is stopped.
+   * Inspects the container without changing it, and returns nothing if it is stopped.
    *
-   * @throws ContainerUnfit when it is gone, or not made for Regent
+   * @throws ContainerUnfit if it is missing or does not meet Regent's requirements
    */
   public Optional<RunningContainer> look() throws IOException {
     if (!isIdle()) {

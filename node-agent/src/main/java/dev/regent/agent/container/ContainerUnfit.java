@@ -2,7 +2,7 @@ package dev.regent.agent.container;
 
 import java.io.IOException;
 
-/** Nothing can run in the container at the moment; says why, and what to do. */
+/** Thrown when the container cannot be used. The message says why, and what to do. */
 public final class ContainerUnfit extends IOException {
   private static final long serialVersionUID = 1L;
 

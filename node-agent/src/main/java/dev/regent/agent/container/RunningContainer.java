@@ -14,25 +14,29 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * One life of a container, and the way into it.
+ * One run of a container, with the command prefixes that enter it.
  *
- * <p>Not {@code docker exec}: what that starts is a child of the container's engine, which outlives
- * the guard and may come after its deadline. Each word of these prefixes becomes the next, so the
- * server is the guard's own child, as on the machine (H3), and no fence waits for Docker.
+ * <p>Regent does not use {@code docker exec}, because that starts a child of the container engine,
+ * which outlives the guard and may start after its deadline. Each program in these prefixes execs
+ * the next, so the server is the guard's own child, as it is without a container (H3), and fencing
+ * never waits for Docker.
  *
- * @param first its first process
- * @param user the number of who runs the programs
+ * @param first the container's first process
+ * @param user the UID that runs the programs
  */
 public record RunningContainer(ProcessStat first, String user) {
-  /** They choose programs and libraries: so they are set inside, and when root is given up. */
+  /**
+   * These variables select binaries and libraries, so they are set only inside the container, after
+   * root's privileges have been dropped.
+   */
   private static final Pattern INSIDE_ONLY = Pattern.compile("PATH|LD_.*|GCONV_PATH|(BASH_)?ENV");
 
-  /** In front of a command: run with the container's files, as the user, in that directory. */
+  /** Returns a prefix that runs a command in the container, as the user, in this directory. */
   public List<String> entering(Path directory) throws IOException {
     List<String> words = new ArrayList<>(List.of("nsenter", "--target=" + first.pid()));
     words.addAll(List.of("--mount", "--ipc", "--uts", "--root", "--wd=" + directory));
     words.addAll(List.of("--setuid=" + user, "--setgid=" + account(3).orElse("0")));
-    // nsenter gets there by the machine's mounts, on which the directory has no name in here.
+    // nsenter opens the directory through the host's mounts, so it has no path in the container.
     words.addAll(List.of("env", "--chdir=" + directory));
     variables()
         .forEach((name, value) -> {
@@ -44,12 +48,15 @@ public record RunningContainer(ProcessStat first, String user) {
     return words;
   }
 
-  /** In front of that: have the container's limits, and be paused and stopped with it. */
+  /**
+   * Returns an outer prefix that joins the container's cgroups, so that the command shares the
+   * container's limits and is paused and stopped with it.
+   */
   public List<String> joining() throws IOException {
     return cgroups().joining();
   }
 
-  /** The container's variables, but for those that {@link #entering} sets. */
+  /** Returns the container's environment, except for the variables that {@link #entering} sets. */
   public Map<String, String> environment() throws IOException {
     Map<String, String> variables = variables();
     variables.keySet().removeIf(INSIDE_ONLY.asMatchPredicate());
@@ -57,12 +64,12 @@ public record RunningContainer(ProcessStat first, String user) {
     return variables;
   }
 
-  /** What the user is called in there; the number where it has no name. */
+  /** Returns the user's name in the container, or the UID if it has no name there. */
   public String userName() throws IOException {
     return account(0).orElse(user);
   }
 
-  /** Whether a process has the same number in there as on the machine. */
+  /** Returns whether the container shares the host's PID namespace. */
   boolean sharesProcesses() throws IOException {
     return Files.readSymbolicLink(proc("ns/pid"))
         .equals(Files.readSymbolicLink(Path.of("/proc/self/ns/pid")));
@@ -76,7 +83,7 @@ public record RunningContainer(ProcessStat first, String user) {
     return Cgroups.of(Files.readString(proc("cgroup")), Path.of("/sys/fs/cgroup"));
   }
 
-  /** A path of the container as the machine reaches it. */
+  /** Returns the path through which the host reaches a path of the container. */
   Path inside(Path path) {
     return proc("root" + path);
   }

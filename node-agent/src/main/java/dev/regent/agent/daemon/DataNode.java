@@ -65,9 +65,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One PostgreSQL server of this node with its guard and agent.
+ * One PostgreSQL server of this node, with its guard and agent.
  *
- * <p>Outlives the cell's ActorSystems: a node that was downed comes back without stopping it.
+ * <p>It outlives the cluster's ActorSystems, so a downed node rejoins without stopping its server.
  */
 final class DataNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataNode.class);
@@ -105,7 +105,7 @@ final class DataNode implements AutoCloseable {
         engine instanceof PostgresEngine it ? Optional.of(new HealthService(it)) : Optional.empty();
   }
 
-  /** Takes over or starts the guard, and takes over whatever PostgreSQL runs under it. */
+  /** Takes over or starts the guard, along with any server that is running under it. */
   static DataNode open(
       LoadResult.Loaded settings, DatabaseSettings database, LocalPostgres postgres, Start start)
       throws Refused {
@@ -154,7 +154,7 @@ final class DataNode implements AutoCloseable {
     }
   }
 
-  /** Starts the agent; from here on the node takes part. */
+  /** Starts the agent and the services, after which the node takes part in the cluster. */
   ActorSystem<AgentCommand> start(
       ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
     orders.start(cell).ifPresent(housekeeping::add);
@@ -232,12 +232,12 @@ final class DataNode implements AutoCloseable {
         .ifPresent(service -> housekeeping.add(service.start()));
   }
 
-  /** Empty for an engine that pg_upgrade cannot upgrade. */
+  /** Returns nothing for an engine that pg_upgrade cannot upgrade. */
   Optional<UpgradeService> upgrades() {
     return upgrades;
   }
 
-  /** Empty for an engine that pgBackRest cannot back up. */
+  /** Returns nothing for an engine that pgBackRest cannot back up. */
   Optional<BackupService> backups() {
     return backups;
   }
@@ -258,7 +258,10 @@ final class DataNode implements AutoCloseable {
     return guardSettings.watchdog().map(_ -> settings.lease().ttl());
   }
 
-  /** For what no other engine has: PgBouncers, a second site, settings in the ledger. */
+  /**
+   * Returns the engine if it is PostgreSQL. Only that one supports PgBouncer, a second site and
+   * settings in the ledger.
+   */
   Optional<PostgresEngine> postgres() {
     return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
@@ -268,9 +271,9 @@ final class DataNode implements AutoCloseable {
   }
 
   /**
-   * A daemon that starts.
+   * What a data node needs from a daemon that is starting.
    *
-   * @param cell this node's part of it, once that is up
+   * @param cell completes when this node's part of the cluster is up
    */
   record Start(
       CompletableFuture<ClusterSystem> cell,
@@ -278,7 +281,7 @@ final class DataNode implements AutoCloseable {
       Supplier<ClusterSettings> latest,
       Keepers keepers) {}
 
-  /** What an agent's actor needs of its daemon. */
+  /** What an agent's actor needs from its daemon. */
   record AgentWiring(
       NodeId self,
       String stateDirectory,
@@ -287,8 +290,8 @@ final class DataNode implements AutoCloseable {
       Consumer<String> lost) {}
 
   /**
-   * D1: from time to time until this node is closed. No virtual thread: a long deletion would hold
-   * the carrier that looks and jobs run on.
+   * Periodically deletes expired old data directories until this node is closed (D1). This uses a
+   * platform thread, because a long deletion would block the carrier thread of probes and jobs.
    */
   void expireKept(Duration retention) {
     housekeeping.add(
@@ -303,7 +306,7 @@ final class DataNode implements AutoCloseable {
     }
   }
 
-  /** The agent's last report, for the health paths. */
+  /** Returns the agent's last report, for the health check endpoints. */
   Optional<Observations.Heard<NodeReport>> report() {
     return Optional.ofNullable(latest.get());
   }
@@ -312,7 +315,7 @@ final class DataNode implements AutoCloseable {
     return report().map(Observations.Heard::what);
   }
 
-  /** Empty in a cell without an authority. */
+  /** Returns nothing in a cluster without a certificate authority. */
   Optional<SignedSettings> signedSettings() {
     return postgres().flatMap(PostgresEngine::signedSettings);
   }
@@ -333,12 +336,12 @@ final class DataNode implements AutoCloseable {
     return postgres().flatMap(PostgresEngine::serverInfo);
   }
 
-  /** Whether PostgreSQL was running when this daemon took the guard over. */
+  /** Returns whether PostgreSQL was running when this daemon took the guard over. */
   boolean wasRunning() {
     return guard.holding().postmasterPid().isPresent();
   }
 
-  /** Where a running primary was taken over: returns when its lease is renewed, or at the limit. */
+  /** If a running primary was taken over, waits until its lease is renewed or the limit passes. */
   void awaitLease(Duration limit) {
     try {
       if (wasRunning() && guard.holding().armed().isPresent()) {
@@ -379,7 +382,7 @@ final class DataNode implements AutoCloseable {
     return database;
   }
 
-  /** Lets go: guard and PostgreSQL go on, for the next daemon to take over. */
+  /** Detaches from the guard and PostgreSQL, which keep running for the next daemon. */
   @Override
   public void close() throws IOException {
     housekeeping.forEach(Thread::interrupt);

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class DiskCheck {
   private static final Duration PACE = Duration.ofSeconds(10);
 
-  /** More than a journal or a set of PostgreSQL's settings takes at once. */
+  /** This exceeds any single write of the journal or of PostgreSQL's configuration files. */
   private static final int ENOUGH_BYTES = 256 * 1024;
 
   private final List<Path> directories;
@@ -30,9 +30,9 @@ final class DiskCheck {
   }
 
   /**
-   * Looks again and again, on a thread that ends with the JVM.
+   * Checks periodically until the JVM exits.
    *
-   * @param found what is wrong now, or nothing any more
+   * @param found receives the result of each check, which is empty if there is no problem
    */
   void start(Consumer<Optional<String>> found) {
     Periodic.start("disk-check", PACE, () -> found.accept(problem()));
@@ -45,7 +45,7 @@ final class DiskCheck {
         .map(Write::directory);
   }
 
-  /** What cannot be written, why, and what it is needed for; empty when all can. */
+  /** Describes the directories that cannot be written, or returns nothing if all can. */
   Optional<String> problem() {
     List<String> problems = new ArrayList<>();
     for (Path directory : directories) {
@@ -65,7 +65,9 @@ final class DiskCheck {
                 + ": this node cannot take part in the next role change; free some space there");
   }
 
-  /** Never forced to the disk: the file system says without that whether there is room. */
+  /**
+   * Writes a test file. It needs no fsync, because the write already fails if there is no space.
+   */
   private static void write(Path directory) throws IOException {
     Path file = directory.resolve(".room-check");
     try {

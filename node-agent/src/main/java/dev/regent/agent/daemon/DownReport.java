@@ -26,16 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last report of a session whose guard is replaced: its standby is down. Commits wait for a
- * standby until its own agent says so, and the next agent is there only after the next guard.
+ * Reports that the standby is down when its guard is replaced, as the last report of the old
+ * session. Commits wait for a standby until its agent reports it down, and the next agent starts
+ * only after the new guard.
  */
 final class DownReport implements GuardLauncher.Replacement {
   private static final Logger LOG = LoggerFactory.getLogger(DownReport.class);
 
-  /** A cell without a leader has no commits that wait. */
+  /** How long to wait for a leader. In a cluster without one, no commits are waiting. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /** Waiting for it costs nothing: no agent starts before the node's voter. */
+  /**
+   * How long to wait for this node's voter. That costs nothing, because no agent starts earlier.
+   */
   private static final Duration OWN_START = Duration.ofMinutes(1);
 
   private static final Duration BEAT = Duration.ofMillis(20);
@@ -53,7 +56,7 @@ final class DownReport implements GuardLauncher.Replacement {
     this.clock = clock;
   }
 
-  /** Returns once the leader is heard, so that it will hear the report at once. */
+  /** Waits until a leader is known, so that the report reaches it at once. */
   @Override
   public void begins() {
     try {
@@ -90,7 +93,7 @@ final class DownReport implements GuardLauncher.Replacement {
     return system.view(database.name()).state();
   }
 
-  /** What is certain without a look: nobody can take the node for a candidate by it. */
+  /** Builds a report that needs no probe, and that cannot make this node a candidate. */
   private static NodeReport down(Session session, MonotonicTime now) {
     return new NodeReport(
         session,

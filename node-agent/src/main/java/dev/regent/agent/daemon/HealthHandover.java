@@ -47,7 +47,7 @@ final class HealthHandover implements HttpService.Turns {
   private final Supplier<Optional<PoolerVerdict>> verdict;
   private final BootClock clock;
 
-  /** The guard may then have the port, even if PostgreSQL is not running. */
+  /** With a pooler, the guard may have the port even if PostgreSQL is not running. */
   private final boolean startedWithPooler;
 
   private Optional<Endpoint> listening = Optional.empty();

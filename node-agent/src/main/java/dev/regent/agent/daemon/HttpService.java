@@ -13,9 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The node's HTTP server: bound to each ActorSystem that serves, and tried again while it is not.
- */
+/** Binds the node's HTTP server on each new ActorSystem, and retries until that succeeds. */
 final class HttpService implements ClusterListener {
   private static final Logger LOG = LoggerFactory.getLogger(HttpService.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -104,9 +102,9 @@ final class HttpService implements ClusterListener {
   }
 
   /**
-   * Waits for the first binding.
+   * Waits for the first attempt to bind.
    *
-   * @throws HttpServer.CannotListen when the address could not be listened on
+   * @throws HttpServer.CannotListen if the address could not be bound
    */
   void requireFirst() {
     try {

@@ -39,11 +39,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What a node's configuration says of one of its servers, for engine and guard. */
+/** Derives the settings of a server's engine and guard from the node's configuration. */
 public record LocalServer(
     LoadResult.Loaded settings, DatabaseSettings database, LocalPostgres postgres) {
 
-  /** For the guard of this server. */
+  /** Returns the settings of this server's guard. */
   public GuardSettings guard() throws IOException {
     LocalSettings local = settings.local();
     String name = database.name().name();
@@ -81,15 +81,15 @@ public record LocalServer(
   }
 
   /**
-   * For its engine.
+   * Returns the settings of this server's engine.
    *
-   * @throws Refused when programs or password files are missing
+   * @throws Refused if binaries or password files are missing
    */
   public PostgresSettings engine() throws Refused {
     return engine(settings::cell);
   }
 
-  /** The same for who outlives changes of the file; {@code latest} must not block. */
+  /** Returns engine settings that follow later changes. {@code latest} must not block. */
   PostgresSettings engine(Supplier<ClusterSettings> latest) throws Refused {
     requireWithinEngine();
     LocalSettings local = settings.local();
@@ -137,7 +137,10 @@ public record LocalServer(
     }
   }
 
-  /** Copies of the data directory are made beside it, so the container has what is around it. */
+  /**
+   * Returns the server's container, if it has one. It shares the data directory's parent, because
+   * copies are made beside the data directory.
+   */
   public Optional<Container> container() {
     List<Path> shared =
         List.of(
@@ -213,7 +216,7 @@ public record LocalServer(
     return Optional.empty();
   }
 
-  /** Whether a daemon manages it at the moment. */
+  /** Returns whether a daemon currently manages this server. */
   public boolean isServed() throws IOException {
     try (DirectoryLock _ = DirectoryLock.of(postgres)) {
       return false;
@@ -223,8 +226,9 @@ public record LocalServer(
   }
 
   /**
-   * A guard kills whatever of its directory it did not start (H3). That is for servers of Regent's,
-   * not for a database that somebody named here while it serves its clients.
+   * Refuses a running server that Regent did not start, unless the node is paused. The guard would
+   * kill it (H3), which must not happen merely because an operator configured the directory of a
+   * server that is in use.
    */
   void requireNoStranger() throws Refused, IOException {
     Optional<Long> stranger = DataLocation.stranger(postgres);

@@ -5,15 +5,15 @@ import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prints what the log still holds before the process ends. The log is written by a thread of its
- * own, so that a full or hung disk holds up no lease; nor does it hold up an end.
+ * Flushes the log before the process exits. A separate thread writes the log, so that a full or
+ * hung disk delays no lease. The flush has a time limit, so that such a disk cannot delay the exit.
  */
 final class LogFlusher {
   private static final Duration LIMIT = Duration.ofMillis(200);
 
   private LogFlusher() {}
 
-  /** Ends the log; returns when all is printed, or soon. */
+  /** Stops logging, and waits up to the limit for the remaining lines to be written. */
   static void print() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       Thread printer = Thread.ofPlatform().daemon().name("last-words").start(context::stop);

@@ -63,7 +63,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** What the HTTP server sees of this node. */
+/** The HTTP server's access to this node. */
 final class NodeAccess implements DatabaseAccess {
   private final NodeId self;
   private final ClusterSettings cell;
@@ -285,7 +285,7 @@ final class NodeAccess implements DatabaseAccess {
         : Optional.of("%s runs no PostgreSQL for %s; ask a data node".formatted(self, database));
   }
 
-  /** Clients go on to another node after this kind. */
+  /** Returns the kind of refusal after which clients try another node. */
   private static CompletionStage<CommandResult> notTaken(String why) {
     return CompletableFuture.completedFuture(
         new CommandResult.Refused(CommandResult.Kind.NO_QUORUM, "not taken: " + why));

@@ -47,7 +47,7 @@ final class NodeSecurity {
     return store;
   }
 
-  /** The first handshake is made here, before there is a lease that it could delay. */
+  /** Sets up TLS and rehearses a handshake, before there is a lease that this could delay. */
   Optional<MemberTls> readyTls() {
     try {
       Optional<MemberTls> own = NodeKey.tls(settings, store, new RefusedKeyLog());

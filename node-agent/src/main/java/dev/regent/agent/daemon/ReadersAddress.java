@@ -14,19 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the addresses for readers while this node is to have them.
+ * Holds the readers' addresses while this node is meant to have them.
  *
- * <p>No promise depends on them, so no lease does: a node takes one only when no neighbour has it,
- * and the kernel removes it when the daemon is frozen or gone for {@link #LIFETIME}.
+ * <p>No safety guarantee depends on these addresses, so they need no lease. A node takes one only
+ * if no neighbor has it, and the kernel removes it once the daemon has been frozen or down for
+ * {@link #LIFETIME}.
  */
 final class ReadersAddress {
   private static final Logger LOG = LoggerFactory.getLogger(ReadersAddress.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Longer than a restart of the daemon takes. */
+  /** This is longer than a restart of the daemon takes. */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
-  /** The former holder may look a moment later. */
+  /** The number of failures before a warning. The former holder may need a moment to let go. */
   private static final int PATIENCE = 5;
 
   private final List<VirtualAddress> addresses;
@@ -44,7 +45,7 @@ final class ReadersAddress {
     this.added = added;
   }
 
-  /** Looks now. */
+  /** Adds, refreshes or removes the addresses once. */
   void look() {
     boolean wants = wanted.getAsBoolean();
     Optional<String> problem = wants ? take() : give();
@@ -56,7 +57,7 @@ final class ReadersAddress {
     }
   }
 
-  /** Looks from time to time until the thread is interrupted. */
+  /** Starts a thread that does so periodically until it is interrupted. */
   Thread start() {
     return Periodic.start("readers-address", INTERVAL, this::look);
   }

@@ -25,7 +25,9 @@ final class ServerStopper implements StoppableServer {
   private static final Logger LOG = LoggerFactory.getLogger(ServerStopper.class);
   private static final int AGENT_SECONDS = 10;
 
-  /** Each waits for a minute. A server that was just being started misses the first signal. */
+  /**
+   * Each attempt waits for a minute. A server that was just being started misses the first signal.
+   */
   private static final int ATTEMPTS = 2;
 
   private final ManagedEngine engine;
@@ -71,7 +73,7 @@ final class ServerStopper implements StoppableServer {
     return report.get().map(NodeReport::paused).orElse(guard.holding().paused());
   }
 
-  /** A guard that has to be replaced can only be replaced on a standby, so it does not count. */
+  /** An outdated guard does not count, because it can be replaced only on a standby. */
   @Override
   public boolean outlastsDaemon() {
     boolean isOutdated =

@@ -27,11 +27,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Tells the other site what this one has committed, and brings what that one tells to the leader.
- * Decides nothing.
+ * Publishes this site's committed state to the other site, and forwards that site's reports to the
+ * leader. It makes no decisions.
  */
 final class SiteWatch {
-  /** Nobody serves while a move waits for it. */
+  /**
+   * The interval is short, because no primary serves while a site switchover waits for a report.
+   */
   private static final Duration PACE = Duration.ofMillis(100);
 
   private static final Duration SLOWLY = Duration.ofSeconds(1);
@@ -41,10 +43,10 @@ final class SiteWatch {
   private final PostgresEngine engine;
   private final DataNode.AgentWiring wiring;
 
-  /** By node of the other site; empty while all is well with it. */
+  /** The current problem, if any, with each node of the other site. */
   private final Map<NodeId, Optional<String>> troubles = new TreeMap<>();
 
-  /** Of the thread that tells. */
+  /** The last published report. Only the publishing thread uses this field. */
   private Optional<Told> told = Optional.empty();
 
   private record Told(SiteReport report, MonotonicTime until) {}
@@ -60,7 +62,10 @@ final class SiteWatch {
     this.wiring = wiring;
   }
 
-  /** A thread for each server, so that a dead one holds up no other; they end when interrupted. */
+  /**
+   * Starts one thread for each server, so that a dead server delays no other. The threads end when
+   * they are interrupted.
+   */
   List<Thread> start(SiteSettings site) {
     return Stream.concat(
             Stream.of(repeat(this::tell)),
@@ -93,7 +98,10 @@ final class SiteWatch {
     return PACE;
   }
 
-  /** News at once; the same again only because a server that restarts forgets it. */
+  /**
+   * Publishes a new report at once, and repeats an old one because a restart of the server loses
+   * it.
+   */
   private void tell(SiteChannel line, SiteReport report) {
     MonotonicTime now = wiring.clock().now();
     if (told.filter(last -> last.report().equals(report) && now.isBefore(last.until())).isEmpty()) {
@@ -125,7 +133,7 @@ final class SiteWatch {
     return site.isActive() ? SLOWLY : PACE;
   }
 
-  /** Gives what was in the way. */
+  /** Asks the leader to record a report, and returns the problem if that fails. */
   private Optional<String> record(Optional<SiteReport> report) {
     return cell.ask(database.name(), new Command.RecordSite(report, wiring.self().name()), SLOWLY)
         .thenApply(result ->

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the supervisor that the voters' threads work, not only that there is a process: one whose
- * threads all hang is started again.
+ * Sends heartbeats to the supervisor from the voters' threads. A daemon whose threads all hang is
+ * therefore restarted, although its process exists.
  */
 record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) {
 
@@ -33,7 +33,7 @@ record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) {
     try {
       voters.get().execute(supervisor::alive);
     } catch (RejectedExecutionException replaced) {
-      // The next sign comes from the voters' next threads.
+      // The executor is being replaced, and the next heartbeat uses the new one.
     }
   }
 }

@@ -13,13 +13,15 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Says in {@code status} why this node could not hold the VIP if it became the primary's, or why it
- * does not though it is.
+ * Warns in {@code status} if this node could not hold the VIP as the primary, or if it is the
+ * primary and does not hold it.
  */
 final class VipWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** A former holder may have it for a while, and a token may end while it is asked for. */
+  /**
+   * Brief refusals are normal: the former holder may still have the VIP, or a token may have ended.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
   private final VipSettings vip;
@@ -33,10 +35,10 @@ final class VipWatch {
     this.clock = clock;
   }
 
-  /** A holder asks for the VIP again with each renewal of its lease. */
+  /** A series of refusals. The primary requests the VIP again with each renewal of its lease. */
   private record Refusal(String reason, MonotonicTime since, MonotonicTime last) {}
 
-  /** What the guard answered when it was to add the VIP or to refresh it. */
+  /** Records the guard's answer to a request to add or refresh the VIP. */
   synchronized void answered(Guard.Answer answer) {
     MonotonicTime now = clock.get();
     refusal =
@@ -47,12 +49,12 @@ final class VipWatch {
         };
   }
 
-  /** Looks now. */
+  /** Updates the warning once. */
   synchronized void look() {
     warnings.set(WarningCode.VIP, deviceProblem().or(() -> lasting(clock.get())));
   }
 
-  /** Looks from time to time until the thread is interrupted. */
+  /** Starts a thread that updates the warning periodically until it is interrupted. */
   Thread start() {
     return Periodic.start("vip-watch", INTERVAL, this::look);
   }
@@ -80,7 +82,7 @@ final class VipWatch {
         .map(it -> "this node is the primary, but does not have the VIP: " + it.reason());
   }
 
-  /** One that is not repeated is over: the node is to hold the VIP no more. */
+  /** Returns the refusal if it is recent. Otherwise this node has stopped requesting the VIP. */
   private Optional<Refusal> current(MonotonicTime now) {
     return refusal.filter(it -> now.since(it.last()).compareTo(PATIENCE) < 0);
   }

@@ -66,7 +66,7 @@ import java.util.TreeMap;
 public final class RestoredOrigin implements Origin, AutoCloseable {
   private static final String NAME = "from_backup";
 
-  /** They would make the new cluster use the archive behind Regent's back. */
+  /** These settings would make the new cluster use the archive without Regent's knowledge. */
   private static final List<String> ARCHIVE_PROGRAMS =
       List.of("archive_command", "archive_library", "archive_cleanup_command", "restore_command");
 

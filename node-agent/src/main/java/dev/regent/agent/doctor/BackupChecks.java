@@ -20,7 +20,9 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Empty if the server's own version is unknown, or its programs are not on this machine. */
+  /**
+   * Returns nothing if the server's version is unknown, or its binaries are not on this machine.
+   */
   static Optional<Diagnosis> program(LocalSettings local, LocalPostgres postgres) {
     if (postgres.container().isPresent() || postgres.engine() != EngineKind.POSTGRESQL) {
       return Optional.empty();

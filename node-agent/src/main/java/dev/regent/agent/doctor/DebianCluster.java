@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A PostgreSQL server that Debian or Ubuntu keeps: a directory for each version and in it one for
- * each name.
+ * A PostgreSQL cluster of Debian's or Ubuntu's packages, which have one configuration directory for
+ * each version and cluster name.
  *
- * @param configuration its directory, as {@code /etc/postgresql/17/main}
+ * @param configuration its directory, such as {@code /etc/postgresql/17/main}
  * @param systemctl the program that stops and starts it
  */
 public record DebianCluster(Path configuration, String systemctl) implements DistributionCluster {
@@ -26,12 +26,12 @@ public record DebianCluster(Path configuration, String systemctl) implements Dis
   private static final String BY_HAND = "manual";
 
   /**
-   * Those that the machine starts at boot.
+   * Returns the clusters that start on this port at boot.
    *
-   * @param root where the machine's files are: {@code /}
+   * @param root the root of the file system, which is {@code /} except in tests
    */
   static List<DebianCluster> startedOn(int port, Path root) {
-    // Disabling the one unit that starts them all removes this link.
+    // Disabling postgresql.service, which starts all clusters, removes this link.
     if (!Files.exists(root.resolve(UNIT), LinkOption.NOFOLLOW_LINKS)) {
       return List.of();
     }

@@ -1,19 +1,19 @@
 package dev.regent.agent.doctor;
 
 /**
- * One thing that was looked at.
+ * The result of one check.
  *
- * @param about a word or two
- * @param text what was found; unless all is well, also what to do about it
+ * @param about the subject, in a word or two
+ * @param text what was found and, if it is a problem, what to do about it
  */
 public record Diagnosis(Level level, String about, String text) {
-  /** How much it matters. */
+  /** The severity of a result. */
   public enum Level {
-    /** As it should be. */
+    /** There is no problem. */
     OK,
-    /** The node runs with it, but it will hurt one day, or is not ready yet. */
+    /** The node can run, but something is not ready yet or will cause trouble later. */
     LOOK,
-    /** The node does not start with it, or cannot do its part. */
+    /** The node cannot start, or cannot do its job. */
     BAD
   }
 

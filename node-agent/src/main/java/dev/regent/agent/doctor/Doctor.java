@@ -17,22 +17,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Examines the machine that a node is to run on. It changes nothing, and a node that runs goes on.
- */
+/** Examines the machine on which a node is to run, without changing it or disturbing the node. */
 public final class Doctor {
   private final LoadResult.Loaded settings;
   private final Path root;
 
   /**
-   * @param root where the machine's files are: {@code /}
+   * Creates a doctor for a node's configuration.
+   *
+   * @param root the root of the file system, which is {@code /} except in tests
    */
   public Doctor(LoadResult.Loaded settings, Path root) {
     this.settings = settings;
     this.root = root;
   }
 
-  /** All findings, in the order in which they are best mended. */
+  /** Returns all findings, in the order in which they should be fixed. */
   public List<Diagnosis> examine() {
     List<Diagnosis> findings = new ArrayList<>(examineMachine());
     var keys =
@@ -58,12 +58,12 @@ public final class Doctor {
     return List.copyOf(findings);
   }
 
-  /** In a secured cell: the other nodes that run and do not let this one in. */
+  /** Returns the running nodes of a secured cluster that do not accept this node. */
   public List<NodeId> strangers() {
     return KeyChecks.strangers(settings);
   }
 
-  /** The same without the other nodes. */
+  /** Returns the findings about this machine, without contacting the other nodes. */
   public List<Diagnosis> examineMachine() {
     Path state = Path.of(settings.local().stateDirectory());
     boolean running = RunningNode.manages(state, root);

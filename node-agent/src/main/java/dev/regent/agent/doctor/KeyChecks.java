@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import javax.net.ssl.SSLSocket;
 
-/** In a secured cell: whether this machine and the others know each other's keys. */
+/** Checks that this machine and the other nodes of a secured cluster accept each other's keys. */
 final class KeyChecks {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final String OWN = "key";
@@ -30,7 +30,7 @@ final class KeyChecks {
 
   private KeyChecks() {}
 
-  /** None in an open cell. Nodes that take no connections are {@link PortChecks}' business. */
+  /** Returns nothing in an unsecured cluster. {@link PortChecks} reports unreachable nodes. */
   static List<Diagnosis> all(LoadResult.Loaded settings) {
     try {
       Optional<MemberTls> tls = NodeKey.tls(settings, (who, key) -> {});
@@ -58,7 +58,9 @@ final class KeyChecks {
     }
   }
 
-  /** One that cannot be reached at the port which everybody may ask is away. */
+  /**
+   * Returns the nodes that reject this one. A node whose HTTP port is unreachable counts as down.
+   */
   static List<NodeId> strangers(LoadResult.Loaded settings) {
     try {
       MemberTls tls = NodeKey.tls(settings, (who, key) -> {}).orElseThrow();
@@ -78,7 +80,7 @@ final class KeyChecks {
     }
   }
 
-  /** From the address that the others let in. */
+  /** Tries a handshake from this node's configured address, which the other nodes admit. */
   private static Optional<Diagnosis> ask(MemberTls tls, NodeSettings self, NodeSettings node) {
     Endpoint at = node.clusterEndpoint();
     try (Socket plain = new Socket()) {
@@ -110,7 +112,7 @@ final class KeyChecks {
     }
   }
 
-  /** What another key looks like from here, and a node that speaks no TLS. */
+  /** Describes a refusal. A wrong key and a node without TLS look the same from here. */
   private static Diagnosis refused(Endpoint at) {
     return Diagnosis.bad(
         OTHERS,
@@ -119,7 +121,10 @@ final class KeyChecks {
             + " key for this one; make it the same on all nodes");
   }
 
-  /** With TLS 1.3 a client hears only afterwards that its key is refused. Else nothing comes. */
+  /**
+   * Returns whether the peer accepted the key. With TLS 1.3, a refusal arrives only after the
+   * handshake, so silence means acceptance.
+   */
   private static boolean isTaken(SSLSocket socket) throws IOException {
     try {
       return socket.getInputStream().read() >= 0;

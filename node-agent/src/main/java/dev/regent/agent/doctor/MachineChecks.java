@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What belongs to the machine as a whole. */
+/** Checks that concern the machine as a whole. */
 final class MachineChecks {
   private static final int ID_LETTERS = 32;
   private static final int SHOWN_LETTERS = 8;
 
   private MachineChecks() {}
 
-  /** As which user each hook would run. */
+  /** Reports the user as which each hook would run. */
   static List<Diagnosis> hooks(Hooks hooks) {
     return Stream.of(hooks.onRoleChange(), hooks.prePromote(), hooks.fence())
         .flatMap(Optional::stream)
@@ -61,7 +61,7 @@ final class MachineChecks {
     }
   }
 
-  /** A cell tells its machines from each other by this number (L6). */
+  /** Checks the machine-id, by which a cluster distinguishes its machines (L6). */
   static Diagnosis identity(Path root) {
     String about = "machine-id";
     Optional<String> id = id(root);

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What the other nodes say of themselves, which a secured cell tells everybody too.
+ * The other nodes' metrics, which need no authentication even in a secured cluster.
  *
- * @param metrics of each; empty where no node runs
+ * @param metrics the metrics of each node, or an empty string if it did not answer
  */
 record OtherNodes(Map<NodeId, String> metrics) {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -46,12 +46,12 @@ record OtherNodes(Map<NodeId, String> metrics) {
         return new String(body.readAllBytes(), StandardCharsets.UTF_8);
       }
     } catch (IOException away) {
-      // PortChecks says so.
+      // PortChecks reports unreachable nodes.
       return "";
     }
   }
 
-  /** A clone that takes a lost machine's place is taken for that machine (L6). */
+  /** Warns of equal machine IDs. A clone that replaces a lost machine is mistaken for it (L6). */
   Optional<Diagnosis> clones(String machineId) {
     List<String> same =
         metrics.entrySet().stream()
@@ -70,7 +70,7 @@ record OtherNodes(Map<NodeId, String> metrics) {
                     .formatted(String.join(" and ", same))));
   }
 
-  /** Asks the neighbours for the primary's addresses, unless another node is the primary. */
+  /** Probes the network for the VIP, unless another node is the primary. */
   Optional<Diagnosis> vipInUse(DatabaseName database, VipSettings vip) {
     String primary = "regent_primary{database=\"%s\",".formatted(database);
     if (metrics.values().stream()

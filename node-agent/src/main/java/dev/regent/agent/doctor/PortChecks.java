@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Whether this node can listen where it has to, and reach the others. */
+/** Checks that this node can listen on its ports and can reach the other nodes. */
 final class PortChecks {
   /** A dead machine costs a timeout for each of its ports, so they are all tried together. */
   static final int AT_ONCE = 64;
@@ -35,7 +35,7 @@ final class PortChecks {
 
   private PortChecks() {}
 
-  /** The ports of a node that runs are taken, by itself. */
+  /** Checks this node's own ports, unless it is running and therefore uses them itself. */
   static List<Diagnosis> own(LoadResult.Loaded settings, boolean running) {
     NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
     return running ? List.of() : ports(settings, self).map(PortChecks::listen).toList();
@@ -98,7 +98,7 @@ final class PortChecks {
         .orElseGet(() -> Diagnosis.ok("own port", at + " is free"));
   }
 
-  /** Why nobody can listen there now; empty when one can. */
+  /** Returns why the port cannot be bound now, or nothing if it can. */
   static Optional<String> refusal(String host, int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -109,9 +109,9 @@ final class PortChecks {
     }
   }
 
-  /** Asks all at once. What they reach of this one is seen by the same command there. */
+  /** Tries all ports of the other nodes concurrently. It does not test the opposite direction. */
   static List<Diagnosis> others(LoadResult.Loaded settings) {
-    // A secured cell's nodes let each other in by their addresses, and a machine may have several.
+    // The nodes of a secured cluster admit each other by address, and a machine may have several.
     String from =
         settings
             .cell()
@@ -128,7 +128,7 @@ final class PortChecks {
         .toList();
   }
 
-  /** Those of the databases that this node has a copy of. */
+  /** Returns the other servers of the database clusters in which this node is a data node. */
   private static Stream<Endpoint> otherServers(LoadResult.Loaded settings) {
     return settings.local().postgres().stream()
         .flatMap(postgres -> settings.cell().database(postgres.database()).stream())
@@ -137,7 +137,7 @@ final class PortChecks {
         .map(node -> node.endpoint());
   }
 
-  /** Whether somebody takes connections there. */
+  /** Returns whether the endpoint accepts connections. */
   static boolean answers(String from, Endpoint at) {
     return reach(from, at).level() == Diagnosis.Level.OK;
   }

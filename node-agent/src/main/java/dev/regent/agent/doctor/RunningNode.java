@@ -7,15 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Whether a daemon has a state directory at the moment. */
+/** Detects whether a daemon is currently using a state directory. */
 public final class RunningNode {
   private static final Path LOCK = Path.of(".regent-lock");
 
   private RunningNode() {}
 
   /**
-   * Looks for the process that has the daemon's lock open: to try the lock would be in the way of a
-   * daemon that starts.
+   * Returns the PID of the process that has the daemon's lock file open. Trying the lock instead
+   * could make a starting daemon fail.
    */
   public static Optional<Long> daemon(Path state, Path root) {
     Path lock = state.resolve(LOCK);

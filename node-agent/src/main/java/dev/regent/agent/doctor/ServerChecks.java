@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a server of PostgreSQL needs that Regent starts. */
+/** Checks the prerequisites of a PostgreSQL server that Regent starts. */
 final class ServerChecks {
   private static final List<String> PROGRAMS =
       List.of("initdb", "pg_basebackup", "pg_controldata", "pg_ctl", "pg_rewind", "postgres");
@@ -94,7 +94,7 @@ final class ServerChecks {
     }
   }
 
-  /** Who else has, or will have after the next boot, the port of this server. */
+  /** Checks whether another program uses the server's port, or will after the next boot. */
   static List<Diagnosis> port(int port, Path root, boolean running) {
     List<Diagnosis> findings = new ArrayList<>();
     if (!running) {

@@ -10,7 +10,8 @@ import java.util.function.Supplier;
 /**
  * Runs three faults, each on a redundant cluster, and then moves the primary back to where it was.
  *
- * @param self the data node on this machine, which is made the primary before it is hurt
+ * @param self the data node on this machine, which is made the primary before a fault is injected
+ *     into it
  */
 public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFaults faults) {
   private static final Duration LIMIT = Duration.ofMinutes(10);

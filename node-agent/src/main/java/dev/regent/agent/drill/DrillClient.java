@@ -84,7 +84,7 @@ public final class DrillClient implements AutoCloseable {
       try {
         return DriverManager.getConnection(Quote.jdbcUrl(server, login.database()), properties);
       } catch (SQLException failed) {
-        // The primary's own refusal says more than a standby that is passed over.
+        // The primary's own error is more informative than the report of a skipped standby.
         boolean isFromServer = !String.valueOf(failure.getSQLState()).matches("null|08...");
         failure = isFromServer ? failure : failed;
       }

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One managed PostgreSQL server. Blocking; called on virtual threads.
+ * One managed PostgreSQL server. Its methods may block, and are called on virtual threads.
  *
- * <p><b>Guarantees.</b> {@link #run} carries out one job at a time and is idempotent: a job that
- * was interrupted at any step, by a crash of the daemon too, can be run again. Nothing here decides
- * who is primary, and nothing makes PostgreSQL writable but {@link Job.Promote} through the guard.
+ * <p>{@link #run} carries out one job at a time. Jobs are idempotent, so they can be run again
+ * after an interruption at any step, including a crash of the daemon. An engine never decides which
+ * node is the primary, and only {@link Job.Promote}, through the guard, makes PostgreSQL writable.
  *
- * <p><b>Failure modes.</b> Every expected failure is a {@link JobResult.Failed} with what was
- * wrong, where, and what to do. A job past its deadline is ended, helper processes included.
+ * <p>Every expected failure is a {@link JobResult.Failed} that says what was wrong, where, and what
+ * to do. A job that exceeds its deadline is ended, together with its helper processes.
  */
 public interface Engine extends AutoCloseable {
   /**
-   * Looks at the server now, on held sessions, within the health deadline.
+   * Probes the server over its open sessions, within the health deadline.
    *
-   * <p>Never throws for an unwell server: that is what the observation says.
+   * <p>An unhealthy server causes no exception. The observation describes its state.
    */
   Observation observe();
 
@@ -29,20 +29,20 @@ public interface Engine extends AutoCloseable {
   JobResult run(Job job);
 
   /**
-   * The data nodes of the database by the ledger, this one among them; returns at once. Until then
-   * those of the file count (M8).
+   * Sets the data nodes, including this one, as the ledger names them. Until the first call, those
+   * in the configuration file apply (M8). It does not wait.
    */
   void setDataNodes(List<DataNodeSettings> dataNodes);
 
   /**
-   * PostgreSQL's settings for all data nodes from now on; returns at once. What needs no restart
-   * comes into force by itself.
+   * Sets the PostgreSQL settings that all data nodes share, without waiting. Settings that need no
+   * restart take effect automatically.
    */
   void use(ServerSettings settings);
 
   /**
-   * How late the server applies WAL from now on, zero for at once; returns at once. Holds for later
-   * starts, too, until this says otherwise.
+   * Sets the delay with which the server applies WAL, or zero for none. It does not wait. The delay
+   * also applies to later starts, until it is changed.
    */
   void delay(Duration delay);
 
@@ -50,14 +50,15 @@ public interface Engine extends AutoCloseable {
   void relay(Optional<WitnessOrder> order);
 
   /**
-   * What the server would refuse of these settings, one sentence each; none when it would take
-   * them. Changes nothing (M14).
+   * Returns one sentence for each of these settings that the server would reject. It changes
+   * nothing (M14).
    */
   List<String> problemsOf(ServerSettings settings);
 
   /**
-   * Registers what to call, from any thread, when the server's state may have changed: postmaster
-   * died (noticed at once), held session lost, walsender or receiver came or went.
+   * Registers a listener for possible changes of the server's state: the postmaster has exited
+   * (which is noticed at once), a session was lost, or a WAL sender or receiver started or stopped.
+   * The listener may be called on any thread.
    */
   void onChange(Runnable changed);
 

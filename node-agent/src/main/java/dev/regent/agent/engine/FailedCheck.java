@@ -17,7 +17,9 @@ import java.util.Set;
  * @param isInProduction whether the control file shows a server that has left recovery
  */
 public record FailedCheck(String state, Optional<PostgresView> lastAnswer, boolean isInProduction) {
-  /** The server is starting, stopping or has crashed, or the driver has no idea what happened. */
+  /**
+   * These mean that the server is starting, stopping or has crashed, or that the cause is unknown.
+   */
   private static final Set<String> NOT_RUNNING = Set.of("57P01", "57P02", "57P03", "99999");
 
   /** Class 08 is a connection that failed or timed out. */

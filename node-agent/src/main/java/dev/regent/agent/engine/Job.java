@@ -18,25 +18,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One thing that the agent asks of the engine. Each is idempotent. */
+/** A task that the agent gives to the engine. Every job is idempotent. */
 public sealed interface Job {
-  /** The servers that it streams or copies from. */
+  /** Returns the servers from which this job streams or copies. */
   default List<Upstream> sources() {
     return List.of();
   }
 
-  /** Creates the database here: initdb in a side directory, roles, standby.signal, then rename. */
+  /**
+   * Creates the database cluster on this node. It runs initdb in a side directory, creates the
+   * roles and standby.signal, and then renames the directory.
+   */
   record Bootstrap() implements Job {}
 
   /**
-   * Starts the server in recovery (H1), following nothing, closed to clients, and waits until it
-   * answers and has replayed all local WAL (so that its position is exact).
+   * Starts the server in recovery (H1), without an upstream and closed to clients. It waits until
+   * the server answers and has replayed all local WAL, so that its position is exact.
    */
   record Start() implements Job {}
 
   /**
-   * The promise of a report (S2): the WAL receiver is stopped and nothing older than the coming
-   * token is followed; on disk before this returns, and it survives restarts.
+   * Makes the promise that a report depends on (S2): the WAL receiver is stopped, and the server
+   * follows no primary older than the coming token. The promise is on disk before the job ends, and
+   * survives restarts.
    *
    * @param closes whether the job also refuses new clients, which saves the promotion a reload
    */
@@ -57,12 +61,13 @@ public sealed interface Job {
   }
 
   /**
-   * Becomes, or goes on as, a standby of the given primary: starts, clones when the directory is
-   * empty, rewinds when it diverged or rebuilds aside (as far as {@code remedy} goes; D1), refuses
-   * another system identifier (D2). Removes an older cut. Open to readers when {@code readers}.
+   * Makes or keeps the server a standby of the given primary, and starts it if necessary. An empty
+   * directory is cloned. A diverged one is rewound or reinitialized, as far as {@code remedy}
+   * allows (D1). A different system identifier is refused (D2). An older cut is removed.
    *
-   * @param through a standby of that primary to stream from, whenever that is of use; what is
-   *     compared, rewound and copied is the primary's all the same
+   * @param readers whether the standby accepts clients
+   * @param through a standby of that primary to stream from whenever that is useful. Comparisons,
+   *     rewinds and copies still use the primary.
    * @param toOtherSite whether the primary belongs to the other site's cluster
    */
   record Follow(
@@ -90,24 +95,25 @@ public sealed interface Job {
       this(upstream, remedy, readers, through, false);
     }
 
-    /** Straight from the primary. */
+    /** Follows a primary of this site directly, without cascading. */
     public Follow(Upstream upstream, Remedy remedy, boolean readers) {
       this(upstream, remedy, readers, Optional.empty());
     }
   }
 
   /**
-   * Has a server in recovery replay all that it received, closed to clients, who might hold it up;
-   * a paused replay is resumed. It stays in recovery.
+   * Makes a standby replay all WAL that it has received, and resumes a paused replay. The server is
+   * closed to clients, because they could delay the replay. It stays in recovery.
    */
   record Replay() implements Job {}
 
   /**
-   * Promotes in recovery through the guard, closed to clients, under a rule that acknowledges
-   * nothing in the synchronous modes (S4), onto exactly {@code timeline} (S5). Returns {@link
-   * JobResult.Promoted}. Already promoted onto that timeline under that token: the same result.
+   * Promotes the server through the guard onto exactly {@code timeline} (S5), and returns {@link
+   * JobResult.Promoted}. The server stays closed to clients, under a rule that acknowledges no
+   * commit in the synchronous modes (S4). If it was already promoted onto that timeline under that
+   * token, the result is the same.
    *
-   * @param ownTimeline the timeline that this node wrote as the last primary, if it was that (D4)
+   * @param ownTimeline the timeline that this node wrote, if it was the last primary (D4)
    */
   record Promote(
       Token token, TimelineId timeline, SyncRule initial, Optional<TimelineId> ownTimeline)
@@ -118,8 +124,8 @@ public sealed interface Job {
   }
 
   /**
-   * Puts a synchronous rule in force for every backend (S1) and reads x after that. Returns {@link
-   * JobResult.SyncInForce}.
+   * Puts a synchronous rule in force for every backend (S1), and then reads the insert LSN. Returns
+   * {@link JobResult.SyncInForce}.
    *
    * @param opens whether the job also does the work of {@link Open}, which saves a reload
    */
@@ -129,22 +135,24 @@ public sealed interface Job {
     }
   }
 
-  /** Admits clients (pg_hba by reload). */
+  /** Admits clients by changing and reloading the {@code pg_hba.conf} rules. */
   record Open() implements Job {}
 
-  /** Refuses new clients and ends those that are there; the agent's own sessions stay. */
+  /** Refuses new clients and disconnects existing ones. The agent's own sessions stay. */
   record Close() implements Job {}
 
-  /** A CHECKPOINT, so that a later stop or a peer's rewind is quick. */
+  /** Runs a CHECKPOINT, so that a later stop or another node's rewind is quick. */
   record Checkpoint() implements Job {}
 
   /**
-   * Orderly stop for a switchover (R3): checkpoints while writable, then fast stop within {@code
-   * bound}; on the bound either an immediate stop or nothing more than an abort, as chosen. Returns
-   * {@link JobResult.Stopped}. Before an upgrade the target is this node itself, and every standby
-   * is to receive the last WAL (U2). With {@code drainsCopy}, the stop fails unless the copies of
-   * an online upgrade have every change (U8). With {@code toOtherSite}, it fails unless the target
-   * has the last WAL (X2).
+   * Stops the primary for a switchover (R3), and returns {@link JobResult.Stopped}. It runs a
+   * checkpoint while the server is still writable, and then a fast shutdown within {@code bound}.
+   * If that time runs out, {@code immediateOnBound} chooses between an immediate shutdown and
+   * aborting.
+   *
+   * <p>Before an upgrade, the target is this node itself, and every standby is to receive the last
+   * WAL (U2). With {@code drainsCopy}, the stop fails unless the copies of an online upgrade have
+   * every change (U8). With {@code toOtherSite}, it fails unless the target has the last WAL (X2).
    */
   record StopForSwitchover(
       NodeId target,
@@ -159,18 +167,19 @@ public sealed interface Job {
     }
   }
 
-  /** Something that a person ordered once; {@code ordered} tells it from others. */
+  /** A one-time job that an operator ordered. The revision {@code ordered} identifies the order. */
   sealed interface Ordered extends Job {
     Revision ordered();
   }
 
-  /** Stops the server in good order; whatever is wanted of it next starts it again. */
+  /** Shuts the server down cleanly. The next job that needs the server starts it again. */
   record Restart(Revision ordered) implements Ordered {}
 
   /**
-   * Takes a new copy, whatever is here, and follows with it; what it replaces is kept (D1).
+   * Reinitializes the standby whatever its state, and then follows the upstream. The old data
+   * directory is kept (D1).
    *
-   * @param source a standby to copy from; without one the upstream
+   * @param source a standby to copy from instead of the upstream
    */
   record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) implements Ordered {
     @Override
@@ -179,7 +188,7 @@ public sealed interface Job {
     }
   }
 
-  /** Has the server read its configuration files. */
+  /** Makes the server reload its configuration files. */
   record Reload(Revision ordered) implements Ordered {}
 
   /** Does a task of a restore (B3, B4). It leaves the server stopped if it changes anything. */
@@ -207,11 +216,11 @@ public sealed interface Job {
     }
   }
 
-  /** Kills every process of the data directory through the guard and confirms none is left (V4). */
+  /** Kills every process of the data directory through the guard, and confirms that (V4). */
   record Kill() implements Job {}
 
   /**
-   * A primary to follow, or a standby of it.
+   * A primary to follow, or one of its standbys.
    *
    * @param promotedAt the end-of-recovery LSN of the promotion that began {@code timeline}
    */

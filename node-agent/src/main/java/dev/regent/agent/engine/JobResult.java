@@ -8,25 +8,25 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.MessageText;
 
-/** How a job ended. */
+/** The result of a job. */
 public sealed interface JobResult {
-  /** Done, nothing to add. */
+  /** The job succeeded, and has no further result. */
   record Done() implements JobResult {}
 
-  /** The server left recovery: its new timeline and the end-of-recovery LSN (R6). */
+  /** The server has left recovery, with this new timeline and end-of-recovery LSN (R6). */
   record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) implements JobResult {}
 
   /** The rule is in force for every backend; {@code x} is the insert LSN read after that (S1). */
   record SyncInForce(Revision revision, SyncRule rule, Lsn x) implements JobResult {}
 
-  /** Stopped cleanly; the end of the shutdown checkpoint record that the target must have. */
+  /** The server stopped cleanly. The target needs the WAL up to the shutdown checkpoint's end. */
   record Stopped(Lsn shutdownCheckpointEnd) implements JobResult {}
 
   /**
-   * Not done.
+   * The job failed.
    *
-   * @param message what was wrong, where, what was expected, what to do
-   * @param retry whether trying again without a person's help can succeed
+   * @param message what was wrong, where, what was expected, and what to do
+   * @param retry whether another attempt can succeed without an operator's help
    */
   record Failed(ProblemCode code, String message, boolean retry) implements JobResult {
     /** The message is logged, and may quote PostgreSQL's log or a tool's output. */

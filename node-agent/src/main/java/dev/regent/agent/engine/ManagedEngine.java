@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An engine as its daemon has it: what the core asks, and housekeeping. */
+/** An engine together with the housekeeping that only its daemon uses. */
 public interface ManagedEngine extends Engine {
-  /** Where whoever checks something of this node says what it found. */
+  /** Returns the warnings to which the checks of this node report. */
   Warnings warnings();
 
   /**
-   * Deletes what was kept aside for longer than {@code retention} (D1). No job waits for it, nor it
-   * for a job: while one runs it does nothing.
+   * Deletes what has been set aside for longer than {@code retention} (D1). It does nothing while a
+   * job is running, and never delays a job.
    */
   void expireKept(Duration retention, Instant now) throws IOException;
 }

@@ -8,20 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a look at the server and its directory gave.
+ * The result of probing the server and its data directory.
  *
- * @param postgres the server
- * @param cut the revision of the durable cut marker, if there is one and no receiver runs that is
- *     about to connect (S2)
- * @param directoryIntact false once a rewind or rebuild of the directory began, until it was
- *     completed (the marker is written first, S2)
- * @param acceptsClients whether pg_hba admits clients at the moment
- * @param awaitsDisk a primary's process waits until WAL is written or synced
- * @param warnings what a person should mend
- * @param recovery how much recovery has done so far, in whatever unit: it advanced when the number
- *     is another than at the look before. Empty when it has nothing left to do, or none runs
- * @param appliesFirst a delayed standby asks for more WAL only when it has applied what is here
- * @param copying how a copy gets on that a job is making
+ * @param postgres the state of the server
+ * @param cut the revision of the durable cut marker, if there is one and no WAL receiver is about
+ *     to connect (S2)
+ * @param directoryIntact false from the start of a rewind or reinitialization until its completion.
+ *     The marker for that is written first (S2).
+ * @param acceptsClients whether the {@code pg_hba.conf} rules currently admit clients
+ * @param awaitsDisk whether a process of the primary is waiting for WAL to be written or synced
+ * @param warnings problems that an operator should fix
+ * @param recovery a measure of the progress of recovery, in any unit. Recovery has advanced if it
+ *     differs from the previous probe's. It is empty if no recovery runs or nothing is left to do.
+ * @param appliesFirst whether this is a delayed standby that requests more WAL only after it has
+ *     applied what it has
+ * @param copying the progress of a copy that a job is making
  * @param relay the state of this primary's stream to the witness
  */
 public record Observation(
@@ -40,7 +41,7 @@ public record Observation(
     warnings = List.copyOf(warnings);
   }
 
-  /** A look at a server that does not wait for its disk, with nothing to mend. */
+  /** Describes a server that is not waiting for its disk and has no warnings. */
   public Observation(
       PostgresView postgres,
       Optional<Revision> cut,
@@ -59,7 +60,7 @@ public record Observation(
         Optional.empty());
   }
 
-  /** The same look, and how much recovery has done. */
+  /** Returns this observation with the progress of recovery. */
   public Observation recovering(long done) {
     return new Observation(
         postgres,
@@ -74,7 +75,7 @@ public record Observation(
         relay);
   }
 
-  /** The same look, understood otherwise. */
+  /** Returns this observation with another view of the server. */
   public Observation with(PostgresView other) {
     return new Observation(
         other,

@@ -11,72 +11,79 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The daemon's side of its guard (H3). Every call returns when the guard acknowledged it.
+ * The daemon's interface to its guard (H3). Every call blocks until the guard has answered.
  *
- * <p><b>Failure modes.</b> {@link GuardLost} when the guard is gone, took another daemon, or did
- * not answer within the deadline: the daemon then ends itself, since it may no longer act.
+ * <p>A call throws {@link GuardLost} if the guard has exited, serves another daemon, or does not
+ * answer in time. The daemon must then exit, because it may no longer act.
  */
 public interface Guard extends AutoCloseable {
-  /** The session that the guard holds; it outlives daemons. */
+  /** Returns the guard's session, which survives restarts of the daemon. */
   Session session();
 
-  /** The guard's state at take-over: what a new daemon goes on with. */
+  /**
+   * Returns the guard's state when this daemon took it over. The daemon continues from that state.
+   */
   Holding holding();
 
   /**
-   * Feeds a renewal. Refused when the token is dead or lower than the highest armed one, or the
-   * deadline has passed. Of two deadlines of one token the later counts.
+   * Arms the guard with a renewed lease. The guard refuses if the token is dead or lower than the
+   * highest token that it has armed, or if the deadline has passed. If one token is armed twice,
+   * the later deadline applies.
    *
-   * <p>While paused this is a resume (H6): the guard first ends the pause on disk, then arms. The
-   * token that was armed when the pause began is dead, so a late renewal of it ends no pause.
+   * <p>During a pause, this call resumes (H6): the guard first records the end of the pause on
+   * disk, and then arms. The token that was armed when the pause began is dead, so a late renewal
+   * of it cannot end the pause.
    */
   Answer arm(Token token, MonotonicTime deadline);
 
   /**
-   * Marks a token dead before Release is sent or fencing starts (V7): never armed again. Its
-   * deadline still kills, unless before that {@link #kill} or a scan proved that no process is left
-   * or that the server never left recovery.
+   * Marks a token as dead, so that it is never armed again. This precedes sending Release and
+   * fencing (V7). The guard still kills at the token's deadline, unless {@link #kill} or a scan
+   * proves earlier that no process is left or that the server never left recovery.
    */
   Answer markDead(Token token);
 
-  /** Stores the revision of an Instruction before its first effect (L5). Refuses a lower one. */
+  /** Records an Instruction's revision before its first effect (L5). A lower one is refused. */
   Answer obey(Revision revision);
 
   /**
-   * Starts the server as the guard's own child. The guard itself checks that {@code standby.signal}
-   * is there (H1) and that no process of the data directory is left.
+   * Starts the server as a child of the guard. The guard first checks that {@code standby.signal}
+   * exists (H1) and that no process of the data directory is running.
    */
   Answer start(PostgresStart start);
 
   /**
-   * Promotes: checks, at that moment, that {@code token} is armed and its deadline not reached;
-   * writes the promote signal file and sends SIGUSR1 to the postmaster.
+   * Promotes the server by writing the promote signal file and sending SIGUSR1 to the postmaster.
+   * The guard checks at that moment that {@code token} is armed and its deadline has not passed.
    */
   Answer promote(Token token);
 
   /**
-   * Kills every process of the data directory and returns when a scan found none, twice. Refused
-   * while paused (H6), and with the processes' numbers when some were left after three seconds.
+   * Kills every process of the data directory, and returns when two scans have found none. The
+   * guard refuses during a pause (H6). If processes remain after three seconds, the refusal lists
+   * their PIDs.
    *
-   * @param orderly whether SIGQUIT goes first (200 ms) before SIGSTOP and SIGKILL
+   * @param orderly whether to send SIGQUIT 200 ms before SIGSTOP and SIGKILL
    */
   Answer kill(boolean orderly);
 
   /**
-   * Adds the VIP, or refreshes its lifetime, under the armed token (P1). The first time this takes
-   * 200 ms more, for asking whether another machine has it; refused if one has.
+   * Adds the VIP or refreshes its lifetime under the armed token (P1). Before the first addition,
+   * the guard probes the network for 200 ms, and refuses if another machine has the address.
    *
-   * @param validLifetime whole seconds, cut to what is left until the armed deadline and refused
-   *     below one; zero for an address without a lifetime of its own, where the lease is too short
+   * @param validLifetime the lifetime in whole seconds. It is capped at the time until the armed
+   *     deadline, and refused if less than one second remains. Zero means no limit, for leases that
+   *     are too short for a lifetime.
    */
   Answer addVip(Token token, Duration validLifetime);
 
   Answer dropVip();
 
   /**
-   * Disarms for a committed pause (H6), or ends the pause; on disk when this returns. The VIP stays
-   * through a pause, without a lifetime. Ending it unarmed drops the VIP, and everything in the
-   * data directory is killed that the guard did not itself start in recovery.
+   * Disarms the guard for a committed pause (H6), or ends the pause. The change is on disk when
+   * this returns. During a pause, the VIP stays and does not expire. If the pause ends while the
+   * guard is unarmed, the guard drops the VIP and kills every process of the data directory, except
+   * for a server that it started itself and that is still in recovery.
    */
   Answer pause(boolean paused);
 
@@ -91,29 +98,33 @@ public interface Guard extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Called, from any thread, when the guard reports its PostgreSQL child exited or was killed. */
+  /** Registers a listener for the exit of the guard's PostgreSQL child. It runs on any thread. */
   void onPostgresGone(Runnable gone);
 
-  /** Called once when the guard is gone or serves another daemon; not after {@link #close}. */
+  /**
+   * Registers a listener that is called once if the guard exits or begins to serve another daemon.
+   * It is not called after {@link #close}.
+   */
   void onLost(Runnable lost);
 
-  /** Lets go of the guard; it and PostgreSQL go on until the armed deadline. */
+  /** Disconnects from the guard, which keeps PostgreSQL running until the armed deadline. */
   @Override
   void close();
 
-  /** Done, or refused with a reason. */
+  /** The guard's answer to a call. */
   sealed interface Answer {
-    /** Acknowledged: it is so. */
+    /** The guard has carried out the request. */
     record Done() implements Answer {}
 
-    /** Nothing was done. */
+    /** The guard refused the request and did nothing. */
     record Refused(String reason) implements Answer {}
   }
 
   /**
-   * What a guard holds.
+   * The state of a guard when a daemon takes it over.
    *
-   * @param fired the guard killed at the deadline since the token was armed (V7: it is dead)
+   * @param fired whether the guard has killed at the armed token's deadline, which makes that token
+   *     dead (V7)
    */
   record Holding(
       Optional<Token> armed,
@@ -125,16 +136,17 @@ public interface Guard extends AutoCloseable {
       Optional<Long> postmasterPid) {}
 
   /**
-   * A server to start. The command is one program that becomes the postmaster (each word of it
-   * execs the next: setpriv, postgres). The guard adds {@code setpriv --pdeathsig QUIT} unless the
-   * command asks for a parent-death signal, so that PostgreSQL never outlives its guard.
+   * Describes a server to start. The command's process must become the postmaster, so each wrapper,
+   * such as setpriv, must exec the next program. Unless the command already requests a parent-death
+   * signal, the guard adds {@code setpriv --pdeathsig QUIT}, so that PostgreSQL never outlives its
+   * guard.
    *
-   * @param environment {@code NAME=value}, all of it: nothing is inherited but a PATH
+   * @param environment the complete environment as {@code NAME=value}; the guard adds only a PATH
    */
   record PostgresStart(
       List<String> command, List<String> environment, String dataDirectory, String logFile) {}
 
-  /** The guard is gone or serves a newer daemon. */
+  /** Thrown when the guard has exited, does not answer, or serves a newer daemon. */
   final class GuardLost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,13 +9,13 @@ import java.nio.file.Path;
 
 /** The locations of a guard's files. */
 public record GuardFiles(GuardSettings settings) {
-  /** The longest path of a Unix socket, without its closing zero (unix(7)). */
+  /** The maximum length of a Unix socket's path, without the terminating zero (unix(7)). */
   private static final int MAX_SOCKET_BYTES = 107;
 
   /**
-   * The pipe.
+   * Returns the Unix socket on which the guard listens for its daemon.
    *
-   * @throws IllegalArgumentException when the path is too long for a socket
+   * @throws IllegalArgumentException if the path is too long for a socket
    */
   public Path socket() {
     Path socket = socketIn(settings.runDirectory());
@@ -32,20 +32,20 @@ public record GuardFiles(GuardSettings settings) {
   }
 
   /**
-   * Locked by the living guard, and its process id and start time inside. Beside the data directory
-   * and not in it, so that neither a rewind nor a rebuild takes it away.
+   * Returns the file that the running guard locks, and that contains its PID and start time. It is
+   * beside the data directory, so that neither a rewind nor a reinitialization removes it.
    */
   public Path lock() {
     Path data = settings.dataDirectory();
     return data.resolveSibling(data.getFileName() + ".guard.lock");
   }
 
-  /** The start counter of the last session. */
+  /** Returns the file that holds the start counter of the last session. */
   public Path session() {
     return settings.stateDirectory().resolve("guard.session");
   }
 
-  /** What the guard printed. */
+  /** Returns the guard's log file. */
   public Path log() {
     return settings.runDirectory().resolve("guard.log");
   }
@@ -54,17 +54,17 @@ public record GuardFiles(GuardSettings settings) {
     return settings.stateDirectory().resolve("guard.paused");
   }
 
-  /** Whether the node is durably paused (H6). */
+  /** Returns whether a pause is recorded on disk (H6). */
   public boolean isPaused() throws IOException {
     return Files.exists(paused()) && Files.readString(paused()).strip().equals("paused");
   }
 
-  /** When this returns, the flag is on disk. */
+  /** Records durably whether the node is paused. */
   public void storePaused(boolean is) throws IOException {
     AtomicFile.of(paused()).write(is ? "paused\n" : "not paused\n", Durability.DURABLE);
   }
 
-  /** Where the socket is in a guard's run directory. */
+  /** Returns the path of the socket in a guard's run directory. */
   public static Path socketIn(Path runDirectory) {
     return runDirectory.resolve("guard.sock");
   }

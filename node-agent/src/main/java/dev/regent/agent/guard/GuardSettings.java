@@ -9,14 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One guard's settings; equal for the daemon that starts it and the guard.
+ * The settings of one guard, shared by the guard and the daemon that starts it.
  *
- * @param dataDirectory what it protects; need not exist yet, its parent must
- * @param runDirectory socket and log; may be lost at a reboot
- * @param stateDirectory the session counter and the paused flag; must survive a reboot (H6)
- * @param launcher put before the java command: detaches the guard from the daemon. Where a service
- *     manager kills a whole control group it must also leave that, as {@code systemd-run --scope
- *     --collect setsid --fork} does (H3: not in one kill domain)
+ * @param dataDirectory the directory that the guard protects. Only its parent must already exist.
+ * @param runDirectory holds the socket and the log, and may be lost at a reboot
+ * @param stateDirectory holds the session counter and the paused flag, and must survive a reboot
+ *     (H6)
+ * @param launcher the prefix of the java command that detaches the guard from the daemon. If a
+ *     service manager kills whole control groups, it must also leave the daemon's group, as {@code
+ *     systemd-run --scope --collect setsid --fork} does, so that one kill cannot hit both (H3).
  * @param account the user that runs PostgreSQL
  */
 public record GuardSettings(
@@ -29,7 +30,7 @@ public record GuardSettings(
     List<String> launcher,
     ServerKind kind,
     Account account) {
-  /** Its own session, and a child of init. */
+  /** A launcher that gives the guard its own session and makes it a child of init. */
   public static final List<String> OWN_SESSION = List.of("setsid", "--fork");
 
   public GuardSettings {
@@ -39,12 +40,12 @@ public record GuardSettings(
     launcher = List.copyOf(launcher);
   }
 
-  /** The way to the data directory and to the lock file beside it. */
+  /** Returns access to the data directory and to the lock file beside it. */
   public PostgresFiles postgresFiles() {
     return new PostgresFiles(() -> account, dataDirectory);
   }
 
-  /** The same settings with another launcher. */
+  /** Returns the same settings with another launcher. */
   public GuardSettings launchedBy(List<String> command) {
     return new GuardSettings(
         node, dataDirectory, runDirectory, stateDirectory, vip, watchdog, command, kind, account);
@@ -53,7 +54,7 @@ public record GuardSettings(
   /**
    * The addresses that move with the primary (P1).
    *
-   * @param addresses with their prefix lengths, as {@code 10.0.0.5/24}
+   * @param addresses the addresses with their prefix lengths, such as {@code 10.0.0.5/24}
    * @param device the network interface
    */
   public record VipSettings(List<String> addresses, String device) {
@@ -63,20 +64,20 @@ public record GuardSettings(
   }
 
   /**
-   * The kernel watchdog (H4).
+   * The settings of the kernel watchdog (H4).
    *
-   * @param device as {@code /dev/watchdog}
-   * @param required no promotion without it
-   * @param timeout how long after a feed the kernel resets the machine; whole seconds, as its
-   *     drivers count
-   * @param guardBudget what is left of a lease at the guard's deadline
+   * @param device the device file, such as {@code /dev/watchdog}
+   * @param required whether a promotion requires the watchdog
+   * @param timeout how long after a feed the kernel resets the machine, in whole seconds as the
+   *     drivers require
+   * @param guardBudget the time between the guard's deadline and the end of the lease
    */
   public record WatchdogSettings(
       Path device, boolean required, Duration timeout, Duration guardBudget) {
     /**
-     * The timeout for a lease: half of it, so that one or two lost renewals stop no feeding, and
-     * never below the one second that is the least. Under a lease of hardly more than that it never
-     * fits, and the guard will say that it is unavailable.
+     * Returns half of the lease's duration, so that feeding continues despite one or two lost
+     * renewals, but at least the minimum of one second. If the lease is barely longer than a
+     * second, the timeout never fits into it, and the guard reports the watchdog as unavailable.
      */
     public static Duration timeoutFor(Duration ttl) {
       return Duration.ofSeconds(Math.max(1, ttl.toSeconds() / 2));

@@ -1,10 +1,10 @@
 package dev.regent.agent.guard;
 
-/** What the guard has to know of a server; everything else is its engine's. */
+/** The differences between servers that matter to the guard. The engines handle all others. */
 public enum ServerKind {
   POSTGRESQL("standby.signal", "promote", 16),
 
-  /** Source: readRecoveryCommandFile and CheckPromoteSignal of xlog.cpp, and pg_control.h. */
+  /** See readRecoveryCommandFile and CheckPromoteSignal in xlog.cpp, and pg_control.h. */
   OPENGAUSS("recovery.conf", "failover", 20);
 
   private final String recoveryFile;
@@ -17,17 +17,17 @@ public enum ServerKind {
     this.stateOffset = stateOffset;
   }
 
-  /** Keeps every start in recovery (H1). */
+  /** Returns the name of the file that makes the server start in recovery (H1). */
   public String recoveryFile() {
     return recoveryFile;
   }
 
-  /** With SIGUSR1 it ends recovery. */
+  /** Returns the name of the file that, together with SIGUSR1, ends recovery. */
   public String promoteFile() {
     return promoteFile;
   }
 
-  /** Of the state in {@code global/pg_control}, in bytes. */
+  /** Returns the byte offset of the state field in {@code global/pg_control}. */
   public int stateOffset() {
     return stateOffset;
   }

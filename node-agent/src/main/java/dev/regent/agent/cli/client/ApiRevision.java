@@ -4,18 +4,18 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A place in the ledger as the API writes it, {@code term.index}; the start when not readable. */
+/** A ledger revision in the API's format, {@code term.index}. Invalid text is parsed as 0.0. */
 public record ApiRevision(long term, long index) implements Comparable<ApiRevision> {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,18})\\.([0-9]{1,18})");
   private static final Comparator<ApiRevision> ORDER =
       Comparator.comparingLong(ApiRevision::term).thenComparingLong(ApiRevision::index);
 
-  /** Of an answer's field {@code revision}. */
+  /** Parses the field {@code revision} of a response. */
   public static ApiRevision of(JsonObject answer) {
     return parse(answer.shown("revision"));
   }
 
-  /** Of the text of any field. */
+  /** Parses the text of any field. */
   public static ApiRevision parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()

@@ -32,7 +32,7 @@ public final class ClusterDefinitions {
   /**
    * Reads all definitions. There is at least one.
    *
-   * @throws ConfigException with file, line and what was expected
+   * @throws ConfigException naming the file, the line and what was expected
    */
   public static SortedMap<String, Context> read(Terminal terminal) {
     Path file =

@@ -9,27 +9,27 @@ import java.net.URLEncoder;
 import java.util.List;
 import java.util.Optional;
 
-/** Which database of the nodes a command is about. */
+/** Determines the database cluster to which a command applies. */
 public final class DatabaseSelection {
   private DatabaseSelection() {}
 
-  /** The choice, or why there is none. */
+  /** The selected database cluster, or the reason why there is none. */
   public sealed interface Made {
-    /** Its path in the API. */
+    /** Exactly one database cluster was selected. */
     record One(String name) implements Made {
       public String path() {
         return ClusterClient.BASE + "/" + URLEncoder.encode(name, UTF_8);
       }
     }
 
-    /** Several, and none was named. */
+    /** There are several database clusters, and the command named none. */
     record Several(ClusterClient.Read list) implements Made {
       public List<String> names() {
         return DatabaseSelection.names(list);
       }
     }
 
-    /** There is no such database. */
+    /** The named database cluster does not exist. */
     record Unknown(String message) implements Made {}
 
     /** No node answered. */

@@ -28,10 +28,10 @@ import javax.net.ssl.SSLSocketFactory;
 public final class HttpTransport implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
 
-  /** A read is asked again elsewhere, so a frozen node must not be waited for. */
+  /** The timeout is short, because another node can answer a read if this one is frozen. */
   private static final int READ_MILLIS = 2_000;
 
-  /** Longer than a node waits for a command's commit. */
+  /** This is longer than a node waits for a command to be committed. */
   private static final int COMMAND_MILLIS = 20_000;
 
   /** A node as the local configuration describes it, and sockets that accept only its key. */
@@ -50,12 +50,12 @@ public final class HttpTransport implements AutoCloseable {
     this.idle = new IdleConnections(keepsConnections);
   }
 
-  /** For nodes of an open cell, and whatever stands before them. */
+  /** Returns a transport for the nodes of an unsecured cluster, or for a proxy in front of them. */
   public static HttpTransport open() {
     return new HttpTransport(Map.of(), Optional.empty(), false);
   }
 
-  /** For the nodes of a secured cell, see {@link Credentials}. */
+  /** Returns a transport for the nodes of a secured cluster; see {@link Credentials}. */
   static HttpTransport secured(Map<URI, Way> ways, Optional<String> token) {
     return new HttpTransport(ways, token, false);
   }
@@ -73,7 +73,7 @@ public final class HttpTransport implements AutoCloseable {
     idle.close();
   }
 
-  /** In a secured cell it speaks to the nodes alone whose keys it knows. */
+  /** Returns whether the address may be used. In a secured cluster, its key must be known. */
   public boolean reaches(URI node) {
     return ways.isEmpty() || ways.containsKey(node);
   }
@@ -157,7 +157,7 @@ public final class HttpTransport implements AutoCloseable {
     }
   }
 
-  /** The token is for nodes alone that have proven their key. */
+  /** Returns the Authorization header. Only nodes that have proven their key get the token. */
   private String pass(URI node) {
     return token
         .filter(_ -> ways.containsKey(node))
@@ -170,8 +170,8 @@ public final class HttpTransport implements AutoCloseable {
     SSLSocketFactory way = member.orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
     SSLSocket socket = (SSLSocket) way.createSocket(plain, node.getHost(), node.getPort(), true);
     if (member.isEmpty()) {
-      // Somebody in front of the node, who has to have a certificate for that name. A node is known
-      // by its key, and the name in its certificate is for people.
+      // This is a proxy, whose certificate must match the host name. A node is identified by its
+      // key instead, and the name in its certificate is not checked.
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       socket.setSSLParameters(parameters);

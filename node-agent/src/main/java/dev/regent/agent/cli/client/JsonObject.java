@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A JSON object that a node sent. A field that is null, missing or of another kind is empty: what
- * an older node does not say is not known.
+ * A JSON object that a node sent. A field that is null, missing or of another type reads as empty,
+ * because whatever an older node does not report is unknown.
  *
- * <p>Read with Jackson's parser alone; its data binding would double the start of the program.
+ * <p>Only Jackson's streaming parser is used, because data binding would double the startup time.
  */
 public record JsonObject(Map<String, Object> fields) {
   private static final JsonFactory FACTORY = new JsonFactory();
@@ -80,7 +80,7 @@ public record JsonObject(Map<String, Object> fields) {
     return Optional.ofNullable(fields.get(name)).filter(JsonObject::isScalar).map(Object::toString);
   }
 
-  /** The text, or a dash. */
+  /** Returns a field's text, or a dash if it has none. */
   public String shown(String name) {
     return text(name).orElse("-");
   }

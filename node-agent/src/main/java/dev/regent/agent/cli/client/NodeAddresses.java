@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Determines which nodes a command contacts. */
 public final class NodeAddresses {
-  /** Where a running demo writes the addresses of its nodes, one a line. */
+  /** The file in which a running demo lists its nodes' addresses, one per line. */
   public static final Path DEMO = Path.of(".regent", "demo", "urls");
 
   static final String ENVIRONMENT = "REGENT_URL";
@@ -90,7 +90,7 @@ public final class NodeAddresses {
     }
   }
 
-  /** A demo that runs in this folder, or the cell that this machine is a node of. */
+  /** Finds a demo that runs in this directory, or else the cluster of this machine's node. */
   private static Found here(Terminal terminal) {
     Path demo = terminal.directory().resolve(DEMO);
     if (isOwnOrRoots(demo)) {

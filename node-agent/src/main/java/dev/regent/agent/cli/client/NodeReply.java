@@ -2,12 +2,12 @@ package dev.regent.agent.cli.client;
 
 import java.net.URI;
 
-/** What came of asking one node. */
+/** The result of a request to one node. */
 public sealed interface NodeReply {
-  /** Who was asked. */
+  /** Returns the node to which the request was sent. */
   URI node();
 
-  /** It answered, in whatever way. */
+  /** The node answered, with any status code. */
   record Answered(URI node, int code, String body) implements NodeReply {
     private static final int MAX_QUOTED = 200;
 
@@ -19,20 +19,20 @@ public sealed interface NodeReply {
               () -> body.length() > MAX_QUOTED ? body.substring(0, MAX_QUOTED) + "..." : body);
     }
 
-    /** The fault is in what was asked, so nothing was done. */
+    /** Returns whether the request itself was rejected, in which case nothing was done. */
     public boolean isRefused() {
       return code >= 400 && code < 500;
     }
 
-    /** The name of an error. */
+    /** Returns the code of an error response, or an empty string. */
     public String error() {
       return JsonObject.parse(body).flatMap(json -> json.text("error")).orElse("");
     }
   }
 
-  /** Nothing reached it, so nothing was done. */
+  /** The request did not reach the node, so nothing was done. */
   record Unreachable(URI node, String why) implements NodeReply {}
 
-  /** It was asked but did not answer: what was asked may have been done. */
+  /** The request was sent but not answered, so it may have been carried out. */
   record Silent(URI node, String why) implements NodeReply {}
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** One question, on its way to some nodes at once. */
+/** One GET request that is sent to several nodes concurrently. */
 final class ParallelRequest {
   private final HttpTransport http;
   private final String path;
@@ -39,22 +39,22 @@ final class ParallelRequest {
     return unasked.isEmpty();
   }
 
-  /** Those that have not replied yet. */
+  /** Returns the nodes whose replies are still pending. */
   List<URI> open() {
     return List.copyOf(open);
   }
 
-  /** Those that were asked and gave no answer, so far or for good. */
+  /** Returns the nodes whose requests are pending or have failed. */
   List<URI> unheard() {
     return Stream.concat(open.stream(), failed.stream()).toList();
   }
 
-  /** The next reply of any node: one comes for each, if only that it was not reached. */
+  /** Waits for the next reply. Every request yields one, even if the node is unreachable. */
   Optional<NodeReply> next() {
     return next(Duration.ofDays(1));
   }
 
-  /** The same; empty when none comes soon enough. */
+  /** Waits for the next reply, and returns nothing if none arrives in time. */
   Optional<NodeReply> next(Duration patience) {
     try {
       Optional<NodeReply> reply =

@@ -34,7 +34,10 @@ public record Confirmation(Supplier<Optional<Prompt>> person) {
     return new Confirmation(() -> isTyped() ? Optional.of(Prompt.ofProcess()) : Optional.empty());
   }
 
-  /** A script has a terminal too, but only a shell's prompt makes a job of a single command. */
+  /**
+   * Returns whether the command was typed at a prompt. A script has a terminal too, but only an
+   * interactive shell runs a single command as a foreground job.
+   */
   private static boolean isTyped() {
     return ProcessStat.read(ProcessHandle.current().pid())
             .map(Confirmation::outsideSudo)
@@ -43,7 +46,7 @@ public record Confirmation(Supplier<Optional<Prompt>> person) {
         && Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** sudo makes a job of whatever it runs. */
+  /** Skips sudo processes, because sudo runs every command as a foreground job. */
   private static ProcessStat outsideSudo(ProcessStat process) {
     return ProcessStat.read(process.parent())
         .filter(parent -> parent.command().equals("sudo"))

@@ -13,23 +13,23 @@ import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Text;
 import java.util.function.Function;
 
-/** The way to a database that most commands share: options, nodes, database. */
+/** The base of commands that find the nodes, select a database cluster and then act on it. */
 public abstract class DatabaseCommand extends ParsedCommand {
   protected DatabaseCommand(Syntax syntax, String summary) {
     super(syntax, summary);
   }
 
-  /** What a command works with. */
+  /** The arguments, nodes and terminal of one invocation. */
   public record Request(Arguments arguments, ClusterClient nodes, Terminal terminal) {
     public boolean json() {
       return arguments.has(CommonOptions.JSON.name());
     }
   }
 
-  /** Does the work on the database that was chosen. */
+  /** Runs the command on the selected database cluster, and returns the exit code. */
   protected abstract int run(Request request, DatabaseSelection.Made.One database);
 
-  /** Several databases, and none named: most commands refuse to guess. */
+  /** Handles several database clusters of which none was selected. The default is a usage error. */
   protected int runOnSeveral(Request request, DatabaseSelection.Made.Several several) {
     return usageError(
         "there are several database clusters; select one with --database: "
@@ -61,7 +61,7 @@ public abstract class DatabaseCommand extends ParsedCommand {
         });
   }
 
-  /** Empty when the arguments make sense. */
+  /** Returns what is wrong with the arguments, or an empty string if they are valid. */
   protected String problem(Arguments arguments) {
     return "";
   }

@@ -12,16 +12,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Which of this machine's servers a command is about. */
+/** Determines the server on this machine to which a command applies. */
 public final class LocalServers {
   private LocalServers() {}
 
-  /** The server, or why that is not known. */
+  /** The server, or the reason why it cannot be determined. */
   public sealed interface Found {
-    /** Of this node's configuration. */
+    /** A server from this node's configuration. */
     record Good(LocalServer server) implements Found {}
 
-    /** One sentence. */
+    /** No server was selected, for the reason in the message. */
     record Bad(String message) implements Found {}
   }
 

@@ -9,9 +9,9 @@ import java.io.InputStreamReader;
 import java.nio.charset.Charset;
 import java.util.Optional;
 
-/** What a command is not told by its options, it asks whoever gave it. */
+/** Prompts the user for values that a command's options do not provide. */
 public record Prompt(BufferedReader in) {
-  /** Nobody answers, or not so that it can be used. */
+  /** Thrown when an answer is missing or unusable. */
   public static final class Missing extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -20,13 +20,13 @@ public record Prompt(BufferedReader in) {
     }
   }
 
-  /** From this process's standard input. */
+  /** Returns a prompt that reads this process's standard input. */
   public static Prompt ofProcess() {
     return new Prompt(
         new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())));
   }
 
-  /** The option's value, or the answer to the question. */
+  /** Returns the option's value if it was given, and otherwise asks the question. */
   public String of(Arguments arguments, Option option, String question, Terminal terminal)
       throws Missing {
     Optional<String> given = arguments.value(option.name());
@@ -50,7 +50,7 @@ public record Prompt(BufferedReader in) {
     }
   }
 
-  /** One line, without the blanks around it. */
+  /** Asks a question, and returns one line of input without surrounding whitespace. */
   public String ask(String question, Terminal terminal) throws Missing {
     terminal.out().printf("%s ", question);
     terminal.out().flush();

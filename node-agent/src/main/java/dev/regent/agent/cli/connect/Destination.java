@@ -17,7 +17,7 @@ public record Destination(Route route, List<Endpoint> servers, boolean isPooled,
     return servers.size() > 1;
   }
 
-  /** Whether the driver may meet a server with another role, and must then try the next one. */
+  /** Returns whether the driver may meet a server with another role, and must then try the next. */
   boolean needsRoleCheck() {
     return !isPooled && route != Route.VIP;
   }

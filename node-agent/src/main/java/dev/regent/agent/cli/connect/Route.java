@@ -28,12 +28,12 @@ public enum Route {
     return Arrays.stream(values()).filter(route -> route.text().equals(text)).findFirst();
   }
 
-  /** Whether the route cannot bypass the pooler. */
+  /** Returns whether the route cannot bypass the pooler. */
   public boolean needsPooler() {
     return this == POOLER_ADDRESS || this == POOLER_HOSTS || this == LOCAL_POOLER;
   }
 
-  /** Whether the next holder of the address resets the connections to a lost machine. */
+  /** Returns whether the next holder of the address resets the connections to a lost machine. */
   boolean resetsConnections() {
     return this == POOLER_ADDRESS || this == VIP;
   }

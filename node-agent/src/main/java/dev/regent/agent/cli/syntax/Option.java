@@ -4,10 +4,10 @@ import java.util.Optional;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * An option that a command knows.
+ * An option of a command.
  *
- * @param name with its dashes, as {@code --target}
- * @param value what stands for its value in the usage; empty for a flag
+ * @param name the name with its dashes, such as {@code --target}
+ * @param value the placeholder for its value in the usage, or empty for a flag
  * @param repeatable whether it may be given more than once
  */
 public record Option(String name, Optional<String> value, boolean repeatable, String help) {
@@ -24,7 +24,7 @@ public record Option(String name, Optional<String> value, boolean repeatable, St
     return new Option(name, Optional.of(value), true, help);
   }
 
-  /** As in the usage: {@code --target NODE}. */
+  /** Returns the option as the usage shows it, such as {@code --target NODE}. */
   public String form() {
     return name + value.map(text -> " " + text).orElse("");
   }

@@ -4,25 +4,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Guesses what was meant by a misspelt word. */
+/** Suggests corrections for misspelled words. */
 public final class SpellingSuggestions {
   private SpellingSuggestions() {}
 
-  /** {@code ", did you mean X?"}, or nothing when no candidate is near. */
+  /** Returns {@code " (did you mean X?)"}, or an empty string if no candidate is close. */
   public static String suggestion(String word, List<String> candidates) {
     return closest(word, candidates)
         .map(candidate -> " (did you mean %s?)".formatted(candidate))
         .orElse("");
   }
 
-  /** The nearest candidate, if at most a third of its letters would have to change. */
+  /** Returns the closest candidate that differs in at most two letters or a third of its length. */
   static Optional<String> closest(String word, List<String> candidates) {
     return candidates.stream()
         .filter(candidate -> distance(word, candidate) <= Math.max(2, candidate.length() / 3))
         .min(Comparator.comparingInt(candidate -> distance(word, candidate)));
   }
 
-  /** Levenshtein's: how many letters to insert, delete or replace. */
+  /** Returns the Levenshtein distance: the number of letters to insert, delete or replace. */
   static int distance(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {

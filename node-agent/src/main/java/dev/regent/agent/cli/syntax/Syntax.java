@@ -52,8 +52,9 @@ public record Syntax(
   }
 
   /**
-   * Also accepts what the simulator's commands always have: any option may be repeated, any word
-   * may be a value, a value attached to a flag is ignored, and an operand may start with one dash.
+   * Parses as leniently as the simulator's commands always have: any option may be repeated, any
+   * word may be a value, a value attached to a flag is ignored, and an operand may start with one
+   * dash.
    */
   public Parsed parseLeniently(List<String> words) {
     return new ArgumentParser(this, true).parse(words);

@@ -1,6 +1,6 @@
 package dev.regent.agent.cli.terminal;
 
-/** How text looks on a terminal that has colours. */
+/** The styles of text on a terminal that supports color. */
 public enum Colour {
   PLAIN(""),
   BOLD("1"),

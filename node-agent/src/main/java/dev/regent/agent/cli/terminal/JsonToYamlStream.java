@@ -14,7 +14,10 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
 
-/** {@code --yaml}: each line that is a JSON object becomes a YAML document; others pass. */
+/**
+ * Implements {@code --yaml} by converting each line that is a JSON object into a YAML document.
+ * Other lines pass through unchanged.
+ */
 public final class JsonToYamlStream extends OutputStream {
   private final PrintStream out;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -23,7 +26,7 @@ public final class JsonToYamlStream extends OutputStream {
     this.out = out;
   }
 
-  /** Closing it leaves {@code out} open. */
+  /** Returns a converting stream in front of {@code out}. Closing it leaves {@code out} open. */
   public static PrintStream before(PrintStream out) {
     return new PrintStream(new JsonToYamlStream(out), true, StandardCharsets.UTF_8);
   }

@@ -3,19 +3,19 @@ package dev.regent.agent.cli.terminal;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Keys that somebody presses, each at once and unseen. */
+/** Reads single key presses, without echo and without waiting for Enter. */
 public interface Keyboard extends AutoCloseable {
-  /** The next one; empty when none came in that time. */
+  /** Returns the next key, or nothing if none is pressed in time. */
   Optional<Character> next(Duration patience);
 
-  /** The terminal is as before. */
+  /** Restores the terminal's settings. */
   @Override
   void close();
 
-  /** Where keys are read. */
+  /** Opens a keyboard. */
   @FunctionalInterface
   interface Source {
-    /** Empty where nobody has a keyboard. */
+    /** Returns the keyboard, or nothing if there is no terminal. */
     Optional<Keyboard> open();
   }
 }

@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Those of this process's terminal, by {@code stty}, which every Linux has. */
+/** The keyboard of this process's terminal, set up with {@code stty}, which every Linux has. */
 public final class TtyKeyboard implements Keyboard {
   private static final Path TERMINAL = Path.of("/dev/tty");
 
-  /** A read gives up after two tenths of a second; Ctrl-C still ends the program. */
+  /** With these settings, a read times out after 0.2 seconds, and Ctrl-C still ends the program. */
   private static final List<String> AT_ONCE = List.of("-icanon", "-echo", "min", "0", "time", "2");
 
   private final String before;
@@ -81,7 +81,7 @@ public final class TtyKeyboard implements Keyboard {
     try {
       stty(List.of(before));
     } catch (IOException gone) {
-      // There is no terminal left that could be wrong.
+      // The terminal is gone, so there is nothing to restore.
     }
   }
 

@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Times as people write them. */
+/** Parses and formats durations for the command line. */
 public final class Units {
   private Units() {}
 
@@ -15,7 +15,7 @@ public final class Units {
     return DurationText.parse(text, ChronoUnit.SECONDS).filter(Duration::isPositive);
   }
 
-  /** {@code 0.1 s}, {@code 12 s}, {@code 3 min}. */
+  /** Formats a duration, such as {@code 0.1 s}, {@code 12 s} or {@code 3 min}. */
   public static String time(long millis) {
     if (millis < 10_000) {
       return String.format(Locale.ROOT, "%.1f s", millis / 1000.0);

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A secured cell's HTTP for programs of this machine's root, without TLS and tokens.
+ * Gives root on this machine access to a secured cluster's HTTP API without TLS or API tokens.
  *
- * <p>What comes is passed on to this node's port for commands, by the machine's own key. So it may
- * do what that key may, and the history says so.
+ * <p>Requests are forwarded to this node's HTTPS port with the machine's own key. They have that
+ * key's permissions, and the history attributes them to it.
  */
 public final class LocalHttpProxy {
   private static final Logger LOG = LoggerFactory.getLogger(LocalHttpProxy.class);
@@ -27,7 +27,7 @@ public final class LocalHttpProxy {
     this.self = self;
   }
 
-  /** Listens in the run directory until it is closed. */
+  /** Listens on a socket in the run directory until that is closed. */
   public static RootSocket open(Path run, MemberTls tls, NodeSettings self) throws IOException {
     LocalHttpProxy door = new LocalHttpProxy(tls, self);
     return RootSocket.open(
@@ -48,7 +48,7 @@ public final class LocalHttpProxy {
     }
   }
 
-  /** When the node hangs up, so does this. */
+  /** Copies the response, and closes the caller's connection when the node closes its own. */
   private static void answer(Socket node, SocketChannel caller) {
     try (caller) {
       node.getInputStream().transferTo(Channels.newOutputStream(caller));

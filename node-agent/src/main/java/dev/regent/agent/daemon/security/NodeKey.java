@@ -11,19 +11,19 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** This machine's key, with which it takes part in a secured cell. */
+/** The key with which this machine authenticates itself in a secured cluster. */
 public final class NodeKey {
   private NodeKey() {}
 
-  /** Where it lies. */
+  /** Returns the path of the key file. */
   public static Path file(LocalSettings local) {
     return Path.of(local.stateDirectory(), MemberKey.FILE);
   }
 
   /**
-   * What this machine speaks TLS with; empty in an open cell.
+   * Returns this machine's TLS setup, or nothing in an unsecured cluster.
    *
-   * @throws IOException with a sentence for people, when its key cannot be used
+   * @throws IOException with a message for the operator, if the key cannot be used
    */
   public static Optional<MemberTls> tls(LoadResult.Loaded settings, MemberTls.Refusals refusals)
       throws IOException {
@@ -31,9 +31,9 @@ public final class NodeKey {
   }
 
   /**
-   * The same for somebody who lives longer than the file stays as it is.
+   * Returns a TLS setup that follows later changes of the cluster's settings.
    *
-   * @param latest the cell of the moment; must not block
+   * @param latest supplies the current settings; must not block
    */
   public static Optional<MemberTls> tls(
       LoadResult.Loaded settings, Supplier<ClusterSettings> latest, MemberTls.Refusals refusals)

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A Unix socket for this machine's root, in a directory into which the kernel lets nobody else. */
+/** A Unix socket for root on this machine, in a directory that no other user can enter. */
 public final class RootSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RootSocket.class);
 
-  /** No database has this name. */
+  /** This cannot collide with a database cluster's directory, because it is not a valid name. */
   private static final String DIRECTORY = "root.d";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -32,9 +32,9 @@ public final class RootSocket implements AutoCloseable {
   }
 
   /**
-   * Listens in the run directory until it is closed.
+   * Listens in the run directory until the socket is closed.
    *
-   * @param taker gets each caller, and closes it; must not block
+   * @param taker receives each connection and must close it; must not block
    */
   public static RootSocket open(Path run, String name, Consumer<SocketChannel> taker)
       throws IOException {
@@ -56,7 +56,7 @@ public final class RootSocket implements AutoCloseable {
     }
   }
 
-  /** One caller that cannot be taken, for want of a file descriptor say, must not be the last. */
+  /** Accepts connections, and continues after a failure such as a lack of file descriptors. */
   private void serve(Consumer<SocketChannel> taker) {
     while (socket.isOpen()) {
       try {

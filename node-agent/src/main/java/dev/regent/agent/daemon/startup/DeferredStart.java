@@ -19,7 +19,7 @@ public final class DeferredStart {
 
   private DeferredStart() {}
 
-  /** Returns at once. */
+  /** Starts the deferred work in the background. */
   public static void begin(ClusterSettings cluster, NodeId self, ClusterSystem system) {
     Optional<DatabaseSettings> voting =
         cluster.databases().stream().filter(one -> one.isVoter(self)).findFirst();

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Keeps a second daemon away from a directory for as long as this process lives.
+ * Locks a directory against a second daemon for the life of this process.
  *
- * <p>The file lies beside the directory, so that the directory itself may be renamed (D1).
+ * <p>The lock file is beside the directory, so that the directory can be renamed (D1).
  */
 public final class DirectoryLock implements AutoCloseable {
   private static final PostgresFiles OWN_FILES = new PostgresFiles(() -> Account.SELF);
@@ -26,29 +26,25 @@ public final class DirectoryLock implements AutoCloseable {
     this.locks = locks;
   }
 
-  /**
-   * Takes the lock of a server's data directory.
-   *
-   * @throws Refused when another daemon has it
-   */
+  /** Locks a server's data directory. @throws Refused if another daemon holds the lock */
   public static DirectoryLock of(LocalPostgres postgres) throws Refused {
     Path data = Path.of(postgres.dataDirectory());
     return new DirectoryLock(List.of(take(DataLocation.files(postgres), data, beside(data))));
   }
 
   /**
-   * Takes the lock of a directory that belongs to the daemon.
+   * Locks a directory that belongs to the daemon.
    *
-   * @throws Refused when another daemon has it
+   * @throws Refused if another daemon holds the lock
    */
   public static DirectoryLock of(Path directory) throws Refused {
     return new DirectoryLock(List.of(take(OWN_FILES, directory, beside(directory))));
   }
 
   /**
-   * The same for a directory that is never renamed: its lock is inside, since who may write there
-   * need not be allowed to write beside it. Where that is allowed the one beside it, which other
-   * releases take, is taken too.
+   * Locks a directory that is never renamed. The lock file is inside it, because the daemon may
+   * lack permission to write beside it. If it has that permission, it also takes the lock beside
+   * the directory, which other releases use.
    */
   public static DirectoryLock inside(Path directory) throws Refused {
     Path old = beside(directory);

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param root the root of the machine's file system
  */
 public record InstalledServers(Path root) {
-  /** Those of this machine. */
+  /** The servers that are installed on this machine. */
   public static final InstalledServers LOCAL = new InstalledServers(Path.of("/"));
 
   private static final String SOURCE_BUILD = "(?i)(pg|postgres).*";

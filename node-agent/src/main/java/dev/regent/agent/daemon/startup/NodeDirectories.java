@@ -17,7 +17,10 @@ public record NodeDirectories(Path state, Path run, Path log) {
   /** The files that may hold secrets, with the copies and drafts that lie beside them. */
   private static final String PRIVATE = "{journal.sqlite,agent.order,agent.settings,guard.log}*";
 
-  /** Creates what is missing, and closes the files that an older release left open to all users. */
+  /**
+   * Creates what is missing, and restricts the files that an older release left readable by all
+   * users.
+   */
   public void prepare() throws Refused {
     try {
       TraversableDirectories.make(state);

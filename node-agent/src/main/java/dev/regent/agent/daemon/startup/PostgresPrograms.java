@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the programs of PostgreSQL. */
+/** Finds PostgreSQL's binaries. */
 public final class PostgresPrograms {
   private static final Pattern MAJOR = Pattern.compile("PostgreSQL\\) (\\d{1,4})");
 
@@ -32,10 +32,10 @@ public final class PostgresPrograms {
   private PostgresPrograms() {}
 
   /**
-   * The directory that an upgrade chose, or else the configured one. Without either, it is the
-   * installed version that fits the data directory, or the newest supported one.
+   * Returns the directory that an upgrade chose, or else the configured one. Without either, it
+   * returns the installed version that matches the data directory, or the newest supported one.
    *
-   * @throws Refused when there is no postgres in it
+   * @throws Refused if the directory has no server binary
    */
   public static Path find(LocalPostgres postgres) throws Refused {
     Optional<Path> directory = choose(postgres);
@@ -97,8 +97,8 @@ public final class PostgresPrograms {
   }
 
   /**
-   * What {@code postgres --version} prints. It never runs as root, because the binaries or their
-   * libraries may belong to PostgreSQL's user.
+   * Returns the output of {@code postgres --version}. It never runs as root, because the binaries
+   * or their libraries may belong to PostgreSQL's user.
    */
   public static String version(Path directory, String osUser) throws IOException {
     List<String> command = new ArrayList<>(accountOrNobody(osUser).detachedPrefix());
@@ -106,7 +106,7 @@ public final class PostgresPrograms {
     return Commands.output(command, VERSION_LIMIT).strip();
   }
 
-  /** What {@code pgbackrest version} prints as PostgreSQL's user. */
+  /** Returns the output of {@code pgbackrest version}, run as PostgreSQL's user. */
   public static String pgBackRestVersion(String osUser) throws IOException {
     List<String> command = new ArrayList<>(accountOrNobody(osUser).detachedPrefix());
     command.addAll(List.of("pgbackrest", "version"));
@@ -121,7 +121,7 @@ public final class PostgresPrograms {
     }
   }
 
-  /** The major version in that; empty when it is something else. */
+  /** Extracts the major version from the output of {@code postgres --version}, if possible. */
   public static Optional<Integer> major(String version) {
     Matcher major = MAJOR.matcher(version);
     return major.find() ? Optional.of(Integer.valueOf(major.group(1))) : Optional.empty();

@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon.startup;
 
-/** The daemon cannot start; the message says what is wrong, where, and what to do. */
+/** Thrown when the daemon cannot start. The message says what is wrong, where, and what to do. */
 public final class Refused extends Exception {
   private static final long serialVersionUID = 1L;
 

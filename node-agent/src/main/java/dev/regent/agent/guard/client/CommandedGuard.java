@@ -15,20 +15,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A guard as commands to its core, each with the time in which it has to be answered; how they get
- * there is the subclass's business. The simulator's is another one than the daemon's.
+ * Implements {@link Guard} by sending commands to the guard's core, each with a timeout. A subclass
+ * provides the transport, which differs between the daemon and the simulator.
  */
 public abstract class CommandedGuard implements Guard {
-  /** Nothing but memory is behind these. */
+  /** The timeout of commands that the guard answers from memory. */
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
-  /** A disk, a fork, an address or a killing is. */
+  /** The timeout of commands that write to disk, fork, change an address or kill processes. */
   private static final Duration DEED = Duration.ofSeconds(6);
 
   /**
-   * Has the command carried out.
+   * Sends a command and waits for its answer.
    *
-   * @throws GuardLost when it is not answered within the limit
+   * @throws GuardLost if no answer arrives within the limit
    */
   protected abstract dev.regent.agent.guard.core.Answer exchange(
       GuardCommand command, Duration limit);

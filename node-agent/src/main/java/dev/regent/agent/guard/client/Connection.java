@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
- * One pipe to a guard: frames out, frames in, answers matched to requests.
+ * A connection to a guard, which exchanges frames and matches answers to requests.
  *
- * <p><b>Failure modes.</b> {@link #ask} gives a future that fails when the pipe breaks; nothing
- * says then whether the guard did what was asked.
+ * <p>The future from {@link #ask} fails if the connection breaks. It is then unknown whether the
+ * guard carried out the request.
  */
 final class Connection implements AutoCloseable {
   private final SocketChannel channel;
@@ -33,14 +33,14 @@ final class Connection implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Connects and says hello; the guard's word on it is {@link #welcome}. */
+  /** Connects and sends a hello. The guard's reply completes {@link #welcome}. */
   static Connection open(Path socket) throws IOException {
     Connection connection = new Connection(SocketChannel.open(UnixDomainSocketAddress.of(socket)));
     connection.send(Wire.hello(Wire.VERSION));
     return connection;
   }
 
-  /** Welcome, or another version. */
+  /** Returns the guard's reply to the hello, which is a Welcome or an OtherVersion. */
   CompletableFuture<FromGuard> welcome() {
     return welcome;
   }
@@ -63,7 +63,7 @@ final class Connection implements AutoCloseable {
   }
 
   /**
-   * Reads until the pipe breaks; runs on a thread of its own.
+   * Reads frames until the connection breaks. It needs a thread of its own.
    *
    * @param gone called for every {@link FromGuard.PostgresGone}
    */
@@ -76,7 +76,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /** Fails whoever still waits. */
+  /** Fails all pending requests. */
   void fail(String reason) {
     EOFException lost = new EOFException(reason);
     welcome.completeExceptionally(lost);
@@ -89,7 +89,7 @@ final class Connection implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException closedAnyway) {
-      // The guard sees the end of the pipe either way.
+      // The guard sees the end of the stream even if closing reports an error.
     }
   }
 

@@ -12,13 +12,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Where the classes are that a guard needs, as this daemon has them. */
+/** Locates the classes that a guard needs on this daemon's class path. */
 final class GuardClasses {
   private GuardClasses() {}
 
   /**
-   * Two jars or directories instead of the daemon's sixty: fewer files to hold open, a quicker
-   * start.
+   * Returns the two jars or directories that the guard needs. Compared with the daemon's whole
+   * class path, the guard holds fewer files open and starts faster.
    */
   static Set<Path> places() throws IOException {
     Set<Path> places = new LinkedHashSet<>();
@@ -29,8 +29,8 @@ final class GuardClasses {
   }
 
   /**
-   * The jar or directory that a class is found in. Its protection domain would not tell: a class
-   * from an archive (AppCDS) that was made in another place has no code source.
+   * Returns the jar or directory that contains a class. The protection domain is of no use here,
+   * because a class from a class-data archive (AppCDS) that was built elsewhere has no code source.
    */
   static Path placeOf(Class<?> type) throws IOException {
     String name = "/" + type.getName().replace('.', '/') + ".class";

@@ -24,13 +24,14 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The guard over its pipe. Callers on any thread; answers come in any order.
+ * Talks to the guard over its Unix socket. Any thread may call it, and answers may arrive in any
+ * order.
  *
- * <p><b>Failure modes.</b> A guard that does not answer within the deadline is lost as one that is
- * gone: whether it did what was asked stays unknown, and the daemon may not go on.
+ * <p>A guard that does not answer in time is treated like one that has exited. It is unknown
+ * whether it carried out the request, so the daemon must not continue.
  */
 public final class GuardClient extends CommandedGuard {
-  /** A guard that does not say its name for so long is frozen, and will be killed for it. */
+  /** A guard that does not answer a hello within this time counts as frozen, and is killed. */
   private static final Duration WELCOME = Duration.ofSeconds(5);
 
   private final Connection connection;
@@ -44,9 +45,9 @@ public final class GuardClient extends CommandedGuard {
   }
 
   /**
-   * Connects to a living guard and takes it over.
+   * Connects to a running guard and takes it over.
    *
-   * @throws IOException when none answers there within five seconds, or one of another version
+   * @throws IOException if no guard answers within five seconds, or if it speaks another version
    */
   public static GuardClient takeOver(Path socket) throws IOException {
     GuardClient client = new GuardClient(Connection.open(socket));
@@ -102,7 +103,7 @@ public final class GuardClient extends CommandedGuard {
     return answer;
   }
 
-  /** Is shown the answer whenever the VIP is to be added or refreshed. */
+  /** Sets the listener for the guard's answers to requests that add or refresh the VIP. */
   public void onVipAnswered(Consumer<Answer> listener) {
     vipListener = listener;
   }
@@ -173,7 +174,7 @@ public final class GuardClient extends CommandedGuard {
     throw new GuardLost(listeners.reason());
   }
 
-  // An interrupted caller still learns what became of its command; it is not long.
+  // Defers an interrupt, so that the caller still learns the command's outcome. The wait is short.
   private static <T> T await(CompletableFuture<T> future, Duration deadline)
       throws ExecutionException, TimeoutException {
     long end = System.nanoTime() + deadline.toNanos();

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/**
- * Starts the guard's JVM: the daemon's java, only the classes that the guard needs, little memory.
- */
+/** Starts the guard's JVM with the daemon's java binary, a minimal class path and a small heap. */
 final class GuardJvm {
   private static final List<String> SMALL =
       List.of(
@@ -60,7 +58,7 @@ final class GuardJvm {
     awaitDetached(launcher.start(), files);
   }
 
-  /** What tells one guard from another, at the end of its command: its classes and its settings. */
+  /** Returns the end of the guard's command line, which identifies its classes and settings. */
   static List<String> arguments(GuardSettings settings) throws IOException {
     List<String> words = new ArrayList<>(List.of("-cp", classPath(), GuardMain.class.getName()));
     words.addAll(GuardArguments.of(settings));

@@ -16,13 +16,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Finds the node's guard, or starts one (H3).
+ * Attaches to the node's guard, or starts one (H3).
  *
- * <p><b>Guarantees.</b> A living guard that answers is taken over: its session, its armed deadline
- * and PostgreSQL go on. One that does not answer, or speaks another version, is killed and
- * confirmed dead before it is replaced; so is one of another release, or with other settings, while
- * it guards no right to write: a standby restarts then. Without a guard every process of the data
- * directory is killed, and confirmed, before a new session opens, unless durably paused (H6).
+ * <p>A running guard that answers is taken over, and keeps its session, its armed deadline and its
+ * PostgreSQL server. A guard that does not answer or speaks another version is killed, and its exit
+ * is confirmed before it is replaced. So is a guard of another release or with other settings, if
+ * it is neither armed nor paused; this restarts a standby.
+ *
+ * <p>Before a new session opens, every process of the data directory is killed and confirmed dead,
+ * unless a pause is recorded on disk (H6).
  */
 public final class GuardLauncher {
   private static final Duration KILL_BOUND = Duration.ofSeconds(10);
@@ -39,9 +41,9 @@ public final class GuardLauncher {
     this.replacement = replacement;
   }
 
-  /** Who is told when a guard that works is replaced, and its standby restarts. */
+  /** A listener for the replacement of a working guard, which restarts its standby. */
   public interface Replacement {
-    /** Nobody has to know. */
+    /** A listener that does nothing. */
     Replacement UNNOTICED =
         new Replacement() {
           @Override
@@ -51,19 +53,19 @@ public final class GuardLauncher {
           public void stopped(Session ended) {}
         };
 
-    /** The standby still runs, and goes on until this returns. */
+    /** Called before the standby is stopped. The standby keeps running until this returns. */
     void begins();
 
-    /** It runs no more, and will only once there is another guard. */
+    /** Called after the standby has stopped. It cannot start again until there is a new guard. */
     void stopped(Session ended);
   }
 
   /**
-   * Attaches to the guard of these settings. Blocks for about half a second where one is started.
+   * Attaches to the guard with these settings. Starting one takes about half a second.
    *
-   * @param log takes what an operator should know
+   * @param log receives messages for the operator
    * @param replacement called on this thread
-   * @throws IOException naming what stands in the way: nothing was opened then, try again
+   * @throws IOException with the cause. Nothing is left open, and the caller may try again.
    */
   public static GuardClient attach(
       GuardSettings settings, Consumer<String> log, Replacement replacement) throws IOException {
@@ -92,8 +94,8 @@ public final class GuardLauncher {
   }
 
   /**
-   * What a person should know of a living guard that is not as this daemon would start it: it goes
-   * on as it is, since to replace it would cost its PostgreSQL.
+   * Returns a warning if the running guard differs from the one that this daemon would start. Such
+   * a guard is left running, because replacing it would stop its PostgreSQL server.
    */
   public static Optional<String> warning(GuardSettings settings) throws IOException {
     return new GuardLauncher(settings, line -> {}, Replacement.UNNOTICED)
@@ -105,9 +107,9 @@ public final class GuardLauncher {
   }
 
   /**
-   * Ends the guard of a data directory that Regent gives back; what it started ends with it.
+   * Kills the guard of a data directory that Regent releases. Any server that it started ends too.
    *
-   * @throws IOException when it does not die
+   * @throws IOException if the guard does not exit
    */
   public static void end(GuardSettings settings) throws IOException {
     Optional<OldGuard> living = OldGuard.living(new GuardFiles(settings));

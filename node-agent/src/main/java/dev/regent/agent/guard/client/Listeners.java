@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Who is told of what happens at the guard, whether they registered before it or after. */
+/** The listeners for a guard's events. A listener that registers late is still told of a loss. */
 final class Listeners {
   private final List<Runnable> gone = new CopyOnWriteArrayList<>();
   private final List<Runnable> lost = new CopyOnWriteArrayList<>();
@@ -27,9 +27,9 @@ final class Listeners {
   }
 
   /**
-   * The first reason stays; listeners are told once.
+   * Records the first reason for the loss, and notifies the listeners once.
    *
-   * @param news false when the daemon itself let go
+   * @param news false if the daemon closed the connection itself, which notifies no listener
    */
   synchronized void tellLost(String reason, boolean news) {
     if (lostBecause.compareAndSet("", reason) && news) {

@@ -15,17 +15,18 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The guard that a lock file names, whether it answers or not.
+ * The guard process that a lock file names, whether or not it answers.
  *
- * @param startTicks tells it from a later process of the same number
+ * @param startTicks its start time, which distinguishes it from a later process with the same PID
  */
 record OldGuard(long pid, long startTicks) {
   private static final Duration DEATH = Duration.ofSeconds(5);
   private static final long PAUSE_NANOS = 2_000_000L;
 
   /**
-   * The one of the lock file, if it is alive. PostgreSQL's user can write that file, so the process
-   * counts only if it is this user's guard of this data directory, or is already ending.
+   * Returns the guard that the lock file names, if it is alive. PostgreSQL's user can write that
+   * file, so the process counts only if it is this user's guard of this data directory, or is
+   * already ending.
    */
   static Optional<OldGuard> living(GuardFiles files) throws IOException {
     List<Long> numbers = LockFile.numbersIn(files.settings().postgresFiles(), files.lock());
@@ -44,9 +45,9 @@ record OldGuard(long pid, long startTicks) {
   }
 
   /**
-   * Kills it and waits until it is certainly dead: a guard is replaced only then (H3).
+   * Kills the guard and waits for its exit, which must precede its replacement (H3).
    *
-   * @throws IOException when it is still there
+   * @throws IOException if it does not exit in time
    */
   void killAndConfirm() throws IOException {
     long end = System.nanoTime() + DEATH.toNanos();
@@ -62,12 +63,12 @@ record OldGuard(long pid, long startTicks) {
     }
   }
 
-  /** Sends it SIGTERM. */
+  /** Sends the guard SIGTERM. */
   void terminate() {
     ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy);
   }
 
-  /** The words of its command; none where they cannot be read. */
+  /** Returns the process's command line, or an empty list if that cannot be read. */
   List<String> command() {
     return ProcessStat.commandLine(pid)
         .filter(line -> !line.isEmpty())

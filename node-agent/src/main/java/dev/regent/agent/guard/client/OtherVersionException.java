@@ -3,7 +3,7 @@ package dev.regent.agent.guard.client;
 import dev.regent.agent.guard.wire.Wire;
 import java.io.IOException;
 
-/** The living guard speaks another version: it must be replaced (H3). */
+/** Thrown when the running guard speaks another protocol version and must be replaced (H3). */
 final class OtherVersionException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Starts PostgreSQL as the guard's own child, in recovery (H1), and reaps it.
+ * Starts PostgreSQL in recovery as a child of the guard (H1), and reaps it.
  *
- * <p>Runs on one thread that never ends: the parent-death signal of a child is sent when the thread
- * that forked it ends, not only the process (prctl(2)). That thread waits for the child, so that
- * the next start begins after the reaping.
+ * <p>It must run on one thread that never ends, because a child receives its parent-death signal as
+ * soon as the thread that forked it exits (prctl(2)). That thread also waits for the child, so the
+ * next start cannot begin until the child has been reaped.
  */
 final class ChildStarter {
   private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
@@ -47,7 +47,7 @@ final class ChildStarter {
     this.log = log;
   }
 
-  /** The control file as it was before the last start. */
+  /** Returns the content of the control file from just before the last start. */
   byte[] controlAtStart() {
     return controlAtStart;
   }
@@ -60,7 +60,7 @@ final class ChildStarter {
     }
     controlAtStart = new RecoveryMark(files, data, kind).read().orElse(new byte[0]);
     try {
-      // openGauss would take one that was left for an order.
+      // openGauss would take a leftover promote file as a request to promote.
       files.deleteUnsynced(data.resolve(kind.promoteFile()));
       Process child = fork(effect.launch());
       log.say("postgres started pid=" + child.pid());
@@ -87,7 +87,7 @@ final class ChildStarter {
         : Optional.of("processes " + alive + " are still at work in " + data + ": kill them first");
   }
 
-  // In the data directory from its first instant, so that a scan does not miss it.
+  // The child starts with the data directory as its working directory, so that no scan misses it.
   private Process fork(Launch launch) throws IOException {
     Path logFile = Path.of(launch.logFile());
     ProcessBuilder builder =
@@ -111,7 +111,7 @@ final class ChildStarter {
     }
   }
 
-  // Trace 25: PostgreSQL does not outlive its guard, also where the daemon did not ask for it.
+  // PostgreSQL must not outlive its guard, even if the daemon did not request that (trace T25).
   private List<String> dyingWithUs(List<String> command) {
     boolean asked = command.stream().anyMatch(word -> word.startsWith("--pdeathsig"));
     if (asked) {
@@ -126,7 +126,7 @@ final class ChildStarter {
     return words;
   }
 
-  // The guard's own protection from the out-of-memory killer is not for a server to inherit.
+  // The server must not inherit the guard's protection from the out-of-memory killer.
   private void makeKillable(long pid) {
     try {
       Processes.exposeToOomKiller(pid);

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What a guard does when it ends though nobody killed it: it kills what it protects, since nobody
- * would at the deadline, unless paused.
+ * Fences the server when the guard exits by itself, because nothing would then enforce the
+ * deadline. During a pause, nothing is killed.
  *
- * <p>H4: the kernel watchdog rests only if nothing is left. Otherwise the kernel ends the rest.
+ * <p>The kernel watchdog is stopped only during a pause or if no process is left (H4). Otherwise
+ * the kernel resets the machine.
  */
 final class ExitFence {
   private static final int BROKEN = 70;
@@ -32,7 +33,7 @@ final class ExitFence {
     this.machine = machine;
   }
 
-  /** For a bug in the guard itself; does not return. */
+  /** Fences the server and halts the JVM after an internal error. It does not return. */
   void breakDown(Throwable cause) {
     try {
       cause.printStackTrace();

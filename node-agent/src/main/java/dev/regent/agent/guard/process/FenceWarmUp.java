@@ -11,10 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Goes through a fence once, against a process made for it.
+ * Rehearses fencing once, on a process that is started for that purpose.
  *
- * <p>So that in a real one every class is loaded already: loading takes longer than killing, and
- * cannot be done at all once an upgrade replaced the files they come from.
+ * <p>This loads every class that real fencing needs. Loading them takes longer than the kill
+ * itself, and is impossible once an upgrade has replaced their files.
  */
 final class FenceWarmUp {
   private static final Duration BOUND = Duration.ofSeconds(1);

@@ -47,7 +47,10 @@ final class GuardHealth {
     heard = Optional.of(new Heard(notice, clock.now()));
   }
 
-  /** A new daemon does not listen yet. One of an older release cannot until the port is free. */
+  /**
+   * Handles a new daemon, which does not listen yet. A daemon of an older release cannot listen
+   * until the guard has freed the port.
+   */
   void daemonConnected(boolean sharesPort) {
     heard =
         heard

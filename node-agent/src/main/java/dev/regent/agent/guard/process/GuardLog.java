@@ -5,8 +5,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * The guard's log, on standard error. Lines are printed by a thread of their own and dropped when
- * that is stuck: a full or hung disk must not hold up a deadline.
+ * Writes the guard's log to standard error from a separate thread. Lines are dropped if that thread
+ * is stuck, because a full or hung disk must not delay a deadline.
  */
 final class GuardLog {
   private static final int LINES_WAITING = 256;

@@ -27,10 +27,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The thread that decides: daemons' words, ends of effects and time go in, one after the other.
+ * The guard's decision loop. It handles messages from daemons, the results of effects and the
+ * passing of time, one input at a time.
  *
- * <p>It does nothing that can block. An armed guard waits at most 100 ms, because it does not count
- * the time of a suspended machine, and the deadline does.
+ * <p>It does nothing that can block. An armed guard waits for at most 100 ms, because the wait does
+ * not count the time for which the machine is suspended, while the deadline does.
  */
 final class GuardLoop {
   private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
@@ -57,18 +58,18 @@ final class GuardLoop {
     this.health = new GuardHealth(this::state, clock, log);
   }
 
-  /** From any thread: something ended. */
+  /** Queues an input, such as the result of an effect. Any thread may call this. */
   void post(GuardInput input) {
     inbox.add(input);
     selector.wakeup();
   }
 
-  /** From any thread: what holds at this moment, for the check right before an effect (H3). */
+  /** Returns the current state to any thread, for the check just before an effect (H3). */
   GuardState state() {
     return state;
   }
 
-  /** Runs for ever. */
+  /** Runs the loop, and never returns normally. */
   void run(ServerSocketChannel server, GuardEffectRunner runner) throws IOException {
     server.configureBlocking(false);
     server.register(selector, SelectionKey.OP_ACCEPT);
@@ -160,7 +161,7 @@ final class GuardLoop {
     }
   }
 
-  // Another version reads no more than the version, and takes nothing over.
+  // A daemon of another version does not take over. It reads only the version from the reply.
   private void hello(Pipe pipe, ToGuard.Hello hello, GuardEffectRunner runner) throws IOException {
     if (!hello.knowsKeepers()) {
       keeper.abandon();

@@ -20,19 +20,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The guard's process (H3).
+ * The entry point of the guard process (H3).
  *
- * <p><b>Failure modes.</b> Ends with 3, saying why, when it cannot begin: another guard, a bad
- * setting, a directory that cannot be written. After that it ends only when it is killed, or by a
- * bug in itself; then it first kills what it protects, unless paused, since nobody would at the
- * deadline.
+ * <p>If the guard cannot start, it prints the reason and exits with status 3. Possible causes are
+ * another guard, an invalid setting or an unwritable directory. Once started, it ends only on a
+ * signal or an internal error. After an internal error it first fences the server, unless paused,
+ * because nothing would enforce the deadline.
  */
 public final class GuardMain {
   private static final int CANNOT_BEGIN = 3;
 
   private GuardMain() {}
 
-  /** Runs until killed. */
+  /** Runs the guard until it is killed. */
   public static void main(String[] arguments) {
     try {
       Priority.raise();
@@ -50,7 +50,7 @@ public final class GuardMain {
     }
   }
 
-  /** Guards on that machine; returns never. */
+  /** Runs the guard with the given clock and watchdog, and never returns normally. */
   static void guard(GuardFiles files, Machine machine) throws IOException {
     GuardSettings settings = files.settings();
     SingleGuard single = new SingleGuard(files);
@@ -81,7 +81,8 @@ public final class GuardMain {
             + settings.vip().map(vip -> " vip=" + String.join(",", vip.addresses())).orElse("")
             + settings.watchdog().map(watchdog -> " watchdog=" + watchdog.device()).orElse(""));
     try {
-      // Only now: threads inherit it, and the one that starts PostgreSQL must not have it.
+      // New threads inherit this priority. It is raised last, so that the thread that starts
+      // PostgreSQL does not have it.
       Libc.hurry();
       loop.run(server, runner);
     } catch (IOException | RuntimeException cause) {

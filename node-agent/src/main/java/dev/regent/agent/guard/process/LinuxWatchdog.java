@@ -10,19 +10,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A watchdog of Linux: opening starts it, any byte feeds it, and {@code V} right before closing
- * stops it.
+ * A Linux watchdog device. Opening it starts it, writing any byte feeds it, and writing {@code V}
+ * just before closing stops it.
  *
- * <p><b>Failure modes.</b> Refused: what is no character device, one that is in use, one whose
- * driver takes another timeout (a longer one would reset after the lease, a shorter one under a
- * living guard), and one that cannot be stopped again (nowayout). A driver that knows no {@code V}
- * stops at every close, also that of a guard that is killed.
+ * <p>A device is refused if it is not a character device, is in use, or cannot be stopped
+ * (nowayout). It is also refused if its driver sets a different timeout: a longer one would reset
+ * the machine after the lease has ended, and a shorter one would reset it under a healthy guard. A
+ * driver without support for {@code V} stops at every close, even if the guard is killed.
  *
- * <p><b>Source.</b> Linux: Documentation/watchdog/watchdog-api.rst, watchdog-sysfs in
- * Documentation/ABI/testing.
+ * <p>See Documentation/watchdog/watchdog-api.rst and the watchdog's sysfs attributes in
+ * Documentation/ABI/testing of the Linux sources.
  */
 public final class LinuxWatchdog implements WatchdogDevice {
-  /** WDIOC_SETTIMEOUT: sets the seconds, and answers with those that the driver took. */
+  /** WDIOC_SETTIMEOUT sets the timeout in seconds, and returns the value that the driver chose. */
   static final long SET_TIMEOUT = 0xC0045706L;
 
   static final byte ALIVE = 0;
@@ -44,12 +44,12 @@ public final class LinuxWatchdog implements WatchdogDevice {
     this.opener = opener;
   }
 
-  /** How the device is opened. */
+  /** Opens the device. */
   interface Opener {
     Device open(Path device) throws IOException;
   }
 
-  /** The machine's own, at that path. */
+  /** Returns the watchdog for a real device file. */
   static LinuxWatchdog at(Path path, Duration timeout) {
     return new LinuxWatchdog(path, timeout, LinuxWatchdog::openChecked);
   }
@@ -81,7 +81,7 @@ public final class LinuxWatchdog implements WatchdogDevice {
         && failed.errno() == DeviceFile.EBUSY;
   }
 
-  /** Loads what a first feed needs, so that it takes no longer than any other. */
+  /** Loads the code for feeding, so that the first feed takes no longer than later ones. */
   static void drill() throws IOException {
     LinuxWatchdog nothing = at(Path.of("/dev/null"), Duration.ofSeconds(1));
     try {
@@ -119,7 +119,7 @@ public final class LinuxWatchdog implements WatchdogDevice {
     rest();
   }
 
-  // Setting the timeout of a running one feeds it too.
+  // Setting the timeout of a running watchdog also feeds it.
   private Device started() throws IOException {
     Device open = open();
     try {
@@ -171,9 +171,9 @@ public final class LinuxWatchdog implements WatchdogDevice {
   }
 
   /**
-   * Looks at a device without opening it: a byte would harm another kind of file.
+   * Checks a device without opening it, because writing to another kind of file would damage it.
    *
-   * @throws IOException saying why no guard would use it
+   * @throws IOException with the reason why a guard would refuse the device
    */
   public static void requireFit(Path path) throws IOException {
     if (!Files.exists(path)) {
@@ -188,7 +188,7 @@ public final class LinuxWatchdog implements WatchdogDevice {
     }
   }
 
-  /** Whether the kernel says so; where it says nothing, no. */
+  /** Returns whether the kernel reports nowayout, or false if it does not publish the attribute. */
   static boolean isUnstoppable(Path sys, Path device) throws IOException {
     return nowayout(sys, device).equals("1");
   }

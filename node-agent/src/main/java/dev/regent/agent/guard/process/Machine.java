@@ -5,9 +5,9 @@ import dev.regent.agent.guard.GuardSettings;
 import java.io.IOException;
 import java.util.Optional;
 
-/** What a guard takes of the machine: its clock, and its watchdog where one is configured (H4). */
+/** The machine's clock and, if one is configured, its kernel watchdog (H4). */
 record Machine(BootClock clock, Optional<WatchdogDevice> watchdog) {
-  /** The one that this process runs on. */
+  /** Returns the machine on which this process runs. */
   static Machine real(GuardSettings settings) throws IOException {
     if (settings.watchdog().isPresent()) {
       LinuxWatchdog.drill();

@@ -8,7 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One daemon's connection, never waited for. */
+/** The guard's non-blocking connection to one daemon. */
 final class Pipe {
   private final long id;
   private final SocketChannel channel;
@@ -24,9 +24,9 @@ final class Pipe {
   }
 
   /**
-   * The bodies of the frames that are complete.
+   * Reads what has arrived, and returns the bodies of the complete frames.
    *
-   * @throws IOException at the end of the stream too
+   * @throws IOException on an error or at the end of the stream
    */
   List<byte[]> read() throws IOException {
     if (channel.read(buffer) < 0) {
@@ -51,9 +51,9 @@ final class Pipe {
   }
 
   /**
-   * Sends a frame at once.
+   * Sends a frame without blocking.
    *
-   * @throws IOException when the daemon reads so slowly that there is no room for it
+   * @throws IOException if the daemon reads so slowly that the frame does not fit in the buffer
    */
   void send(ByteBuffer frame) throws IOException {
     channel.write(frame);
@@ -66,7 +66,7 @@ final class Pipe {
     try {
       channel.close();
     } catch (IOException closedAnyway) {
-      // Nothing is lost: no byte of it counts any more.
+      // The connection is abandoned, so unsent data does not matter.
     }
   }
 

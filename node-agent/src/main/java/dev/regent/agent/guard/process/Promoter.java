@@ -14,14 +14,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Promotes as {@code pg_promote} does: a file named {@code promote}, then SIGUSR1 to the
- * postmaster.
+ * Promotes the server as {@code pg_promote} does, by creating a file named {@code promote} and
+ * sending SIGUSR1 to the postmaster.
  *
- * <p>The file alone is enough once any child signals the postmaster, so that it is written under
- * another name first and gets its own only after the last check (trace 7). A later start removes
- * one that was left.
+ * <p>The file alone causes a promotion as soon as any child signals the postmaster. It is therefore
+ * created under another name, and renamed only after the token has been checked again (trace T7).
+ * The next start removes a leftover file.
  *
- * <p><b>Source.</b> PostgreSQL: xlogfuncs.c pg_promote, postmaster.c sigusr1_handler.
+ * <p>See pg_promote in xlogfuncs.c and sigusr1_handler in postmaster.c of PostgreSQL.
  */
 final class Promoter {
   private final Account account;
@@ -40,7 +40,7 @@ final class Promoter {
     this.clock = clock;
   }
 
-  /** Empty when it was signalled, otherwise why it was not. */
+  /** Signals the promotion. Returns the reason if that was not done, and otherwise nothing. */
   Optional<String> promote(GuardEffect.SignalPromote effect) {
     Path draft = data.resolve("promote.regent");
     Path file = data.resolve(kind.promoteFile());

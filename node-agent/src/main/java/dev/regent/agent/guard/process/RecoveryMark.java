@@ -10,14 +10,16 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * {@code global/pg_control}, for one question: did a server that started in recovery leave it?
+ * Reads {@code global/pg_control} to find out whether a server that started in recovery has left
+ * it.
  *
- * <p>The state "in production" alone does not say so: a crashed primary leaves it, and the next
- * server, in recovery, changes it only after syncing the data directory, which can take seconds. In
- * a file that changed since the start it does: the first change is to "in recovery".
+ * <p>The state "in production" alone does not prove that. A crashed primary leaves this state
+ * behind, and the next server changes it only after syncing the data directory, which can take
+ * seconds. It is proof if the file has changed since the start, because the first change sets the
+ * state to "in recovery".
  *
- * <p><b>Source.</b> PostgreSQL: pg_control.h (the state follows two words and two half words),
- * StartupXLOG.
+ * <p>See StartupXLOG and pg_control.h of PostgreSQL, where the state follows one 64-bit and two
+ * 32-bit fields.
  */
 final class RecoveryMark {
   private static final int IN_PRODUCTION = 6;
@@ -33,7 +35,7 @@ final class RecoveryMark {
     this.file = data.resolve("global").resolve("pg_control");
   }
 
-  /** Its bytes, if they can be read. */
+  /** Returns the file's content, or nothing if it cannot be read. */
   Optional<byte[]> read() {
     try {
       return Optional.of(files.readAt(file, 0, FILE_BYTES).array());
@@ -42,12 +44,12 @@ final class RecoveryMark {
     }
   }
 
-  /** Whether a server that started when the file was {@code atStart} has left recovery. */
+  /** Returns whether a server that started with the content {@code atStart} has left recovery. */
   boolean hasLeftRecovery(byte[] atStart) {
     Optional<byte[]> first = read();
     Optional<byte[]> second =
         first.filter(bytes -> state(bytes) == IN_PRODUCTION).flatMap(_ -> read());
-    // Two equal readings: none was torn by a write in between.
+    // Two equal readings rule out a read that was torn by a concurrent write.
     return first.isPresent()
         && second.isPresent()
         && Arrays.equals(first.get(), second.get())

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * The start counter: every session of a node is above those before it, as long as either the file
- * or the wall clock is right.
+ * Stores the sessions' start counter. Each session of a node is higher than all earlier ones,
+ * provided that either the file or the wall clock is correct.
  */
 final class SessionStore {
   private final Path file;
@@ -20,7 +20,7 @@ final class SessionStore {
     this.file = file;
   }
 
-  /** A session above all before it; on disk when this returns. */
+  /** Returns a session that is higher than all earlier ones, after storing its counter durably. */
   Session next(NodeId node, Instant now, long random) throws IOException {
     long start = Math.max(stored() + 1, now.toEpochMilli());
     AtomicFile.of(file).write(start + "\n", Durability.DURABLE);

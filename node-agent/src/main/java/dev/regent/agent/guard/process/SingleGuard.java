@@ -15,8 +15,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * One guard a data directory (H3): the lock file, then the socket. The kernel takes the lock back
- * when the process dies, however it dies.
+ * Ensures that a data directory has only one guard (H3), by a lock file and by checking the socket.
+ * The kernel releases the lock however the process ends.
  */
 final class SingleGuard {
   private static final int BACKLOG = 8;
@@ -28,9 +28,9 @@ final class SingleGuard {
   }
 
   /**
-   * Takes the lock, which the caller keeps for as long as the process lives.
+   * Takes the lock, which the caller must keep for the life of the process.
    *
-   * @throws IOException when another guard has it, or the socket answers
+   * @throws IOException if another guard holds the lock or answers on the socket
    */
   LockFile lock() throws IOException {
     PostgresFiles postgresFiles = files.settings().postgresFiles();
@@ -48,7 +48,7 @@ final class SingleGuard {
     return lock.get();
   }
 
-  /** The pipe, for the owner of this process only. */
+  /** Opens the guard's socket, which only this process's user may use. */
   ServerSocketChannel listen() throws IOException {
     Path socket = files.socket();
     Files.deleteIfExists(socket);

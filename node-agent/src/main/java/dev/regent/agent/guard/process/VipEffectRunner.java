@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Adds and drops the VIP (P1). A drop has a thread of its own: it must not wait for an addition
- * that is still asking whether somebody else has the address.
+ * Adds and drops the VIP (P1). Drops run on their own thread, so that they never wait for an
+ * addition that is still probing for a duplicate address.
  */
 final class VipEffectRunner {
   private final List<VirtualAddress> vip;
@@ -70,7 +70,7 @@ final class VipEffectRunner {
     loop.post(new GuardInput.VipEnded(change, problem));
   }
 
-  // Asked before and after: the token may end while we ask around for the addresses (P1).
+  // The token is checked before and after the addition, because it can end at any time (P1).
   private Optional<String> add(GuardEffect.AddVip add) {
     if (vip.isEmpty()) {
       return Optional.of("no VIP is configured");
@@ -100,7 +100,7 @@ final class VipEffectRunner {
             address.remove(this::untold, Objects.requireNonNull(refusers.get(address))::begin));
   }
 
-  /** All of them, whatever became of one; returns the first problem. */
+  /** Applies a step to every address, even after a failure, and returns the first problem. */
   private static Optional<String> each(
       List<VirtualAddress> addresses, Function<VirtualAddress, Optional<String>> step) {
     return addresses.stream().map(step).toList().stream().flatMap(Optional::stream).findFirst();

@@ -3,19 +3,19 @@ package dev.regent.agent.guard.process;
 import java.io.IOException;
 
 /**
- * The kernel watchdog's device (H4). Once fed it resets the machine one timeout later, unless it is
- * fed again or stopped before.
+ * The device of the kernel watchdog (H4). It resets the machine one timeout after a feed, unless it
+ * is fed again or stopped first.
  *
- * <p><b>Failure modes.</b> An {@link IOException} that says why. One that was not counting before a
- * failed feed is not counting after it.
+ * <p>A failed call throws an {@link IOException} with the reason. A failed feed never leaves the
+ * watchdog running if it was stopped before.
  */
 interface WatchdogDevice {
-  /** Counts from the start again; opens it and sets the timeout first where it is not open. */
+  /** Restarts the countdown. If the device is not open, this opens it and sets the timeout. */
   void feed() throws IOException;
 
-  /** Stops it and closes it; nothing if it is not open. */
+  /** Stops the watchdog and closes the device, if it is open. */
   void rest() throws IOException;
 
-  /** Stops it for good: later feeds fail. */
+  /** Stops the watchdog permanently, so that later feeds fail. */
   void end() throws IOException;
 }

@@ -8,9 +8,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
 import java.io.IOException;
 
-/**
- * Feeds the kernel watchdog and lays it to rest (H4), on a thread of its own: a driver may hang.
- */
+/** Feeds and stops the kernel watchdog (H4). It has its own thread, because a driver may hang. */
 final class WatchdogEffectRunner {
   private final WatchdogDevice device;
   private final GuardLoop loop;
@@ -38,7 +36,8 @@ final class WatchdogEffectRunner {
     }
   }
 
-  // Asked again: a feed that waited here while the machine stood still would outlast the lease.
+  // The rule is checked again, because the task may have been queued while the machine was frozen.
+  // A feed that late would put the reset after the end of the lease.
   private GuardInput feed(Token token) throws IOException {
     MonotonicTime at = clock.now();
     if (!GuardRules.mayFeed(loop.state(), at)) {

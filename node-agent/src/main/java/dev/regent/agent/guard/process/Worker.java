@@ -4,7 +4,7 @@ import dev.regent.agent.process.Libc;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** One thread that never ends and does one thing after the other; it holds up no decision. */
+/** A thread that runs tasks in order and never ends. It keeps slow work off the guard's loop. */
 final class Worker {
   private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
@@ -18,7 +18,7 @@ final class Worker {
     tasks.add(task);
   }
 
-  /** One that goes before other work of the machine, where that is allowed. */
+  /** Returns a worker with a raised scheduling priority, if the process is permitted to set one. */
   static Worker urgent(String name) {
     Worker worker = new Worker(name);
     worker.begin(Libc::hurry);

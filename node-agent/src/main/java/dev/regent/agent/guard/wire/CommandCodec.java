@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Commands as bytes. */
+/** Encodes and decodes the guard's commands. */
 final class CommandCodec {
   private CommandCodec() {}
 

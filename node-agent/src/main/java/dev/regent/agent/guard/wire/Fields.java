@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields that frames are made of. */
+/** Encodes and decodes the fields of frames. */
 final class Fields {
   private Fields() {}
 
@@ -58,7 +58,7 @@ final class Fields {
     return new Token(revision(in));
   }
 
-  // No field is longer than the frame that holds it.
+  // Reads a length, which cannot exceed the rest of the frame.
   static int length(DataInputStream in) throws IOException {
     int length = in.readInt();
     if (length < 0 || length > in.available()) {

@@ -8,21 +8,21 @@ import dev.regent.protocol.Token;
 import java.util.List;
 import java.util.Optional;
 
-/** What a guard says. */
+/** A message from a guard to its daemon. */
 public sealed interface FromGuard {
-  /** The answer to a hello: the session, and what the guard holds. */
+  /** The answer to a hello, with the guard's session and state. */
   record Welcome(Session session, Held held) implements FromGuard {}
 
-  /** The same from a guard of another version: nothing more of it is understood. */
+  /** The answer to a hello from a guard of another version. Only the version can be decoded. */
   record OtherVersion(int version) implements FromGuard {}
 
   /** The answer to a command. */
   record Answered(long request, Answer answer) implements FromGuard {}
 
-  /** The server that the guard started ended. */
+  /** Reports that the server that the guard started has exited. */
   record PostgresGone() implements FromGuard {}
 
-  /** What a guard holds at take-over. */
+  /** The state of a guard when a daemon takes it over. */
   record Held(
       Optional<Armed> armed,
       List<Token> dead,

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A guard's settings as its command line: {@code key=value} each. */
+/** Converts a guard's settings to and from command-line arguments of the form {@code key=value}. */
 public final class GuardArguments {
   private static final String REQUIRED = "required";
   private static final String AUTOMATIC = "automatic";
 
   private GuardArguments() {}
 
-  /** For the launcher. */
+  /** Returns the arguments with which the launcher starts a guard. */
   public static List<String> of(GuardSettings settings) {
     List<String> arguments = new ArrayList<>();
     arguments.add("node=" + settings.node());
@@ -49,9 +49,9 @@ public final class GuardArguments {
   }
 
   /**
-   * For the guard.
+   * Parses the guard's arguments.
    *
-   * @throws IllegalArgumentException naming what is missing
+   * @throws IllegalArgumentException if an argument is missing or invalid
    */
   public static GuardSettings parse(List<String> arguments) {
     return new GuardSettings(

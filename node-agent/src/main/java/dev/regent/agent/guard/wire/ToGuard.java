@@ -4,7 +4,7 @@ import dev.regent.agent.guard.core.GuardCommand;
 import dev.regent.agent.guard.core.HealthNotice;
 import dev.regent.protocol.Endpoint;
 
-/** What a daemon says. */
+/** A message from a daemon to its guard. */
 public sealed interface ToGuard {
   /**
    * The first message on a pipe, with which a daemon takes the guard over.
@@ -20,9 +20,9 @@ public sealed interface ToGuard {
   /** Tells the guard how the daemon answers health checks (G9). */
   record Health(long request, HealthNotice notice) implements ToGuard {}
 
-  /** A command; the request number comes back with the answer. */
+  /** A command, with a request number that the answer repeats. */
   record Ask(long request, GuardCommand command) implements ToGuard {}
 
-  /** A verb of a newer daemon: the guard refuses it. */
+  /** A request with a verb of a newer daemon, which the guard refuses. */
   record Unknown(long request, int verb) implements ToGuard {}
 }

@@ -3,7 +3,7 @@ package dev.regent.agent.guard.wire;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The first byte of a frame's body. A number never gets another meaning. */
+/** The type of a message, which is the first byte of a frame's body. Numbers are never reused. */
 enum Verb {
   ARM(1),
   MARK_DEAD(2),
@@ -34,7 +34,7 @@ enum Verb {
     return number;
   }
 
-  /** Empty for one of a newer version. */
+  /** Returns the verb with this number, or nothing if it belongs to a newer version. */
   static Optional<Verb> of(int number) {
     return Arrays.stream(values()).filter(verb -> verb.number == number).findFirst();
   }

@@ -22,26 +22,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Frames: four bytes of length, one of verb, the rest by verb. Big endian.
+ * Encodes and decodes the frames between a daemon and its guard. A frame has a four-byte length, a
+ * one-byte verb and the verb's fields, all big-endian.
  *
- * <p><b>Versions.</b> A daemon and a guard of one {@link #VERSION} understand each other. A new
- * verb does not raise it: an older guard refuses what it does not know. A changed meaning does, and
- * then the launcher replaces the guard once it is confirmed dead (H3).
+ * <p>A daemon and a guard with the same {@link #VERSION} are compatible. A new verb needs no new
+ * version, because an older guard refuses verbs that it does not know. A change of meaning does,
+ * and the launcher then replaces the guard after confirming that it has exited (H3).
  *
- * <p><b>Failure modes.</b> An {@link IOException} for a frame that cannot be one; its pipe is
- * closed.
+ * <p>A malformed frame causes an {@link IOException}, and its connection is closed.
  */
 public final class Wire {
   public static final int VERSION = 1;
 
-  /** Longest body: a start's command and environment fit well. */
+  /** The maximum size of a body, which is ample for a server's command line and environment. */
   public static final int MAX_BODY_BYTES = 256 * 1024;
 
   public static final int HEADER_BYTES = Integer.BYTES;
 
   private Wire() {}
 
-  /** A hello as a frame. */
+  /** Returns the frame of a hello. */
   public static ByteBuffer hello(int version) {
     return frame(out -> {
       out.writeByte(Verb.HELLO.number());
@@ -74,12 +74,12 @@ public final class Wire {
     });
   }
 
-  /** A command as a frame. */
+  /** Returns the frame of a command. */
   public static ByteBuffer ask(long request, GuardCommand command) {
     return frame(out -> CommandCodec.put(out, request, command));
   }
 
-  /** A word of the guard as a frame. */
+  /** Returns the frame of a message from the guard. */
   public static ByteBuffer frame(FromGuard word) {
     return switch (word) {
       case FromGuard.Welcome welcome -> frame(out -> putWelcome(out, welcome));
@@ -90,7 +90,7 @@ public final class Wire {
     };
   }
 
-  /** A daemon's word from a frame's body. */
+  /** Decodes a daemon's message from a frame's body. */
   public static ToGuard toGuard(byte[] body) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
     int verb = in.readUnsignedByte();
@@ -118,7 +118,7 @@ public final class Wire {
     }
   }
 
-  /** A guard's word from a frame's body. */
+  /** Decodes a guard's message from a frame's body. */
   public static FromGuard fromGuard(byte[] body) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(body));
     int number = in.readUnsignedByte();
@@ -150,7 +150,7 @@ public final class Wire {
     };
   }
 
-  /** The length in a frame's header, checked. */
+  /** Validates and returns the body length from a frame's header. */
   public static int bodyLength(int header) throws IOException {
     if (header < 1 || header > MAX_BODY_BYTES) {
       throw new IOException("no frame is " + header + " bytes long");

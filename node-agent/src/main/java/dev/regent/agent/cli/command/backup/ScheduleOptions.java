@@ -37,7 +37,7 @@ final class ScheduleOptions {
 
   private ScheduleOptions() {}
 
-  /** Empty if the options are well formed. */
+  /** Returns what is wrong with the options, or an empty string if they are valid. */
   static String problem(Arguments arguments) {
     for (Option option : List.of(EVERY, FULL_EVERY, RETENTION)) {
       Optional<String> wrong = arguments.value(option.name()).filter(it -> time(it).isEmpty());
@@ -57,7 +57,7 @@ final class ScheduleOptions {
         .filter(time -> !text.matches("\\d+") && time.compareTo(BackupSchedule.LONGEST) <= 0);
   }
 
-  /** The schedule that the options make of the status's, or of the standard one. */
+  /** Applies the options to the schedule in the status, or to the standard schedule. */
   static BackupSchedule of(Arguments arguments, Optional<JsonObject> backups, Instant now) {
     BackupSchedule before =
         backups.map(ScheduleOptions::present).orElseGet(() -> BackupSchedule.standard(now));

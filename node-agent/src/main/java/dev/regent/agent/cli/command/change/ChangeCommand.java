@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives a command and, unless told not to, waits until it is finished. */
+/** Sends a command to the cluster and, by default, waits until the change is complete. */
 public final class ChangeCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -99,7 +99,7 @@ public final class ChangeCommand extends DatabaseCommand {
         .orElse(TIMEOUT);
   }
 
-  /** Shows the plan to whoever typed the command, and asks. */
+  /** Shows the plan to an interactive user, and returns whether the user declines it. */
   private boolean isDeclined(Request request, DatabaseSelection.Made.One database) {
     Optional<Prompt> person = change.asksFirst() ? consent.personToAsk(request) : Optional.empty();
     if (person.isEmpty()) {

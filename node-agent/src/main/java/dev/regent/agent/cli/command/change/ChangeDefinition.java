@@ -90,7 +90,7 @@ public record ChangeDefinition(
     return goal == CompletionCondition.OTHER_PRIMARY;
   }
 
-  /** The body that the API expects. */
+  /** Returns the body of the API request. */
   String body(Arguments arguments, String by, boolean dryRun) {
     JsonBuilder json = new JsonBuilder();
     for (Field field : fields) {
@@ -166,7 +166,7 @@ public record ChangeDefinition(
     return votes ? CompletionCondition.VOTER : goal;
   }
 
-  /** The node that the goal is about, if one was named. */
+  /** Returns the node to which the goal refers, if one was named. */
   Optional<String> target(Arguments arguments) {
     return switch (goal) {
       case MEMBER, VOTER, GONE, TASK, RELOADED, VOTE, OPTIONS -> arguments.value("--node");

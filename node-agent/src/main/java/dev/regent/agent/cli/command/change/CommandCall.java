@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 
-/** Gives one command to the nodes, and tells how it was taken. */
+/** Sends one command to the cluster, and reports the response. */
 public record CommandCall(OutcomeReporter outcome, String path, String body) {
   /**
-   * Gives the exit code.
+   * Sends the command, and returns the exit code.
    *
-   * @param accepted what comes after it was committed, from that revision on
+   * @param accepted continues after the command was committed at the given revision
    */
   public int give(ToIntFunction<ApiRevision> accepted) {
     ClusterClient nodes = outcome.request().nodes();

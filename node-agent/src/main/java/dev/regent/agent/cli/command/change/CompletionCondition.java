@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** When a change that was accepted is finished. Looks at values only. */
+/** The condition under which an accepted change is complete. It performs no I/O. */
 enum CompletionCondition {
-  /** Another node is the primary and serves. */
+  /** Another node is the primary and accepts clients. */
   OTHER_PRIMARY,
-  /** A primary with a new token serves. */
+  /** A primary with a new fencing token accepts clients. */
   NEW_PRIMARY,
-  /** A primary serves. */
+  /** A primary accepts clients. */
   PRIMARY,
   /** Every data node that reports has stopped acting on its server. */
   PAUSED,
-  /** The mode that was ordered is in force. */
+  /** The requested replication mode is in effect. */
   MODE,
   /** The profile is in the ledger, which puts it in force. */
   PROFILE,
@@ -27,9 +27,9 @@ enum CompletionCondition {
   MEMBER,
   /** The standby that was added streams from the primary, and has its vote. */
   VOTER,
-  /** The node that was removed is none of the database's any more. */
+  /** The removed node no longer belongs to the database cluster. */
   GONE,
-  /** The node did what was ordered once, and serves or streams again. */
+  /** The node has done its one-time task, and accepts clients or streams again. */
   TASK,
   /** The nodes have reloaded their configuration files, and found no error in them. */
   RELOADED,
@@ -37,21 +37,21 @@ enum CompletionCondition {
   VOTE,
   /** The node has its options, and commits no longer wait for it if they exclude that. */
   OPTIONS,
-  /** Nothing follows the acceptance. */
+  /** The change is complete as soon as it is accepted. */
   NONE;
 
-  /** How far a change is. */
+  /** The progress of a change. */
   sealed interface Progress {
-    /** Under way. */
+    /** The change is still in progress. */
     record Going() implements Progress {}
 
-    /** Finished as wished. */
+    /** The change has ended with the requested result. */
     record Reached(String text) implements Progress {}
 
     /** The status shows nothing left to do, but only the operation can tell whether it was done. */
     record Unconfirmed(String text) implements Progress {}
 
-    /** Finished, but not as wished. */
+    /** The change has ended, but not with the requested result. */
     record Missed(String text) implements Progress {}
 
     /** A switchover was aborted, for a reason that only the history knows. */
@@ -59,11 +59,11 @@ enum CompletionCondition {
   }
 
   /**
-   * Judges a status.
+   * Determines the progress of a change from a status.
    *
    * @param before the status from before the command
-   * @param target the node that was asked for
-   * @param now a status that knows of the command
+   * @param target the node that the command named
+   * @param now a status that already includes the command
    */
   Progress judge(JsonObject before, Optional<String> target, JsonObject now) {
     String name = target.orElse("");
@@ -187,7 +187,7 @@ enum CompletionCondition {
         : new Progress.Reached(text);
   }
 
-  /** The ledger names a primary, and its PostgreSQL is writable and open. */
+  /** Returns whether the ledger names a primary whose server is writable and accepts clients. */
   private static boolean serves(JsonObject now) {
     return now.shown("phase").equals("primary")
         && now.objects("nodes").stream()

@@ -13,11 +13,11 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** Watches a database until a change is finished. */
+/** Polls the status of a database cluster until a change is complete. */
 public final class CompletionWaiter {
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** In an ordinary change every phase is shorter, and nobody needs to know what it waits for. */
+  /** Only a phase that lasts this long is explained. In an ordinary change, all are shorter. */
   private static final Duration LONG = Duration.ofSeconds(2);
 
   private final OutcomeReporter outcome;
@@ -29,7 +29,7 @@ public final class CompletionWaiter {
   private Optional<String> staged = Optional.empty();
   private Duration copiesToldAt = Duration.ZERO;
 
-  /** What only a person can decide, as the nodes say it; empty when there is nothing. */
+  /** The problem that needs an operator's decision, in the nodes' words, or an empty string. */
   private String choice = "";
 
   CompletionWaiter(OutcomeReporter outcome, String path, Duration timeout) {
@@ -44,15 +44,15 @@ public final class CompletionWaiter {
     return this;
   }
 
-  /** Polls until the judgement is final or the time is over; gives the exit code. */
+  /** Polls until the change has ended or the timeout expires, and returns the exit code. */
   int until(ApiRevision accepted, Function<JsonObject, CompletionCondition.Progress> judgement) {
     return until(accepted, judgement, text -> outcome.end(OutcomeReporter.End.DONE, text));
   }
 
   /**
-   * The same where more is to come.
+   * Polls for a change that is followed by further steps.
    *
-   * @param reached goes on once it is finished as wished
+   * @param reached continues after the change has succeeded, and returns the exit code
    */
   int until(
       ApiRevision accepted,
@@ -143,7 +143,7 @@ public final class CompletionWaiter {
         .or(() -> search.apply(nodes.readAll(operation).stream()));
   }
 
-  /** A line for each phase, and one more for what keeps it, if that lasts. */
+  /** Prints a line for each phase, and another with the reason if the phase takes long. */
   private void tell(JsonObject status) {
     Optional<JsonObject> work = staged.flatMap(status::object);
     if (work.isPresent()) {
@@ -195,7 +195,7 @@ public final class CompletionWaiter {
     }
   }
 
-  /** Returns whether to go on: not when the person interrupts. */
+  /** Sleeps between two polls, and returns false if the thread was interrupted. */
   public static boolean pause() {
     try {
       Thread.sleep(PAUSE);

@@ -10,10 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells what becomes of a command: as text while it happens, or as one JSON object at the end with
- * {@code command}, {@code database}, {@code outcome}, {@code message}, {@code error} (the API's
- * name of a refusal), {@code revision}, {@code elapsedMs}, and {@code steps} of {@code afterMs},
- * {@code phase}, {@code text}. The field {@code warnings} is present if there are any.
+ * Reports the progress and outcome of a command, either as text while it runs or as one JSON object
+ * at the end.
+ *
+ * <p>The object has the fields {@code command}, {@code database}, {@code outcome}, {@code message},
+ * {@code error} (the API's code for a refusal), {@code revision}, {@code elapsedMs} and {@code
+ * steps}. Each step has {@code afterMs}, {@code phase} and {@code text}. The field {@code warnings}
+ * is present if there are any.
  */
 public final class OutcomeReporter {
   private final DatabaseCommand.Request request;
@@ -28,25 +31,25 @@ public final class OutcomeReporter {
     this.start = request.terminal().nanoTime().getAsLong();
   }
 
-  /** How a command can end. */
+  /** The possible outcomes of a command. */
   public enum End {
-    /** Accepted, finished, and as wished. */
+    /** The change was accepted, and has ended with the requested result. */
     DONE("done", ExitCodes.OK),
-    /** Accepted; nobody waited. */
+    /** The change was accepted, and the command did not wait for it. */
     ACCEPTED("accepted", ExitCodes.OK),
-    /** Nothing was changed; it was only asked whether it could be. */
+    /** A dry run found that the change is possible. Nothing was changed. */
     POSSIBLE("possible", ExitCodes.OK),
-    /** Nothing was changed. */
+    /** The command was refused, and nothing was changed. */
     REFUSED("refused", ExitCodes.FAILED),
-    /** Finished, but not as wished. */
+    /** The change has ended, but not with the requested result. */
     FAILED("failed", ExitCodes.FAILED),
-    /** Accepted, but not finished in time; it goes on. */
+    /** The change was accepted but did not finish in time. It continues. */
     TIMEOUT("timeout", ExitCodes.FAILED),
-    /** Nothing was changed, since no node knows a majority. */
+    /** No node has a majority, so nothing was changed. */
     NO_QUORUM("no-quorum", ExitCodes.NO_ANSWER),
-    /** No node was reached; nothing was changed. */
+    /** No node was reached, so nothing was changed. */
     UNREACHABLE("unreachable", ExitCodes.NO_ANSWER),
-    /** It may have been carried out, or may still be. */
+    /** The change may have been carried out, or may still be. */
     UNKNOWN("unknown", ExitCodes.NO_ANSWER);
 
     private final String text;
@@ -66,12 +69,12 @@ public final class OutcomeReporter {
     return Duration.ofNanos(request.terminal().nanoTime().getAsLong() - start);
   }
 
-  /** The revision at which it was committed. */
+  /** Records the revision at which the command was committed. */
   public void accepted(String revision) {
     json.text("revision", revision);
   }
 
-  /** The API's name of a refusal. */
+  /** Records the API's code for a refusal. */
   public void error(String name) {
     json.text("error", name);
   }
@@ -85,7 +88,7 @@ public final class OutcomeReporter {
     }
   }
 
-  /** A phase was entered. */
+  /** Reports that a phase has begun. */
   public void step(String phase, String text) {
     long afterMillis = elapsed().toMillis();
     steps.add(
@@ -100,7 +103,7 @@ public final class OutcomeReporter {
     }
   }
 
-  /** Says how it ended; gives the exit code. */
+  /** Reports the outcome, and returns the exit code. */
   public int end(End end, String message) {
     Terminal terminal = request.terminal();
     if (request.json()) {

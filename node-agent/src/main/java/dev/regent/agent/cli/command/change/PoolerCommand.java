@@ -143,7 +143,7 @@ public final class PoolerCommand extends DatabaseCommand {
     return refusals;
   }
 
-  /** It has finished when all ports are running, or a node says why it cannot serve. */
+  /** The change is complete when all ports are running, or a node reports why it cannot serve. */
   private static CompletionCondition.Progress progress(JsonObject status) {
     Optional<JsonObject> pooler = status.object("pooler");
     if (pooler.isEmpty()) {

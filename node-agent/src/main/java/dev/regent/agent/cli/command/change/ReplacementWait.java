@@ -22,7 +22,7 @@ public final class ReplacementWait {
   private Duration workedAt = Duration.ZERO;
   private Duration nextAttempt = Duration.ZERO;
 
-  /** {@code path} is that of the database cluster. */
+  /** Creates the waiter. {@code path} is the API path of the database cluster. */
   public ReplacementWait(OutcomeReporter outcome, String path, NodeId node) {
     this.outcome = outcome;
     this.path = path;

@@ -87,7 +87,7 @@ public final class RestartCommand extends DatabaseCommand {
         .orElseGet(() -> RestartPlan.ofAll(status, arguments.has(PENDING.name())));
   }
 
-  /** The steps while they are done, each of which begins when the one before it is finished. */
+  /** Runs the steps of a plan. Each step begins when the previous one has finished. */
   private record Run(OutcomeReporter outcome, String path) {
     /** Checks the whole plan before its first step, so that a refusal has restarted nothing. */
     int begin(JsonObject first) {

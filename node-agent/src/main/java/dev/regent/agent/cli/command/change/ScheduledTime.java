@@ -6,7 +6,9 @@ import dev.regent.agent.cli.syntax.TimeValue;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The time of {@code --at}. Without a zone it is that of the machine where it is typed. */
+/**
+ * Handles {@code --at}. A time without a zone is in the zone of the machine that runs the command.
+ */
 final class ScheduledTime {
   private ScheduledTime() {}
 

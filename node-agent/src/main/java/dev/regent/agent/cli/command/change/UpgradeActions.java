@@ -11,7 +11,7 @@ import java.util.function.Function;
 record UpgradeActions(UpgradeWatch watch, JsonObject status) {
   private static final String SWITCH = "switch-upgrade";
 
-  /** Lets the version take over that this field of the upgrade names. */
+  /** Switches to the version that this field of the upgrade names. */
   int switchTo(String field) {
     if (online().isEmpty()) {
       return refuseWithoutUpgrade();

@@ -77,7 +77,7 @@ final class UpgradeStart {
   }
 
   private JsonBuilder body(String systemId) {
-    // A version that the primary did not tell, or that is too high, is already an obstacle.
+    // A version that the primary did not report, or that is too high, is already an obstacle.
     int from =
         nodes
             .ofPrimary("version")

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code regent adopt}: takes over this machine's PostgreSQL as it runs. */
+/** {@code regent adopt}: takes over this machine's running PostgreSQL server. */
 public final class AdoptCommand extends ParsedCommand {
   private static final Option DRY_RUN =
       Option.flag(
@@ -140,7 +140,7 @@ public final class AdoptCommand extends ParsedCommand {
     return ExitCodes.OK;
   }
 
-  /** Prints the findings, and returns whether one stands in the way. */
+  /** Prints the findings, and returns whether any of them is an obstacle. */
   private static boolean isBarred(List<Finding> findings, Terminal terminal) {
     findings.forEach(finding -> print(finding, terminal));
     boolean barred = findings.stream().anyMatch(finding -> finding.kind() == Finding.Kind.OBSTACLE);

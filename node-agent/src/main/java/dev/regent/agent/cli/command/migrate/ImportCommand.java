@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** {@code regent import FILE...}: Patroni's configuration becomes Regent's. */
+/** {@code regent import FILE...}: converts Patroni's configuration to Regent's. */
 public final class ImportCommand extends ParsedCommand {
   private static final Option OUT =
       Option.value(

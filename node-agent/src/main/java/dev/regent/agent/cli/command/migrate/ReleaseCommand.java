@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent release}: hands this machine's PostgreSQL back as a plain one. */
+/** {@code regent release}: returns this machine's PostgreSQL server to manual management. */
 public final class ReleaseCommand extends ParsedCommand {
   private static final Option RESTART =
       Option.flag(

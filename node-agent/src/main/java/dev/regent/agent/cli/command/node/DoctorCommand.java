@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** {@code regent doctor}: what this machine lacks for its node. */
+/** {@code regent doctor}: checks that this machine can run its node. */
 public final class DoctorCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
       new Syntax(

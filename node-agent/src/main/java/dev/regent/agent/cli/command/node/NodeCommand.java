@@ -56,7 +56,7 @@ public final class NodeCommand extends ParsedCommand {
           "%s must be text or json, got: %s".formatted(LOG_FORMAT.name(), format), terminal);
     }
     if (format.equals("json")) {
-      // Read when the first class that logs is loaded, which is the daemon's.
+      // Logback reads this when the first logger is created, which is the daemon's.
       System.setProperty("logback.configurationFile", "logback-json.xml");
     }
     return configuration(arguments, terminal)
@@ -71,7 +71,7 @@ public final class NodeCommand extends ParsedCommand {
         : Map.of();
   }
 
-  /** The node's file: the one that is named, or the usual one when it is there. */
+  /** Returns the configuration file that was named, or else the default one if it exists. */
   public static Optional<Path> configuration(Arguments arguments, Terminal terminal) {
     return arguments
         .value(CONFIG.name())

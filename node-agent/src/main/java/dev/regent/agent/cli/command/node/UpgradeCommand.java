@@ -26,7 +26,7 @@ public final class UpgradeCommand extends ParsedCommand {
       Option.flag(
           "--check", "Report the progress and the next step, and change nothing. Required.");
 
-  /** Stands for a release that does not say which it is. */
+  /** The text for a release that does not report its version. */
   private static final String OLD = "an older one";
 
   public UpgradeCommand() {
@@ -104,7 +104,7 @@ public final class UpgradeCommand extends ParsedCommand {
     return ExitCodes.NO_ANSWER;
   }
 
-  /** Those that were named, followed by the other nodes that the cluster lists. */
+  /** Returns the nodes that were named, followed by the other nodes that the cluster lists. */
   private static List<URI> all(NodeAddresses.Found.Good named, JsonObject list) {
     Stream<URI> told =
         list.object("nodes").stream()
@@ -114,7 +114,7 @@ public final class UpgradeCommand extends ParsedCommand {
     return Stream.concat(named.nodes().stream(), told).distinct().toList();
   }
 
-  /** By the names of the nodes that answer. */
+  /** Returns the release of each node that answers, by the node's name. */
   private static Map<String, String> releases(ClusterClient all) {
     Map<String, String> releases = new TreeMap<>();
     for (ClusterClient.Read read : all.readAll(ClusterClient.BASE)) {

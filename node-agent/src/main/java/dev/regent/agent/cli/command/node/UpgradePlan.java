@@ -13,44 +13,44 @@ import java.util.TreeSet;
  * The order of a rolling upgrade: witnesses, then standbys, then primaries, which switch over
  * first. Writes therefore stop only during a switchover.
  *
- * @param release that all are to run
- * @param nodes in the order in which they are taken
- * @param inTheWay why the next one is not to be taken now, as sentences; none: it can be
+ * @param release the release that all nodes are to run
+ * @param nodes the nodes in the order of their upgrades
+ * @param inTheWay the reasons why the next node cannot be upgraded yet, if any
  */
 record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
-  /** The warning of a guard that is not as its daemon would start it. */
+  /** The warning code for a guard of another release or with outdated settings. */
   private static final String GUARD = "guard";
 
-  /** What a node is at the moment, in the order in which they are taken. */
+  /** A node's current role. The constants are in the order of the upgrade. */
   enum Role {
     WITNESS,
     STANDBY,
     PRIMARY
   }
 
-  /** What is to be done next on a node. */
+  /** The next action on a node. */
   enum Step {
-    /** Nothing: daemon and guard run the release. */
+    /** The daemon and the guard already run the release. */
     DONE,
     RESTART,
-    /** Then it is a standby, and to be restarted. */
+    /** The node must switch over first, and then be restarted as a standby. */
     SWITCHOVER
   }
 
   /**
    * One machine.
    *
-   * @param release that its daemon runs; empty when that is not known
-   * @param primaryOf databases
+   * @param release the release of its daemon, if known
+   * @param primaryOf the database clusters of which it is the primary
    */
   record Node(
       String name, Role role, Optional<String> release, Step step, List<String> primaryOf) {}
 
   /**
-   * The plan as things are.
+   * Builds the plan from the current state.
    *
-   * @param statuses of all databases
-   * @param releases of the nodes that said theirs
+   * @param statuses the status of every database cluster
+   * @param releases the releases of the nodes that reported one
    */
   static UpgradePlan of(String release, List<JsonObject> statuses, Map<String, String> releases) {
     SortedSet<String> names = new TreeSet<>();
@@ -93,7 +93,9 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
     return new Node(name, role, runs, done ? Step.DONE : step, primaryOf);
   }
 
-  /** Whoever takes a node away needs all others, and nothing else under way. */
+  /**
+   * A node may be restarted only if the cluster is redundant and no other change is in progress.
+   */
   private static List<String> obstacles(JsonObject status) {
     if (status.is("paused")) {
       return List.of("the cluster is paused; run regent resume first");
@@ -112,7 +114,7 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
     return obstacles;
   }
 
-  /** The one to take now, or as soon as nothing is in the way; empty when all are done. */
+  /** Returns the next node to upgrade, regardless of obstacles, or nothing if all are done. */
   Optional<Node> next() {
     return nodes.stream().filter(node -> node.step() != Step.DONE).findFirst();
   }

@@ -6,7 +6,7 @@ import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
 import java.util.Locale;
 
-/** A plan for people and for scripts. */
+/** Formats an upgrade plan as text or JSON. */
 record UpgradeText(UpgradePlan plan) {
   private static final String RESTART = "systemctl restart regent";
 
@@ -50,7 +50,10 @@ record UpgradeText(UpgradePlan plan) {
     return "regent switchover" + (several ? " --database " + database : "");
   }
 
-  /** One object: {@code release}, {@code done}, {@code next}, {@code inTheWay}, {@code nodes}. */
+  /**
+   * Returns an object with the fields {@code release}, {@code done}, {@code next}, {@code inTheWay}
+   * and {@code nodes}.
+   */
   String json() {
     JsonBuilder json = new JsonBuilder().text("release", plan.release());
     json.flag("done", plan.next().isEmpty());

@@ -9,7 +9,7 @@ import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.controller.http.BuildVersion;
 import java.util.List;
 
-/** {@code regent version}. */
+/** {@code regent version}: prints the version of this installation. */
 public final class VersionCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
       new Syntax(

@@ -10,7 +10,7 @@ import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 
-/** Changes PostgreSQL's settings on all data nodes as the command line says. */
+/** Changes PostgreSQL's settings on all data nodes according to the command's operands. */
 final class ChangeSettings extends DatabaseCommand {
   private final SettingsPart part;
   private final Reader reader;
@@ -21,7 +21,7 @@ final class ChangeSettings extends DatabaseCommand {
     this.reader = reader;
   }
 
-  /** Makes a command's body of the words that were typed. */
+  /** Converts the command's operands into the body of the request. */
   interface Reader {
     SettingsText.Body read(List<String> words, Terminal terminal);
   }
@@ -39,7 +39,7 @@ final class ChangeSettings extends DatabaseCommand {
   /**
    * Sends the change and reports its outcome.
    *
-   * @param path of the database cluster
+   * @param path the API path of the database cluster
    */
   static int send(OutcomeReporter outcome, String path, SettingsPart part, JsonBuilder json) {
     Request request = outcome.request();

@@ -18,7 +18,7 @@ import java.util.Optional;
 record SettingsArrival(ClusterClient nodes, String path) {
   private static final int POLLS_MAX = 20;
 
-  /** A node reports what it found with the beat after the one that brought the change. */
+  /** A node reports the result one heartbeat after the heartbeat that delivered the change. */
   private static final int POLLS_AFTER_ARRIVAL = 6;
 
   List<String> warningsAfter(ApiRevision change, SettingsPart part) {

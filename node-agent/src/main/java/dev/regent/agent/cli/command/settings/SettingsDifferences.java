@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent settings diff}: where something else is in force than what was set, and why. */
+/** {@code regent settings diff}: lists where the cluster's settings are not in effect, and why. */
 final class SettingsDifferences extends DatabaseCommand {
   private static final List<WarningCode> CODES =
       List.of(

@@ -2,7 +2,7 @@ package dev.regent.agent.cli.command.settings;
 
 import dev.regent.agent.cli.client.JsonObject;
 
-/** What the ledger has of PostgreSQL's settings, each as text to read and to edit. */
+/** A part of PostgreSQL's configuration in the ledger, which can be shown and edited as text. */
 enum SettingsPart {
   PARAMETERS("settings", "postgresql.conf") {
     @Override
@@ -30,11 +30,11 @@ enum SettingsPart {
     return fileName;
   }
 
-  /** Below a database's. */
+  /** Returns the API path, relative to that of the database cluster. */
   String path() {
     return "/" + path;
   }
 
-  /** Empty when there is nothing set. */
+  /** Returns this part as text, which is empty if nothing is set. */
   abstract String text(JsonObject settings);
 }

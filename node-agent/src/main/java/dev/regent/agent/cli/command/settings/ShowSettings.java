@@ -7,7 +7,7 @@ import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.util.Optional;
 
-/** Prints what the ledger has of PostgreSQL's settings. */
+/** Prints the PostgreSQL settings or {@code pg_hba.conf} rules that the ledger holds. */
 final class ShowSettings extends DatabaseCommand {
   private final SettingsPart part;
 

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A pause of all databases of a cell, for a restart of all its daemons. Those that a person paused
- * stay so.
+ * Pauses all database clusters for a restart of all daemons. Those that an operator had already
+ * paused are not resumed afterwards.
  */
 final class ClusterPause implements Securing.Pause {
   private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -47,7 +47,7 @@ final class ClusterPause implements Securing.Pause {
     }
   }
 
-  /** Resumes once all nodes are heard, by whatever the file says by now. */
+  /** Resumes once all nodes answer. It reads the configuration file again to reach them. */
   void end() throws SetupRefused {
     for (DatabaseName database : held) {
       awaitAll(database);

@@ -51,7 +51,10 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
     return new FirstPooler(address.isPresent() || arguments.has(FLAG.name()), address);
   }
 
-  /** No answer counts as none, because scripts that supply the other answers know no more. */
+  /**
+   * A missing answer means no address, because scripts that supply the other answers may not expect
+   * this question.
+   */
   private static Optional<String> ask(Prompt prompt, Terminal terminal) {
     if (PgBouncerProgram.problem().isPresent()) {
       return Optional.empty();

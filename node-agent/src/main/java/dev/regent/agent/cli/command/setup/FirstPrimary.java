@@ -74,7 +74,7 @@ final class FirstPrimary {
         if (answer.isPresent()) {
           return answer;
         }
-        // Each question costs the daemons a handshake, while they are busy starting.
+        // Each request costs the daemons a TLS handshake while they are busy starting.
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       }
     }

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent key}: this machine's key, made where there is none. */
+/** {@code regent key}: creates this machine's key if necessary, and prints its fingerprint. */
 public final class KeyCommand extends ParsedCommand {
   private static final Syntax SYNTAX =
       new Syntax(

@@ -85,7 +85,9 @@ public final class SetupCommand extends ParsedCommand {
   private final Prompt answers;
   private final Path root;
 
-  /** {@code root} is where the machine's own files are: {@code /}. */
+  /**
+   * Creates the command. {@code root} is the root of the file system: {@code /} except in tests.
+   */
   public SetupCommand(Prompt answers, Path root) {
     super(
         new Syntax(
@@ -285,7 +287,10 @@ public final class SetupCommand extends ParsedCommand {
     return true;
   }
 
-  /** Two servers cannot have one port, and only Regent may start its own. */
+  /**
+   * Returns the distribution's servers that must be disabled, after asking the user. They would
+   * compete with Regent's server for its port.
+   */
   private List<DistributionCluster> displaced(Arguments arguments, Terminal terminal)
       throws SetupRefused, Prompt.Missing {
     List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);

@@ -13,7 +13,9 @@ import dev.regent.agent.cli.terminal.Table;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** {@code regent explain [CODE]}; for a code no node is asked. */
+/**
+ * {@code regent explain [CODE]}: explains the current state or, without contacting a node, a code.
+ */
 public final class ExplainCommand extends ParsedCommand {
   private static final Option CODES = Option.flag("--codes", "List all codes.");
   private static final Option DOCUMENT =

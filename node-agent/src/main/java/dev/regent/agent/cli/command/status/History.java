@@ -17,16 +17,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The transitions that all nodes together know. A node that was down has gaps; each gap is filled
- * by whoever has the entry that is missing, so that no fork comes in between.
+ * The history that is assembled from all nodes. A node that was down has gaps. Each gap is filled
+ * by a node that has exactly the missing entry, so that no entry from a fork is included.
  *
- * @param pages as nodes said them, newest first; the first one's is the majority's
+ * @param pages the nodes' responses, newest first. The first is from a node with a majority, if one
+ *     answered.
  */
 record History(List<ClusterClient.Read> pages) {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final String ENTRIES = "entries";
 
-  /** At most {@code limit} transitions; empty when no node answered. */
+  /** Reads at most {@code limit} transitions, or nothing if no node answers. */
   static Optional<History> read(ClusterClient nodes, String path, int limit) {
     Optional<ClusterClient.Read> newest = nodes.read("%s?limit=%d".formatted(path, limit));
     if (newest.isEmpty()) {
@@ -42,7 +43,9 @@ record History(List<ClusterClient.Read> pages) {
     return Optional.of(new History(List.copyOf(pages)));
   }
 
-  /** What came before a page that ends at a gap, by the node that has most of it. */
+  /**
+   * Reads the entries before a page that ends at a gap, from the node that has the most of them.
+   */
   private static Optional<ClusterClient.Read> before(
       ClusterClient nodes, String path, ClusterClient.Read page, int limit) {
     Optional<String> next = page.json().text("next").filter(revision -> page.json().is("missing"));
@@ -67,17 +70,17 @@ record History(List<ClusterClient.Read> pages) {
     return pages.stream().flatMap(page -> entries(page).stream()).toList();
   }
 
-  /** The majority's word on itself. */
+  /** Returns the newest page, which also says whether its node has a majority. */
   ClusterClient.Read newest() {
     return pages.getFirst();
   }
 
-  /** Nobody who answers knows what came before. */
+  /** Returns whether older entries exist that none of the answering nodes has. */
   boolean isMissing() {
     return pages.getLast().json().is("missing");
   }
 
-  /** In the form of one node's answer. */
+  /** Returns the history in the JSON format of a single node's response. */
   String json() {
     return pages.size() == 1 ? newest().body() : joined();
   }

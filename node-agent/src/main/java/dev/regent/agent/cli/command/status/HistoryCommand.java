@@ -11,7 +11,7 @@ import dev.regent.agent.cli.syntax.Syntax;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent history}. */
+/** {@code regent history}: shows past role changes and other events. */
 public final class HistoryCommand extends DatabaseCommand {
   private static final Option LIMIT =
       Option.value(

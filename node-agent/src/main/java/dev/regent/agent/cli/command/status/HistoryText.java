@@ -9,7 +9,7 @@ import dev.regent.agent.cli.terminal.Text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The transitions for people: what and when in columns, why below it. */
+/** Formats the history as a table of times and events, with the reason below each row. */
 final class HistoryText {
   private static final int WIDTH = 80;
   private static final int INDENT = 4;

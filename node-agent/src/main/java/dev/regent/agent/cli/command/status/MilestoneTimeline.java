@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * What each node told of the last changes of the primary, put together: one list for each change,
- * in the order of time by the nodes' wall clocks.
+ * Merges the milestones that the nodes recorded for recent changes of primary. Each change has one
+ * list, which is ordered by the nodes' wall clocks.
  */
 record MilestoneTimeline(List<Change> changes) {
   private static final String OPENED = "opened";
@@ -27,9 +27,9 @@ record MilestoneTimeline(List<Change> changes) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** One change, from what began it until clients could come in. */
+  /** One change of primary, from its trigger until clients could connect. */
   record Change(List<Step> steps) {
-    /** From the first step to the opening, or to the last step where it never came to that. */
+    /** Returns the time until clients were admitted, or until the last step if they never were. */
     Duration length() {
       Instant end =
           steps.stream()
@@ -45,10 +45,10 @@ record MilestoneTimeline(List<Change> changes) {
     }
   }
 
-  /** One milestone, and who told it. */
+  /** One milestone, and the node that reported it. */
   record Step(Instant at, String milestone, String node, String about) {}
 
-  /** From the bodies of {@code GET .../milestones} of the nodes that answered. */
+  /** Builds the timeline from the nodes' responses to {@code GET .../milestones}. */
   static MilestoneTimeline of(List<JsonObject> nodes) {
     List<Step> steps = new ArrayList<>();
     for (JsonObject node : nodes) {
@@ -77,13 +77,13 @@ record MilestoneTimeline(List<Change> changes) {
     return new MilestoneTimeline(List.copyOf(changes));
   }
 
-  /** The newest first, at most so many. */
+  /** Returns at most {@code count} changes, newest first. */
   MilestoneTimeline newest(int count) {
     List<Change> newest = changes.subList(Math.max(0, changes.size() - count), changes.size());
     return new MilestoneTimeline(List.copyOf(newest.reversed()));
   }
 
-  /** A table for each change. */
+  /** Formats one table for each change. */
   Text text() {
     Text text = new Text();
     for (Change change : changes) {

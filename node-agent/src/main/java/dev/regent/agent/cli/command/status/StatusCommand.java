@@ -14,7 +14,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent status}. */
+/** {@code regent status}: shows the primary and the state of each node. */
 public final class StatusCommand extends DatabaseCommand {
   private static final String OPEN =
       "open: this cluster is not secured, so anyone who can reach its ports can control it; see"

@@ -18,15 +18,15 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@code regent status} within the daemon, for the package's {@code ask-status}: a JVM that
- * has just started takes many times as long for the configuration and for TLS.
+ * Runs {@code regent status} inside the daemon for the package's {@code ask-status}. A new JVM
+ * would take many times as long to load the configuration and set up TLS.
  *
- * <p>The question is five fields with NUL between them, and the end of the caller's output: "1" on
- * a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The answer is an
- * empty line at once, a line with exit code and length in bytes, and the text.
+ * <p>A request has five fields that are separated by NUL, and ends with the caller's output: "1" on
+ * a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The response is an
+ * immediate empty line, a line with the exit code and the length in bytes, and the text.
  *
- * <p><b>Guarantees.</b> Nothing but the status can be asked for, and by one caller at a time. The
- * others get no answer, nor does one to whom the command would complain: these run it themselves.
+ * <p>Only the status can be requested, and by one caller at a time. Other callers get no answer,
+ * and neither does a caller whose command wrote to standard error. They run the command themselves.
  */
 public final class StatusService {
   public static final String SOCKET = "status.sock";
@@ -42,7 +42,10 @@ public final class StatusService {
     this.configuration = configuration;
   }
 
-  /** No virtual thread: one that computes is not preempted, and the agent's work would wait. */
+  /**
+   * Uses a platform thread, because a busy virtual thread is not preempted and would delay the
+   * agent.
+   */
   public void take(SocketChannel caller) {
     Thread.ofPlatform().daemon().name("status").start(() -> serve(caller));
   }
@@ -51,7 +54,7 @@ public final class StatusService {
     try (caller) {
       answer(Channels.newInputStream(caller), Channels.newOutputStream(caller));
     } catch (IOException gone) {
-      // Not in a field: the log's format is chosen before its first logger is made.
+      // The logger is not a field, because the log format must be chosen before any logger exists.
       LoggerFactory.getLogger(StatusService.class).debug("a caller left: {}", gone.getMessage());
     }
   }

@@ -25,7 +25,7 @@ public final class StatusText {
   private final List<String> ailing;
 
   /**
-   * A text for {@code status}.
+   * Creates the formatter for a status.
    *
    * @param ailing the reasons that voters give for their replicas being down
    */
@@ -186,7 +186,9 @@ public final class StatusText {
         .orElse("-");
   }
 
-  /** Whether a silent node still holds what it held is not known; it ends by itself. */
+  /**
+   * Whether a silent node still holds its lease is unknown, because the lease expires by itself.
+   */
   private static String lease(JsonObject node) {
     if (node.text("leaseToken").isEmpty()) {
       return "-";
@@ -194,7 +196,7 @@ public final class StatusText {
     return node.is("reportFresh") ? "held" : "was held";
   }
 
-  /** How far a node's {@code copy} is. */
+  /** Describes the progress of a node's {@code copy}. */
   public static String copying(JsonObject copy) {
     return "copying, %s %%%s"
         .formatted(
@@ -224,8 +226,8 @@ public final class StatusText {
   }
 
   /**
-   * With what it has left to replay, if that would delay a promotion. A delayed one has always
-   * some, and may receive nothing until it has applied that.
+   * Describes a standby, with its replay backlog if that would delay a promotion. A delayed standby
+   * always has a backlog, and may not stream until it has applied it.
    */
   private static Styled standby(JsonObject node) {
     boolean streams = node.is("streaming");

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent topology}: each standby below the node that it streams from. */
+/** {@code regent topology}: shows each standby below the node that it streams from. */
 public final class TopologyCommand extends DatabaseCommand {
   public TopologyCommand() {
     super(
@@ -36,7 +36,7 @@ public final class TopologyCommand extends DatabaseCommand {
     Table table = Table.withHeader("NODE", "ROLE", "POSTGRESQL", "LAG", "SYNC", "ENDPOINT");
     List<JsonObject> left = new ArrayList<>(status.objects("nodes"));
     while (!left.isEmpty()) {
-      // Reports of different moments may make a circle, in which anybody can be first.
+      // Reports from different moments can form a cycle. Any of its nodes may then be the root.
       JsonObject root =
           left.stream()
               .filter(node -> node.shown("role").equals("primary"))

@@ -56,7 +56,7 @@ public final class WatchCommand extends DatabaseCommand {
     }
   }
 
-  /** One look after the other. */
+  /** The loop that refreshes the status and handles keys. */
   private record Watching(Request request, DatabaseSelection.Made.One database, Keyboard keys) {
     int run() {
       while (true) {
@@ -91,7 +91,9 @@ public final class WatchCommand extends DatabaseCommand {
       terminal.out().flush();
     }
 
-    /** Gives the command as if it were typed, and leaves what it said until a key is pressed. */
+    /**
+     * Asks for confirmation, runs the command, and keeps its output on screen until a key press.
+     */
     private void ask(ChangeDefinition change, String question) {
       print(question + " [y/n] ");
       if (keys.next(THINKING).filter(key -> key == 'y').isPresent()) {
