@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the fence program while this node leads, once for each token that {@link FenceRules} names.
+ * Runs the fence program while this node is the leader, once for each fencing token for which
+ * {@link FenceRules} wants it.
  */
 final class FenceHook {
   private final HookProgram program;
@@ -37,7 +38,7 @@ final class FenceHook {
     this.history = history;
   }
 
-  /** Takes each state of the voter, on its actor's thread; returns at once. */
+  /** Handles each new state of the voter. It runs on the actor's thread, and never blocks. */
   void see(VoterState voter, MonotonicTime now) {
     running
         .filter(one -> isBack(one.node(), voter, now))
@@ -60,7 +61,7 @@ final class FenceHook {
     }
   }
 
-  /** It may be the next primary then. */
+  /** Returns whether the node reports again. If so, it may become the next primary. */
   private static boolean isBack(NodeId node, VoterState voter, MonotonicTime now) {
     return voter.observations().hasReported(node, voter.setup().election().electionTimeout(), now);
   }
@@ -74,7 +75,7 @@ final class FenceHook {
               Map.of(
                   "REGENT_OLD_PRIMARY", node, "REGENT_FENCING_TOKEN", revoked.token().toString()));
       if (result.succeeded()) {
-        // Refused when the lease has run out meanwhile, which is as good.
+        // The leader refuses this if the lease has expired meanwhile, which has the same effect.
         var _ =
             leader.apply(
                 new Command.RecordFence(revoked.token(), "the fence program of " + program.self()));

@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A program of the operator's. Its output goes to the log.
+ * A hook program that the operator has configured. Its output goes to the log.
  *
- * @param hook its key in the configuration
+ * @param hook the hook's key in the configuration
  * @param user the value of {@code hook-user}; see {@link HookUser}
- * @param limit after which it is killed, with its children
+ * @param limit the time after which the program and its children are killed
  */
 record HookProgram(
     String hook,
@@ -35,7 +35,7 @@ record HookProgram(
   private static final Logger LOG = LoggerFactory.getLogger(HookProgram.class);
   private static final int LONGEST_LINE = 4096;
 
-  /** Runs it to its end; an interrupt kills it. */
+  /** Runs the program and waits for it to exit. An interrupt kills it. */
   HookResult run(List<String> arguments, Map<String, String> environment)
       throws InterruptedException {
     List<String> command = Stream.concat(Stream.of(file.toString()), arguments.stream()).toList();
@@ -66,7 +66,7 @@ record HookProgram(
   private HookResult await(Process process, String words) throws InterruptedException, IOException {
     try {
       process.getOutputStream().close();
-      // Reading a pipe holds a carrier, and jobs and looks need those.
+      // Reading a pipe would block a carrier thread, which jobs and probes need.
       Thread.ofPlatform().daemon().name("hook-output").start(() -> log(process));
       return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
           ? result(
@@ -74,7 +74,7 @@ record HookProgram(
           : result(false, "%s did not end within %d s".formatted(words, limit.toSeconds()));
     } finally {
       if (process.isAlive()) {
-        // The parent first: a shell would go on to its next line.
+        // Kill the parent first, because a shell would otherwise run its next command.
         List<ProcessHandle> children = process.descendants().toList();
         process.toHandle().destroyForcibly();
         children.forEach(ProcessHandle::destroyForcibly);

@@ -15,10 +15,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Asks the {@code pre-promote} program before this node takes over from another one.
+ * Runs the {@code pre-promote} program before this node takes over from another node.
  *
- * <p>It runs under the lease while the server is still in recovery, as part of a job: a fence does
- * not wait for it. The last primary is not asked, so that it can always go on.
+ * <p>The program runs under the lease while the server is still in recovery. It is part of a job,
+ * so fencing does not wait for it. It is not run on the last primary, which can therefore always
+ * resume.
  */
 final class PromotionGate {
   private final HookProgram program;
@@ -26,7 +27,7 @@ final class PromotionGate {
   private final Consumer<HookResult> history;
   private Optional<Token> passed = Optional.empty();
 
-  /** Whose successor this node was refused to be, last. */
+  /** The fencing token of the primary that this node was last refused permission to succeed. */
   private Optional<Token> refusedAfter = Optional.empty();
 
   PromotionGate(
@@ -36,10 +37,10 @@ final class PromotionGate {
     this.history = history;
   }
 
-  /** Why the promotion may not begin; empty when it may. */
+  /** Returns why the promotion may not begin, or empty if it may. */
   synchronized Optional<JobResult> refusal(Job.Promote job) {
-    // The entry before a grant names the last primary too, and the grant may still be on its way to
-    // this disk.
+    // The grant may not have reached this node's disk yet. The entry before it is good enough,
+    // because it names the last primary too.
     Optional<Entry> known =
         ledger
             .get()
@@ -53,8 +54,9 @@ final class PromotionGate {
   }
 
   /**
-   * The first refusal ends the grant, so another node gets it. If none can, asking again is better
-   * than a new grant each time, which takes a timeline (S5).
+   * Runs the program. Its first refusal ends the lease grant, so that another node can get one. If
+   * no other node can take over, later refusals are retried under the same grant, because each new
+   * grant uses up a timeline (S5).
    */
   private Optional<JobResult> ask(Token token, Optional<Promotion> last) {
     Token after = last.map(Promotion::token).orElse(new Token(Revision.NONE));

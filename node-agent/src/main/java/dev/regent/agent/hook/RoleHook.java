@@ -13,10 +13,10 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Consumer;
 
 /**
- * Tells a program of the operator's which role this node's server has, as Patroni's callback does.
+ * Notifies a hook program of the role of this node's server, like Patroni's callback.
  *
- * <p><b>Guarantees.</b> Nothing waits for the program. One runs at a time, and the last role is
- * always told; one that was over before its turn came may be left out.
+ * <p><b>Guarantees.</b> Nothing waits for the program, and only one call runs at a time. The latest
+ * role is always reported, but a role that ended before its call could begin may be skipped.
  */
 final class RoleHook {
 
@@ -26,7 +26,7 @@ final class RoleHook {
   private final BlockingDeque<Role> changes = new LinkedBlockingDeque<>();
   private Optional<Role> seen = Optional.empty();
 
-  /** What a server is to its clients. */
+  /** The role of a server as its clients see it. */
   enum Role {
     PRIMARY,
     STANDBY,
@@ -39,12 +39,12 @@ final class RoleHook {
     this.history = history;
   }
 
-  /** Runs the program from now on. */
+  /** Starts the thread that runs the program. */
   Thread start() {
     return Thread.ofPlatform().daemon().name("hook-" + program.database()).start(this::run);
   }
 
-  /** Takes the agent's newest report; returns at once. */
+  /** Accepts the agent's latest report. Never blocks. */
   synchronized void report(NodeReport report) {
     Optional<Role> now = role(report);
     if (now.isPresent() && !now.equals(seen)) {
@@ -53,7 +53,7 @@ final class RoleHook {
     }
   }
 
-  /** Empty while it is on its way from one to another. */
+  /** Returns the role, or empty while the server is between two roles. */
   static Optional<Role> role(NodeReport report) {
     return switch (report.postgres().status()) {
       case PRIMARY ->
@@ -77,7 +77,8 @@ final class RoleHook {
           HookResult result = tell(next);
           warnings.set(
               WarningCode.HOOK, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
-          // Until the server has run once, calls are for a daemon's start, not for a change.
+          // Until the server has run once, a call only reflects the daemon's start, so the history
+          // omits it.
           if (hasRun) {
             history.accept(result);
           }
@@ -91,7 +92,7 @@ final class RoleHook {
   }
 
   private HookResult tell(Role role) throws InterruptedException {
-    // Callbacks that were written for Patroni compare with its word.
+    // Callbacks that were written for Patroni expect the word "replica".
     String word = role == Role.STANDBY ? "replica" : role.name().toLowerCase(Locale.ROOT);
     return program.run(
         List.of("on_role_change", word, program.database().name()), Map.of("REGENT_ROLE", word));

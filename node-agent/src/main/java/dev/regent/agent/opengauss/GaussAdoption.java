@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes an openGauss that runs over without a restart, and hands it back. Each step can be
+ * Takes over a running openGauss server without a restart, and hands it back. Each step can be
  * repeated.
  */
 public final class GaussAdoption {
@@ -25,15 +25,15 @@ public final class GaussAdoption {
     this.server = GaussServer.of(settings, System::nanoTime);
   }
 
-  /** Its role and state, for people. */
+  /** Returns the server's role and state as text for the operator. */
   public String state() throws IOException {
     return server.query();
   }
 
   /**
-   * What stands in the way, a sentence each.
+   * Returns the obstacles to a takeover, one sentence each.
    *
-   * @throws IOException when it does not run, or does not let its own user in
+   * @throws IOException if the server is not running, or does not admit its own user
    */
   public List<String> obstacles() throws IOException {
     List<String> found = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class GaussAdoption {
     return found;
   }
 
-  /** The data directory is Regent's from here on: only for a node that is durably paused. */
+  /** Marks the data directory as managed by Regent. The node must already be durably paused. */
   public void own() throws IOException {
     if (!server.files().exists(server.layout().startedBefore())) {
       server
@@ -89,7 +89,7 @@ public final class GaussAdoption {
     server.own(server.data());
   }
 
-  /** Notes its role, stops it, and puts back the settings that Regent changed. */
+  /** Records the server's role, stops it, and restores the settings that Regent changed. */
   public void handBack() throws IOException {
     try (Gsql sql = new Gsql(server)) {
       if (server.runs() || !server.files().exists(roleNote())) {
@@ -124,7 +124,10 @@ public final class GaussAdoption {
     }
   }
 
-  /** Starts it in the noted role, forgets that it was Regent's, and gives the command. */
+  /**
+   * Starts the server in its recorded role, removes Regent's ownership marker and notes, and
+   * returns the start command.
+   */
   public String startPlain() throws IOException {
     String role = RawText.decode(server.files().readBytes(roleNote()));
     List<String> command = new ArrayList<>(server.settings().byHand());

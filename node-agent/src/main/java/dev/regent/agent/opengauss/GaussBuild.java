@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Makes a data directory beside its place, and moves it there when it is whole (D1). Never an
- * incremental build, which overwrites what a diverged server alone has.
+ * Creates a data directory beside its final location, and moves it there once it is complete (D1).
+ * It never uses an incremental build, which would overwrite data that only a diverged server has.
  */
 record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery) {
   private static final Duration LIMIT = Duration.ofDays(2);
 
-  /** A node's own, which a build does not bring (IsSkipPath). */
+  /** The files that belong to one node, and that a build does not copy (IsSkipPath). */
   private static final String OWN_FILES = "{postgresql.conf,server.*,*.pem,*.crl}";
 
   void bootstrap() throws JobFailed, IOException {
@@ -52,7 +52,9 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     moveIn(side);
   }
 
-  /** Afterwards the server is stopped, and the copy in place. */
+  /**
+   * Copies the upstream server. Afterwards the copy is in place and the local server is stopped.
+   */
   void copy(Job.Upstream upstream) throws JobFailed, IOException {
     requireNoTablespace(server.data());
     Path side = emptySide();
@@ -60,7 +62,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
         server.directory().isAbsent() ? server.layout().sibling("kept") : server.data(), side);
     complete(side);
     config.write(side, upstream.node()::equals, SyncRule.BLOCK);
-    // The build uses the server's slot.
+    // The build uses the server's replication slot, so the server must not be running.
     recovery.kill();
     server.control(
         side,
@@ -104,7 +106,7 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     }
   }
 
-  /** What a server needs to replicate, where its file does not say. */
+  /** Adds the settings that replication needs and the node's own, unless the file has them. */
   private void complete(Path side) throws IOException {
     GaussFile file =
         GaussFile.read(server.files(), side.resolve(GaussFile.NAME))
@@ -130,7 +132,9 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     server.directory().replaceAbsent(side);
   }
 
-  /** A build beside the data directory would write into the same tablespaces. */
+  /**
+   * Refuses tablespaces, because a build beside the data directory would write into the same ones.
+   */
   private void requireNoTablespace(Path directory) throws JobFailed, IOException {
     if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {
       throw JobFailed.stop(

@@ -18,13 +18,16 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Regent's settings and access rules of a server, and the proof that it has read them. */
+/**
+ * Writes Regent's settings and {@code pg_hba.conf} rules, and verifies that the server has reloaded
+ * them.
+ */
 record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   private static final String NAMES = "synchronous_standby_names";
   private static final String OPEN = "# regent: open\n";
   private static final Duration RELOAD_LIMIT = Duration.ofSeconds(10);
 
-  /** With any other value a commit does not wait for its standbys (SyncRepWaitForLSN). */
+  /** With any other value, a commit does not wait for its standbys (SyncRepWaitForLSN). */
   private static final Map<String, String> WAITING =
       Map.of(
           "synchronous_commit",
@@ -34,7 +37,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
           "enable_stream_replication",
           "on");
 
-  /** Whether Regent writes that setting into the file. */
+  /** Returns whether Regent writes this setting into the file. */
   static boolean isOwn(String name) {
     return name.startsWith(GaussLinks.SETTING)
         || name.equals(NAMES)
@@ -43,7 +46,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   /**
-   * openGauss refuses a rule with fewer names than it counts; no node is called like these (S4).
+   * Returns the value of {@code synchronous_standby_names}. openGauss refuses a rule with fewer
+   * names than it requires, so the list is padded with names that no node can have (S4).
    */
   static String names(SyncRule rule) {
     Stream<String> nobodies =
@@ -56,7 +60,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
             .collect(Collectors.joining(",", "ANY " + rule.required() + " (", ")"));
   }
 
-  /** Writes them for the next start, and gives those that a session can read back. */
+  /** Writes the settings to the file, and returns those that a session can read back. */
   Map<String, String> write(Path directory, Predicate<NodeId> reached, SyncRule rule)
       throws IOException {
     Map<String, String> values = new TreeMap<>(WAITING);
@@ -64,7 +68,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     values.put(NAMES, names(rule));
     Path file = directory.resolve(GaussFile.NAME);
     GaussFile before = GaussFile.read(server.files(), file);
-    // By this name the primary knows a standby (libpqrcv_connect).
+    // The primary identifies a standby by this name (libpqrcv_connect).
     GaussFile after =
         before
             .without(GaussConfig::isOwn)
@@ -76,7 +80,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     return values;
   }
 
-  /** Returns when the server that runs has them. */
+  /** Writes the settings, and waits until the running server has loaded them. */
   void apply(Predicate<NodeId> reached, SyncRule rule) throws JobFailed, IOException {
     Map<String, String> wanted = write(server.data(), reached, rule);
     if (!has(wanted)) {
@@ -95,7 +99,10 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     return sql.row("?", Sql.join(", ", columns)).equals(List.copyOf(wanted.values()));
   }
 
-  /** Closed lets in the server's own user at its socket; standbys need no rule. */
+  /**
+   * Writes the {@code pg_hba.conf} rules. When closed, they admit only the server's own user on its
+   * Unix socket. Standbys need no rule.
+   */
   void writeRules(boolean open) throws IOException {
     String own = "local all \"%s\" trust\n".formatted(server.helpers().userName());
     GaussFile rules =
@@ -112,13 +119,14 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     return GaussFile.read(server.files(), server.layout().hba()).text().startsWith(OPEN);
   }
 
-  /** Admits clients, or refuses and ends them. */
+  /** Admits clients, or refuses new ones and terminates the existing sessions. */
   void admit(boolean open) throws JobFailed, IOException {
     writeRules(open);
     try {
       reload();
     } catch (JobFailed unread) {
-      // The file is what a look goes by: so the job is given again.
+      // Probes read the state from the file. Writing the closed rules makes the agent repeat the
+      // job.
       writeRules(false);
       throw unread;
     }
@@ -132,7 +140,10 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     }
   }
 
-  /** A reload that finds the file's lock busy is dropped without a word (SIGHUP_handler). */
+  /**
+   * Reloads the configuration and waits for the result, because openGauss silently drops a reload
+   * if the file is locked (SIGHUP_handler).
+   */
   void reload() throws JobFailed, IOException {
     final String loaded = "pg_conf_load_time()";
     List<String> before = sql.row(loaded);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** The engine for openGauss. Each job has a class; this one only leads to it. */
+/** The engine for openGauss. It only dispatches jobs to the classes that implement them. */
 public final class GaussEngine implements ManagedEngine {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
@@ -43,10 +43,10 @@ public final class GaussEngine implements ManagedEngine {
   private final RecordedRoles recorded;
 
   /**
-   * Takes over whatever runs here, after ending helper processes of an earlier daemon (H3).
+   * Takes over any running server, after ending the helper processes of an earlier daemon (H3).
    *
    * @param nanos a monotonic clock
-   * @throws IOException when the run directory cannot be used, or there is no other data node
+   * @throws IOException if the run directory cannot be used, or there is no other data node
    */
   public GaussEngine(PostgresSettings settings, Guard guard, LongSupplier nanos)
       throws IOException {
@@ -129,7 +129,10 @@ public final class GaussEngine implements ManagedEngine {
     }
   }
 
-  /** Whom a primary names it lets in without a password: so only this node's file says who. */
+  /**
+   * Only warns about data nodes that have no link. A primary admits every linked node without a
+   * password, so links come from this node's own configuration file alone.
+   */
   @Override
   public void setDataNodes(List<DataNodeSettings> dataNodes) {
     warnings.set(
@@ -142,7 +145,7 @@ public final class GaussEngine implements ManagedEngine {
                 "no link to " + node + ": write it into cluster.conf, and restart this daemon"));
   }
 
-  /** There are none: {@link #problemsOf} refuses all. */
+  /** Does nothing, because {@link #problemsOf} refuses all cluster-wide settings. */
   @Override
   public void use(ServerSettings settings) {}
 

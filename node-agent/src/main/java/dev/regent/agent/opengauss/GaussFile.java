@@ -14,17 +14,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The text of a {@code postgresql.conf}. Regent's values stand in it, each once: {@code gs_ctl
- * build} reads it by itself, and refuses one that includes another (check_nested_pgconf).
+ * The text of a {@code postgresql.conf}. Regent writes its values directly into this file, once
+ * each, because {@code gs_ctl build} parses the file itself and refuses includes
+ * (check_nested_pgconf).
  *
- * @param text a character for each byte, since comments may be in any encoding
+ * @param text one character for each byte, since comments may be in any encoding
  */
 record GaussFile(String text) {
   static final String NAME = "postgresql.conf";
   private static final Pattern SETTING =
       Pattern.compile("\\s*([\\w.]+)\\s*=?\\s*(?:'((?:[^']++|'')*+)'|([^\\s#]*))");
 
-  /** Empty where there is none. */
+  /** Reads a file. A missing file is treated as empty. */
   static GaussFile read(PostgresFiles files, Path file) throws IOException {
     return new GaussFile(
         files.exists(file) ? new String(files.readBytes(file), StandardCharsets.ISO_8859_1) : "");
@@ -34,7 +35,7 @@ record GaussFile(String text) {
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** By name in small letters; of two lines the later counts. */
+  /** Returns the values by lowercase name. If a setting occurs twice, the later line wins. */
   SortedMap<String, String> values() {
     SortedMap<String, String> values = new TreeMap<>();
     for (String line : text.lines().toList()) {

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a server a standby, as it is or as a new copy (D1, D2).
+ * Makes a server a standby, using either its present data or a new copy (D1, D2).
  *
- * <p>openGauss itself compares the last record here with the primary's, and neither streams nor
- * confirms if they differ (IdentifyConsistence). It has one word for diverged, ahead and too far
- * behind, and keeps it until a restart, whoever the primary is by then (HasBuildReason).
+ * <p>openGauss itself compares the last local record with the primary's, and neither streams nor
+ * acknowledges WAL if they differ (IdentifyConsistence). It reports the same verdict for a standby
+ * that has diverged, is ahead or is too far behind. It keeps that verdict until a restart, even if
+ * the primary changes (HasBuildReason).
  */
 final class GaussFollowing {
   private static final List<String> UNFIT = List.of("WAL segment removed", "Timeline not matched");
@@ -28,7 +29,7 @@ final class GaussFollowing {
   private final GaussRecovery recovery;
   private final GaussBuild build;
 
-  /** With which the server's verdict came about. */
+  /** The upstream that was tried last, to which the server's verdict refers. */
   private Optional<Job.Upstream> tried = Optional.empty();
 
   GaussFollowing(GaussBuild build) {
@@ -38,7 +39,7 @@ final class GaussFollowing {
     this.build = build;
   }
 
-  /** Returns when it streams; {@code anew} with a new copy, whatever is here. */
+  /** Returns once the server is streaming. With {@code anew}, it is always reinitialized first. */
   void follow(Job.Follow job, boolean anew) throws JobFailed, IOException {
     Job.Upstream upstream = job.upstream();
     requireKnown(upstream);

@@ -15,19 +15,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The {@code replconninfo} of a server, one for each other data node. A standby streams from
- * whichever of them is a primary, and a primary lets those in that it names
+ * The {@code replconninfo} settings of a server, one for each other data node. A standby streams
+ * from whichever linked node is a primary, and a primary admits the nodes that its links name
  * (is_node_internal_connection).
  *
- * <p>A link that is not to be used leads to a port where nothing listens. It is never left out: a
- * standby without any goes on with its last one (SetWalRcvConninfo), and a primary without any
- * takes the role Normal, in which no commit waits (check_and_reset_ha_listen_port,
+ * <p>A link that must not be used points to a port where nothing listens. It is never omitted, for
+ * two reasons. A standby without links keeps using its last one (SetWalRcvConninfo). A primary
+ * without links takes the role Normal, in which no commit waits (check_and_reset_ha_listen_port,
  * SyncRepWaitForLSN).
  */
 record GaussLinks(List<Link> links) {
   static final String SETTING = "replconninfo";
 
-  /** As {@code localhost=10.0.0.1 localport=26001 remotehost=10.0.0.2 remoteport=26001}. */
+  /**
+   * A link, such as {@code localhost=10.0.0.1 localport=26001 remotehost=10.0.0.2
+   * remoteport=26001}.
+   */
   record Link(NodeId node, String text) {
     String field(String name) {
       Matcher field = Pattern.compile("\\b" + name + "=(\\S+)").matcher(text);
@@ -36,7 +39,8 @@ record GaussLinks(List<Link> links) {
   }
 
   /**
-   * Those of the file from before Regent, with their ports; else by the port after the server's.
+   * Returns a link to each peer. A link from the file that predates Regent is kept with its ports.
+   * A new link uses the server's port plus one.
    */
   static GaussLinks of(PostgresSettings settings, GaussFile before) throws IOException {
     List<Link> links = new ArrayList<>();
@@ -59,7 +63,7 @@ record GaussLinks(List<Link> links) {
     return new GaussLinks(links);
   }
 
-  /** The settings with which only these nodes are reached. */
+  /** Returns the settings with which the server can reach only the given nodes. */
   Map<String, String> to(Predicate<NodeId> reached) {
     Map<String, String> values = new TreeMap<>();
     for (Link link : links) {
@@ -95,7 +99,10 @@ record GaussLinks(List<Link> links) {
     return links.stream().anyMatch(link -> link.node().equals(node));
   }
 
-  /** Who sends on a receiver's channel, as {@code 10.0.0.1:40112<--10.0.0.2:26001}. */
+  /**
+   * Returns the node that sends on a WAL receiver's channel, such as {@code
+   * 10.0.0.1:40112<--10.0.0.2:26001}.
+   */
   NodeId source(String channel) {
     return links.stream()
         .filter(link ->

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the server on a session of its own. Never throws for an unwell one. */
+/** Probes the server over a dedicated session. An unhealthy server never causes an exception. */
 final class GaussObserver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GaussObserver.class);
 
@@ -31,7 +31,7 @@ final class GaussObserver implements AutoCloseable {
   private final ProcessExitWatch deathWatch;
   private final GaussChecks checks;
 
-  /** The life of the server that answered last. */
+  /** The postmaster that answered last. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
 
   private boolean consistent;
@@ -57,7 +57,7 @@ final class GaussObserver implements AutoCloseable {
 
   private Observation answering() throws JobFailed, IOException {
     Optional<DataProcesses.Identity> asked = server.processes().postmaster();
-    // Before the position, which has to be one from after the cut (S2).
+    // Read the marker first, because the position must date from after the cut (S2).
     Optional<Revision> marked = server.directory().cut();
     GaussStatus look = GaussStatus.ask(sql);
     consistent =

@@ -15,21 +15,21 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 
-/** Makes a server the primary, gives it its synchronous rule, and stops it for a switchover. */
+/** Promotes a server, applies its synchronous rule, and stops it for a switchover. */
 record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recovery) {
   private static final Duration PROMOTION_LIMIT = Duration.ofSeconds(20);
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
   private static final Duration SENDER_LIMIT = Duration.ofSeconds(10);
 
-  /** DB_SHUTDOWNED of pg_control.h. */
+  /** The value of DB_SHUTDOWNED in pg_control.h. */
   private static final int SHUT_DOWN = 1;
 
   private static final int CHECKPOINT_OFFSET = 32;
 
   /**
-   * What {@code gs_ctl failover -T} does (do_failover): the term into a file, then another file and
-   * a signal. Those two are the guard's, under the lease; gs_ctl would repeat them for a minute
-   * (H3).
+   * Promotes the server as {@code gs_ctl failover -T} does (do_failover): it writes the term to a
+   * file, creates the promote file and sends a signal. The guard performs the last two steps under
+   * the lease, whereas gs_ctl would keep repeating them for a minute (H3).
    */
   JobResult promote(Job.Promote job) throws JobFailed, IOException {
     if (look().inRecovery()) {
@@ -43,7 +43,7 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
               term.putInt(job.timeline().number()).array());
       GaussRecovery.require(recovery.guard().promote(job.token()), "promote");
     }
-    // A session may not live through the change of role.
+    // The session may not survive the role change.
     Waits.Condition promoted =
         () -> GaussStatus.askIfUp(config.sql()).filter(GaussStatus::isPrimary).isPresent();
     boolean inTime = server.waits().until(promoted, GaussServer.STEP, PROMOTION_LIMIT);
@@ -65,8 +65,9 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   }
 
   /**
-   * S1, as in PostgreSQL: the checkpointer sets the shared flag that commits wait at all, and a
-   * walsender has read the rule when it has sent what was written after the reload.
+   * Applies a synchronous rule and proves that it is in force (S1). As in PostgreSQL, the
+   * checkpointer sets the shared flag that makes commits wait. A WAL sender has read the rule once
+   * it has sent WAL that was written after the reload.
    */
   JobResult apply(Job.ApplySync job) throws JobFailed, IOException {
     requirePrimary();
@@ -95,7 +96,10 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
     config.sql().run(Sql.of("CHECKPOINT"), CHECKPOINT_LIMIT);
   }
 
-  /** Not {@code gs_ctl switchover}, which promotes the target before the ledger has agreed (R3). */
+  /**
+   * Stops the primary for a switchover. {@code gs_ctl switchover} is not used, because it promotes
+   * the target before the ledger has agreed (R3).
+   */
   JobResult stop(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (server.runs()) {
       requirePrimary();
@@ -121,7 +125,8 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
       throw JobFailed.stop(
           ProblemCode.NOT_SHUT_DOWN, "openGauss did not shut down cleanly; its state is " + state);
     }
-    // A standby's position is the end of a record: past the checkpoint's start it has all of it.
+    // A standby's position is always the end of a record. If it is past the start of the shutdown
+    // checkpoint, the standby therefore has the whole record.
     return new JobResult.Stopped(new Lsn(control.getLong(CHECKPOINT_OFFSET) + 1));
   }
 

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Starts a server in recovery (H1), and cuts it off from every primary (S2). Not by {@code gs_ctl
- * start}, whose server would outlive the guard.
+ * Starts a server in recovery (H1), and disconnects it from every primary (S2). It does not use
+ * {@code gs_ctl start}, because that server would outlive the guard.
  */
 record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   static final String TERM_FILE = "term_file";
@@ -35,7 +35,10 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
     exhaust();
   }
 
-  /** Starts unless it runs, closed to clients, and returns when it answers in recovery. */
+  /**
+   * Starts the server, closed to clients, unless it is running. Returns once it answers and is in
+   * recovery.
+   */
   void start(Predicate<NodeId> sources) throws JobFailed, IOException {
     server.directory().requireOurs();
     if (!server.runs()) {
@@ -55,7 +58,7 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
           ProblemCode.PROCESSES_LEFT,
           "processes of the old server are still running: " + server.processes().left());
     }
-    // Of its last life; a start would obey them.
+    // The previous run may have left these files, and a starting server would obey them.
     for (String order :
         List.of("switchover", "primary", "disable_conn_file", TERM_FILE, "postmaster.pid")) {
       server.files().deleteUnsynced(server.data().resolve(order));
@@ -82,13 +85,16 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
             "hba_file=" + server.layout().hba(),
             "hot_standby=on",
             "restart_after_crash=off",
-            // Or the primary's postgresql.conf replaces this one (firstSynchStandbyFile).
+            // Otherwise the primary's postgresql.conf replaces this one (firstSynchStandbyFile).
             "sync_config_strategy=none_node")
         .forEach(setting -> command.addAll(List.of("-c", setting)));
     return command;
   }
 
-  /** While a server looks for its own program it is in another directory for a moment. */
+  /**
+   * Returns whether the server answers, and fails if it has exited. A starting server briefly
+   * changes its working directory to locate its binary, so one empty scan is not enough.
+   */
   private boolean answers() throws JobFailed, IOException {
     if (!server
         .waits()
@@ -109,9 +115,10 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   }
 
   /**
-   * Returns when it gets no more WAL and has replayed what it has. A link that changes ends its
-   * receiver, and lasts. {@code disable_conn} does neither, but is refused until replay has ended:
-   * that is the proof.
+   * Returns once the server receives no more WAL and has replayed all that it has.
+   *
+   * <p>Changing a link ends its WAL receiver, and the change is durable. {@code disable_conn} has
+   * neither property, but it is refused until replay has ended, so its success is the proof.
    */
   void exhaust() throws JobFailed, IOException {
     requireRecovery();

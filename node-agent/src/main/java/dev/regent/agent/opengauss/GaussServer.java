@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The files, processes and programs of one openGauss server. */
+/** The files, processes and binaries of one openGauss server. */
 record GaussServer(
     PostgresSettings settings, DataDirectory directory, ToolRunner helpers, Waits waits) {
   static final Duration STEP = Duration.ofMillis(10);
@@ -54,7 +54,10 @@ record GaussServer(
     return processes().postmaster().isPresent();
   }
 
-  /** With the variables that its installation puts into the user's profile (getGaussHome). */
+  /**
+   * Returns a command line with the variables that the openGauss installer puts into the user's
+   * profile (getGaussHome).
+   */
   List<String> command(String program, String... arguments) {
     Path home = settings.binDirectory().resolveSibling(".").normalize();
     return Stream.concat(
@@ -68,8 +71,9 @@ record GaussServer(
   }
 
   /**
-   * Runs {@code gs_ctl}. Success proves nothing: it ends with 0 after some timeouts, and when it
-   * found its lock busy (do_start, do_switchover). So each caller looks at the server afterwards.
+   * Runs {@code gs_ctl}. Its success proves nothing, because it also exits with 0 after some
+   * timeouts and when its lock is busy (do_start, do_switchover). Every caller must check the
+   * server afterwards.
    */
   void control(Path directory, Duration limit, String... arguments) throws JobFailed, IOException {
     List<String> command = new ArrayList<>(command("gs_ctl", arguments));
@@ -77,7 +81,7 @@ record GaussServer(
     helpers().run(Tool.GS_CTL, command, limit);
   }
 
-  /** Stops it fast; returns whether no process was left within the bound. */
+  /** Requests a fast shutdown, and returns whether all processes exited within the bound. */
   boolean stop(Duration bound) throws JobFailed, IOException {
     if (runs()) {
       control(data(), bound, "stop", "-m", "fast", "-W");
@@ -85,7 +89,10 @@ record GaussServer(
     return waits.until(() -> processes().left().isEmpty(), STEP, bound);
   }
 
-  /** What {@code gs_ctl query} says of role and state, for people: it answers when SQL does not. */
+  /**
+   * Returns the role and state as text for the operator. It uses {@code gs_ctl query}, which
+   * answers even when SQL does not.
+   */
   String query() throws IOException {
     try {
       return helpers()
@@ -104,7 +111,10 @@ record GaussServer(
     }
   }
 
-  /** H1, whatever {@code -M} a start has. A promotion renames the file (exitArchiveRecovery). */
+  /**
+   * Makes the next start begin in recovery, whatever its {@code -M} option is (H1). A promotion
+   * renames the file (exitArchiveRecovery).
+   */
   void keepInRecovery(Path directory) throws IOException {
     files()
         .writeIfDifferent(

@@ -13,17 +13,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a server says of itself.
+ * The state that a server reports about itself.
  *
- * @param role Primary, Standby, Normal, Pending, ...; only {@code inRecovery} says whether it
- *     writes
- * @param detail why a standby does not stream
- * @param replayed with the term as its timeline. What a standby received is forgotten with each
- *     attempt to connect (XLogPageRead), so this is its position
- * @param exhausted it has replayed all WAL that is here, and gets none
- * @param prohibited it starts no receiver
- * @param channel of its receiver; empty without one
- * @param rules the file of its access rules
+ * @param role Primary, Standby, Normal, Pending and so on; only {@code inRecovery} tells whether
+ *     the server is writable
+ * @param detail why a standby is not streaming
+ * @param replayed the replay position, with the term as its timeline. It serves as a standby's
+ *     position, because the received position is reset at each connection attempt (XLogPageRead).
+ * @param exhausted whether the server has replayed all local WAL and receives no more
+ * @param prohibited whether the server is forbidden to start a WAL receiver
+ * @param channel the WAL receiver's channel, or empty if there is no receiver
+ * @param rules the path of the {@code pg_hba.conf} in use
  */
 record GaussStatus(
     boolean inRecovery,
@@ -56,7 +56,7 @@ record GaussStatus(
         row.get(8));
   }
 
-  /** Empty while it does not answer. */
+  /** Returns the status, or empty if the server does not answer. */
   static Optional<GaussStatus> askIfUp(Gsql sql) throws IOException {
     try {
       return Optional.of(ask(sql));
@@ -65,7 +65,7 @@ record GaussStatus(
     }
   }
 
-  /** It writes, and its commits obey a synchronous rule. */
+  /** Returns whether the server is writable and its commits obey a synchronous rule. */
   boolean isPrimary() {
     return !inRecovery && role.equals("Primary");
   }
@@ -74,14 +74,15 @@ record GaussStatus(
     return !channel.isEmpty();
   }
 
-  /** Of a primary; every commit that returned lies before it. */
+  /** Returns a primary's WAL position. Every acknowledged commit lies before it. */
   static Lsn written(Gsql sql) throws JobFailed, IOException {
     return Lsn.parse(sql.row("pg_current_xlog_location()").getFirst());
   }
 
   /**
-   * Until a standby has answered, what was sent is shown as flushed, and the standby as Async
-   * though the rule names it (pg_stat_get_wal_senders): such a one is left out (R6).
+   * Returns the WAL senders whose standbys have replied (R6). Before the first reply, openGauss
+   * shows the sent position as flushed, and shows the standby as Async even if the rule names it
+   * (pg_stat_get_wal_senders).
    */
   static List<PostgresView.WalSender> senders(Gsql sql, GaussLinks links)
       throws JobFailed, IOException {

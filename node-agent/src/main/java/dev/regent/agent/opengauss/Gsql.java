@@ -19,11 +19,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A held session: {@code gsql} at the unix socket, as the user that runs the server. That is the
- * one login without a password (check_hba); pgjdbc does not speak openGauss's SHA-256.
+ * A persistent {@code gsql} session on the Unix socket, as the user that runs the server. This is
+ * the only login that needs no password (check_hba), and pgjdbc does not support openGauss's
+ * SHA-256 authentication.
  *
  * <p><b>Failure modes.</b> An error or a missed deadline ends the session, and the next statement
- * opens another. For one thread at a time.
+ * opens a new one. This class is not thread-safe.
  */
 final class Gsql implements AutoCloseable {
   private static final String END = "regent-end";
@@ -36,7 +37,7 @@ final class Gsql implements AutoCloseable {
 
   private record Held(DataProcesses.Identity life, Process gsql, BlockingQueue<String> lines) {}
 
-  /** For jobs: whether the server hangs is for looks to say. */
+  /** Creates a session for jobs. Its deadline is long, because probes detect a hung server. */
   Gsql(GaussServer server) {
     this(server, Duration.ofSeconds(15));
   }
@@ -46,7 +47,7 @@ final class Gsql implements AutoCloseable {
     this.deadline = deadline;
   }
 
-  /** The rows of {@code SELECT} and this text; null is an empty text. */
+  /** Runs {@code SELECT} followed by this text, and returns the rows. NULL becomes "". */
   List<List<String>> select(@CompileTimeConstant String what, Object... values)
       throws JobFailed, IOException {
     return run(Sql.of("SELECT ?, ?", ROW, Sql.of(what, values)), deadline).stream()
@@ -63,7 +64,7 @@ final class Gsql implements AutoCloseable {
             JobFailed.retry(ProblemCode.SQL_FAILED, "this query returned no row: SELECT " + what));
   }
 
-  /** Gives what it printed, notices included. */
+  /** Runs a statement and returns its output, including notices. */
   List<String> run(Sql statement, Duration limit) throws JobFailed, IOException {
     Held session = session();
     List<String> printed = new ArrayList<>();
@@ -98,7 +99,8 @@ final class Gsql implements AutoCloseable {
       return usable.get();
     }
     close();
-    // Its lines: process, directory, time, port, socket (CreateLockFile).
+    // The lines are the PID, data directory, start time, port and socket directory
+    // (CreateLockFile).
     List<String> lock =
         server.files().read(server.layout().postmasterPid()).orElse("").lines().toList();
     if (life.isEmpty() || lock.size() < 5) {
@@ -131,7 +133,7 @@ final class Gsql implements AutoCloseable {
     try {
       session.gsql().outputWriter().append(line).append('\n').flush();
     } catch (IOException ended) {
-      // Its last lines say why.
+      // gsql has exited. The caller reads the reason from its last lines of output.
     }
   }
 

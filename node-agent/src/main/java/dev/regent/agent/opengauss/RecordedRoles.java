@@ -13,11 +13,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Has {@code gs_om} note who is the primary, for its own {@code start} and {@code status}. That
- * needs every machine by ssh (doRefreshConf), so it waits until all stream, and only ever warns.
+ * Makes {@code gs_om} record which node is the primary, for its own {@code start} and {@code
+ * status} commands. This needs SSH access to every machine (doRefreshConf), so it waits until all
+ * standbys are streaming. A failure is only a warning.
  */
 final class RecordedRoles {
-  /** It lies apart from the server's programs, and a light installation has none. */
+  /** gs_om is installed apart from the server's binaries, and a light installation lacks it. */
   private static final String REFRESH =
       "PATH=$PATH:$0; command -v gs_om >/dev/null || exit 0; exec gs_om -t refreshconf";
 
@@ -34,7 +35,7 @@ final class RecordedRoles {
     due.set(true);
   }
 
-  /** Returns at once. */
+  /** Starts a pending refresh in the background once all standbys are connected. */
   void saw(PostgresView view) {
     if (view.status() == PostgresStatus.STANDBY) {
       warnings.set(WarningCode.REFRESHCONF, Optional.empty());

@@ -14,9 +14,9 @@ public final class Volumes {
   private Volumes() {}
 
   /**
-   * What is going to be written to one volume.
+   * The amount of data that is going to be written to one volume.
    *
-   * @param place a directory on it
+   * @param place a directory on that volume
    */
   public record Need(Path place, long bytes, long usable) {
     private Need and(Need other) {
@@ -29,9 +29,9 @@ public final class Volumes {
   }
 
   /**
-   * Something on the volume of a path, of which only the beginning need be there yet. It tells the
-   * volume's sizes, zero where the system does not; {@link Files#getFileStore} would fail where the
-   * root directory is no mount point, as after chroot(2).
+   * Returns an existing file on the volume of a path, which itself need not exist yet. The file
+   * reports the volume's sizes, or zero if the system does not provide them. {@link
+   * Files#getFileStore} would fail if the root directory is not a mount point, as after chroot(2).
    */
   public static File of(Path path) {
     return existing(path).toFile();

@@ -23,11 +23,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a PostgreSQL that runs ready for Regent, and takes that back, without a restart.
+ * Prepares a running PostgreSQL server for Regent, and undoes that, without a restart.
  *
- * <p><b>Guarantees.</b> The server goes on under its own files: what is added to them are marked
- * lines, which let Regent's roles in and read a file that is not there yet. Whatever starts the
- * server in the meantime starts it as before. Each step can be repeated.
+ * <p><b>Guarantees.</b> The server keeps using its own configuration files. Regent only adds marked
+ * lines to them, which admit its roles and include a file that does not exist yet. If another tool
+ * starts the server in the meantime, it starts as before. Each step can be repeated.
  */
 public final class Adoption {
   private static final String BEFORE = ".before_regent";
@@ -42,7 +42,7 @@ public final class Adoption {
     this.files = settings.files();
   }
 
-  /** The files that a server was started with. */
+  /** The configuration files that a server was started with. */
   public record ServerFiles(Path config, Path hba, Path ident) {
     private String text() {
       return "%s\n%s\n%s\n".formatted(config, hba, ident);
@@ -54,23 +54,24 @@ public final class Adoption {
     }
   }
 
-  /** For the server of these settings. */
   public static Adoption of(PostgresSettings settings) throws IOException {
     return new Adoption(settings);
   }
 
   /**
-   * Statements that make Regent's roles, for a superuser on the primary; verifiers, no passwords.
+   * Returns the statements that create Regent's roles, for a superuser to run on the primary. They
+   * contain password verifiers, but no passwords.
    */
   public List<Sql> roles() {
     return new Roles(settings.secrets()).ensured();
   }
 
   /**
-   * Lets Regent's roles in from all data nodes, and leads a later start by Regent to the person's
-   * own files. In force after a reload.
+   * Admits Regent's roles from all data nodes, and makes a later start by Regent use the operator's
+   * existing configuration. The changes take effect at the next reload.
    *
-   * @param writable a primary, whose synchronous standbys Regent names from its takeover on
+   * @param writable whether this is a primary, whose synchronous standbys Regent names after the
+   *     takeover
    */
   public void prepare(ServerFiles own, boolean writable) throws IOException {
     files.makeDirectory(layout.run());
@@ -88,8 +89,9 @@ public final class Adoption {
   }
 
   /**
-   * Writes a setting of ALTER SYSTEM into the server's own file, where Regent's lines come after
-   * it: the value stays in force when ALTER SYSTEM has it no more, and until Regent has another.
+   * Copies a setting made by ALTER SYSTEM into the server's own configuration file, ahead of
+   * Regent's lines. The value then stays in force after ALTER SYSTEM RESET, until Regent sets
+   * another.
    */
   public void keepInFile(Path config, String name, String value) throws IOException {
     String text = ManagedLines.without(read(config));
@@ -99,14 +101,14 @@ public final class Adoption {
     }
   }
 
-  /** Run directory and log, for a start before any daemon has made them. */
+  /** Creates the run directory and prepares the log file, for a start before any daemon has run. */
   public void makeOwnPlaces() throws IOException {
     files.makeDirectory(layout.run());
     files.makeParents(settings.logFile());
     files.keepFromOthers(settings.logFile());
   }
 
-  /** Writes a file of the data directory; what it was first is kept beside it. */
+  /** Replaces a file in the data directory, and keeps a copy of the original beside it. */
   public void rewrite(String name, String text) throws IOException {
     Path file = layout.data().resolve(name);
     Path before = file.resolveSibling(name + ".of_old_container");
@@ -116,12 +118,12 @@ public final class Adoption {
     files.write(file, text);
   }
 
-  /** The data directory is Regent's from here on: only for a node that is durably paused. */
+  /** Marks the data directory as managed by Regent. The node must already be durably paused. */
   public void own() throws IOException {
     files.write(layout.owner(), settings.database() + "\n");
   }
 
-  /** Takes back what {@link #prepare} and {@link #own} did. In force after a reload. */
+  /** Undoes {@link #prepare} and {@link #own}. The changes take effect at the next reload. */
   public void takeBack(ServerFiles own) throws IOException {
     files.delete(layout.owner());
     files.delete(layout.dynamic());
@@ -138,8 +140,8 @@ public final class Adoption {
   }
 
   /**
-   * The files that the server had before Regent, or those of its data directory when Regent made
-   * it.
+   * Returns the configuration files that the server used before Regent, or those in the data
+   * directory if Regent created the server.
    */
   public ServerFiles startedBefore() throws IOException {
     return files
@@ -152,17 +154,20 @@ public final class Adoption {
                 layout.data().resolve("pg_ident.conf")));
   }
 
-  /** Whether the server that runs was started by Regent; one that was not needs no restart. */
+  /** Returns whether Regent started the running server. If not, its release needs no restart. */
   public boolean isStartedByRegent() throws IOException {
     return ask("SELECT current_setting('config_file')").equals(layout.config().toString());
   }
 
-  /** Whether its next start is a recovery that only Regent ends: until {@link #handBack}. */
+  /**
+   * Returns whether the next start enters a recovery that only Regent ends. This holds until {@link
+   * #handBack}.
+   */
   public boolean startsUnderRegent() {
     return files.isSymbolicLink(layout.standbySignal());
   }
 
-  /** Whether it takes writes. */
+  /** Returns whether the server accepts writes. */
   public boolean isWritable() throws IOException {
     return ask("SELECT pg_is_in_recovery()").equals("f");
   }
@@ -176,8 +181,8 @@ public final class Adoption {
   }
 
   /**
-   * Makes the next start, whoever's, one of a plain primary or standby. Nothing of it matters to
-   * the server that runs, and it may be repeated.
+   * Configures the server to start as a plain primary or standby, whichever tool starts it. This
+   * does not affect the running server, and may be repeated.
    */
   public void handBack(boolean writable) throws IOException {
     ServerFiles own = startedBefore();
@@ -190,13 +195,13 @@ public final class Adoption {
     write(own.config(), ManagedLines.without(read(own.config())));
   }
 
-  /** Forgets that the data directory was Regent's; the last step. */
+  /** Removes the marker of Regent's ownership. This is the last step of a release. */
   public void disown() throws IOException {
     files.delete(layout.owner());
     files.delete(layout.startedBefore());
   }
 
-  /** Why Regent cannot log in as its agent will; empty when it can. */
+  /** Returns why Regent cannot log in as its agent would, or empty if it can. */
   public Optional<String> refusal() {
     try (Sessions sessions = new Sessions(settings);
         SqlSession _ = sessions.working()) {
@@ -207,14 +212,14 @@ public final class Adoption {
   }
 
   /**
-   * Another data node's server, as far as Regent's roles are let in there already.
+   * The state of another data node's server, which is known only if it admits Regent's roles.
    *
-   * @param problem why nothing is known; the rest is empty then
+   * @param problem why the state is unknown, in which case the other values are placeholders
    */
   public record Neighbour(
       NodeId node, boolean writable, String systemId, int timeline, Optional<String> problem) {}
 
-  /** Asks the other data nodes. */
+  /** Queries the servers of the other data nodes. */
   public List<Neighbour> neighbours() {
     try (Sessions sessions = new Sessions(settings)) {
       return settings.peers().stream().map(peer -> ask(sessions, peer)).toList();
@@ -237,7 +242,10 @@ public final class Adoption {
     }
   }
 
-  /** Debian keeps them in /etc; Regent reads those of the data directory. */
+  /**
+   * Makes configuration files that lie elsewhere available in the data directory, where Regent
+   * reads them. Debian keeps them in /etc.
+   */
   private void bringHere(ServerFiles own) throws IOException {
     Path config = layout.data().resolve("postgresql.conf");
     if (!isSame(own.config(), config)) {
@@ -253,7 +261,10 @@ public final class Adoption {
     }
   }
 
-  /** A name in it that is relative would lead elsewhere from the data directory. */
+  /**
+   * Returns the rules with their references to other files expanded, because a relative path would
+   * resolve differently from the data directory.
+   */
   private String rules(Path hba) throws IOException {
     String text = ManagedLines.without(read(hba));
     boolean refersToOthers = text.contains("@") || text.contains("include");
@@ -272,7 +283,7 @@ public final class Adoption {
     return files.exists(other) && files.isSameFile(one, other);
   }
 
-  /** Byte for byte: a person's comments may be in any encoding. */
+  /** Reads a file byte for byte, because the operator's comments may be in any encoding. */
   private String read(Path file) throws IOException {
     return files.read(file).orElse("");
   }

@@ -14,11 +14,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Makes a data directory of Regent's one that anybody starts: a primary as a primary, and a standby
- * as one of the present primary.
+ * Prepares a data directory so that any tool can start it without Regent. A primary starts as a
+ * primary, and a standby keeps following its present upstream.
  *
- * <p>What Regent set beside the files is written where ALTER SYSTEM writes, which counts whatever
- * file a start names. Standbys go on as the role {@code regent_repl}.
+ * <p>The settings that Regent kept elsewhere are written to {@code postgresql.auto.conf}, which
+ * applies whichever configuration file a start names. Standbys keep connecting as the role {@code
+ * regent_repl}.
  */
 final class DirectoryRelease {
   private final PostgresSettings settings;
@@ -31,7 +32,7 @@ final class DirectoryRelease {
     this.files = files;
   }
 
-  /** Nothing of it matters to a server that runs: it is for the next start. */
+  /** Prepares the next start. A running server is not affected. */
   void prepare(boolean writable) throws IOException {
     Map<String, String> values = new TreeMap<>(settings.extraSettings());
     values.keySet().removeIf(ServerParameters::isOwned);
@@ -56,7 +57,8 @@ final class DirectoryRelease {
   }
 
   /**
-   * As the standby follows and applies now, but with the password, since the file that has it goes.
+   * Returns the standby's present replication and delay settings. They include the password,
+   * because the password file will be removed.
    */
   private Map<String, String> following() throws IOException {
     Map<String, String> plain = ConfigFiles.written(files, layout.dynamic());

@@ -3,7 +3,7 @@ package dev.regent.agent.postgres;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Regent's own lines in a file that is a person's; all else in it stays as it is. */
+/** Edits Regent's marked lines in an operator's file, and leaves the rest unchanged. */
 final class ManagedLines {
   private static final String BEGIN =
       "# regent: begin; these lines are Regent's, all others are yours\n";
@@ -14,12 +14,12 @@ final class ManagedLines {
 
   private ManagedLines() {}
 
-  /** Before everything else, in place of what was there of them. */
+  /** Puts the lines at the start of the text, and removes any earlier marked lines. */
   static String first(String text, String lines) {
     return BEGIN + lines + END + without(text);
   }
 
-  /** After everything else, in place of what was there of them. */
+  /** Puts the lines at the end of the text, and removes any earlier marked lines. */
   static String last(String text, String lines) {
     String before = without(text);
     String gap = before.isEmpty() || before.endsWith("\n") ? "" : "\n";

@@ -67,11 +67,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** {@link Engine} for PostgreSQL 13 to 19. Each job has a class; this one only leads to it. */
+/** The {@link Engine} for PostgreSQL 13 to 19. It dispatches each job to the class for it. */
 public final class PostgresEngine implements ManagedEngine {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofDays(1);
 
-  /** About as long as a promotion takes. */
+  /** Roughly the duration of a promotion. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
   private final ServerContext server;
@@ -100,7 +100,7 @@ public final class PostgresEngine implements ManagedEngine {
   /** The major version of the binaries. */
   private OptionalInt major = OptionalInt.empty();
 
-  /** This server is or just was a primary whose commits a standby has. Of the job that runs. */
+  /** Whether this server is or just was a primary with a synchronous standby. Only jobs use it. */
   private boolean hasSuccessor;
 
   private PostgresEngine(ServerContext server) throws IOException {
@@ -154,10 +154,10 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   /**
-   * Takes over whatever runs here, after ending helper processes of an earlier daemon (H3).
+   * Takes over any running server, after ending the helper processes of an earlier daemon (H3).
    *
    * @param nanos a monotonic clock
-   * @throws IOException when the run directory cannot be used
+   * @throws IOException if the run directory cannot be used
    */
   public static PostgresEngine open(PostgresSettings settings, Guard guard, LongSupplier nanos)
       throws IOException {
@@ -185,7 +185,7 @@ public final class PostgresEngine implements ManagedEngine {
     return server.warnings();
   }
 
-  /** Empty in a cell without an authority. */
+  /** Empty in a cluster without a certificate authority. */
   public Optional<SignedSettings> signedSettings() {
     return shared.signed();
   }
@@ -225,7 +225,7 @@ public final class PostgresEngine implements ManagedEngine {
     return online;
   }
 
-  /** Those before this server, who have to be told when it serves. */
+  /** Returns the PgBouncer instances to notify after promotion. */
   public PgBouncers pgbouncers() {
     return pgbouncers;
   }
@@ -339,8 +339,8 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   /**
-   * Nobody waits for a former primary while its standby is promoted. Where the two share processors
-   * or disks, its start would make that promotion half as long again.
+   * Starts the server. A former primary first waits for its standby's promotion, which would take
+   * half as long again if the two shared CPUs or disks. No client is waiting for this start.
    */
   private void start() throws JobFailed, IOException {
     if (hasSuccessor) {
@@ -380,7 +380,7 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   private Starter starter() throws JobFailed, IOException {
-    // While no server runs, a container may have been made anew of another image.
+    // While no server was running, the container may have been recreated from another image.
     if (major.isEmpty()
         || (server.settings().container().isPresent()
             && server.processes().postmaster().isEmpty())) {

@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How sites tell each other their {@link SiteReport}: an agent holds a session at its own server
- * under a name that says it, and the other site reads {@code pg_stat_activity}.
+ * Exchanges {@link SiteReport}s between sites. An agent holds a session on its own server whose
+ * {@code application_name} encodes the report, and the other site reads it from {@code
+ * pg_stat_activity}.
  *
- * <p>So only PostgreSQL's port is open between them, a standby can tell too, and only who has
- * Regent's password is heard. For one thread at a time.
+ * <p>As a result, only PostgreSQL's port has to be open between the sites, a standby can publish a
+ * report too, and only a sender with Regent's password is believed. This class is not thread-safe.
  */
 public final class SiteChannel implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SiteChannel.class);
@@ -43,7 +44,10 @@ public final class SiteChannel implements AutoCloseable {
     this.held = new HeldSession(sessions);
   }
 
-  /** Until it is closed, or says something else, or the own server ends; false if that is down. */
+  /**
+   * Publishes a report until it is replaced, the channel is closed or the local server stops.
+   * Returns false if that server is down.
+   */
   public boolean tell(SiteReport report) {
     String position =
         report
@@ -68,9 +72,9 @@ public final class SiteChannel implements AutoCloseable {
   }
 
   /**
-   * What that node tells.
+   * Reads the report that a node publishes.
    *
-   * @throws IOException with a sentence for people, when it tells nothing
+   * @throws IOException with a message for the operator, if no report can be read
    */
   public SiteReport ask(DataNodeSettings node) throws IOException {
     try {

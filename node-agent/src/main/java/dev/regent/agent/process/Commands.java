@@ -8,22 +8,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Programs that are run to their end. */
+/** Runs external programs and waits for them to exit. */
 public final class Commands {
   private static final int MOST_BYTES = 4 << 20;
 
   private Commands() {}
 
-  /** Runs a program that has limits of its own. */
+  /** Runs a program that enforces its own time limits. */
   public static void run(List<String> command) throws IOException {
     var _ = output(command, Duration.ofDays(1));
   }
 
   /**
-   * Runs it and gives its standard output. That goes to a file: a server that it starts keeps it
-   * open.
+   * Runs a program and returns its standard output. The output goes to a file and not to a pipe,
+   * because a server that the program starts would keep a pipe open.
    *
-   * @throws IOException with what it printed, when it failed or was killed at the limit
+   * @throws IOException if the program was killed at the limit, or if it failed, in which case the
+   *     message includes its output
    */
   public static String output(List<String> command, Duration limit) throws IOException {
     Path output = Files.createTempFile("regent", ".out");

@@ -5,16 +5,16 @@ import java.io.IOException;
 /** A device that is open for writing. */
 public interface Device extends AutoCloseable {
   /**
-   * An ioctl(2) that takes an int by its address and may change it.
+   * Calls an ioctl(2) that takes a pointer to an int, and may change that int.
    *
-   * @return what the int is afterwards
+   * @return the value of the int after the call
    */
   int exchange(long request, int value) throws IOException;
 
   /** Writes one byte. */
   void write(byte value) throws IOException;
 
-  /** Closes it; it is closed also when this fails. */
+  /** Closes the device. It is closed even if this method throws. */
   @Override
   void close() throws IOException;
 }

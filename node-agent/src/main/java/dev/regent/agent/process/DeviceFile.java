@@ -16,19 +16,19 @@ import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 
 /**
- * A device by the C library, since Java has no ioctl. No child inherits it, and opening one that
- * waits for a reader fails instead.
+ * A device that is accessed through the C library, since Java has no ioctl. Child processes do not
+ * inherit it. Opening a file that would wait for a reader fails instead of blocking.
  *
- * <p><b>Failure modes.</b> {@link Failed}, with errno, for each call the kernel refuses.
+ * <p><b>Failure modes.</b> Each call that the kernel refuses throws {@link Failed} with its errno.
  */
 public final class DeviceFile implements Device {
-  /** errno: somebody else has it. */
+  /** errno: another process has the device open. */
   public static final int EBUSY = 16;
 
   /** errno: the device refuses the value. */
   public static final int EINVAL = 22;
 
-  /** errno: the device does not know that ioctl. */
+  /** errno: the device does not support this ioctl. */
   public static final int ENOTTY = 25;
 
   private static final int O_WRONLY = 0x1;
@@ -59,7 +59,7 @@ public final class DeviceFile implements Device {
     this.descriptor = descriptor;
   }
 
-  /** Opens it for writing. */
+  /** Opens a device for writing. */
   public static DeviceFile open(Path device) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment path = arena.allocateFrom(device.toString());
@@ -107,13 +107,13 @@ public final class DeviceFile implements Device {
       this.errno = errno;
     }
 
-    /** As errno(3) numbers them. */
+    /** Returns the error number, as defined in errno(3). */
     public int errno() {
       return errno;
     }
   }
 
-  /** One call; its errno goes into the segment. */
+  /** A native call that stores its errno in the given segment. */
   private interface Call {
     long with(MemorySegment errno) throws Throwable;
   }

@@ -4,26 +4,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A release of Linux, and what it can do. One whose number cannot be read can do nothing of this.
+ * A Linux kernel release and its features. If the version number cannot be parsed, all features are
+ * assumed to be missing.
  *
- * @param name as {@code uname -r} prints it
+ * @param name the release as {@code uname -r} prints it
  */
 public record KernelRelease(String name) {
   private static final Pattern NUMBER = Pattern.compile("^(\\d+)\\.(\\d+)");
 
-  /** The one that runs. */
+  /** Returns the release of the running kernel. */
   public static KernelRelease running() {
     return new KernelRelease(System.getProperty("os.version", ""));
   }
 
-  /** Whether pidfd_open(2) is there, by which the end of any process is noticed at once. */
+  /** Returns whether the kernel has pidfd_open(2), which reports any process's exit at once. */
   public boolean hasPidfd() {
     return isAtLeast(5, 3);
   }
 
   /**
-   * Whether syncfs(2) reports data that could not be written. Where it does not, recovery would go
-   * on from a loss that only the kernel's log shows.
+   * Returns whether syncfs(2) reports write errors. If it does not, recovery could continue after a
+   * data loss that only the kernel log shows.
    */
   public boolean syncfsReportsErrors() {
     return isAtLeast(5, 8);

@@ -10,15 +10,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Kills every process of a data directory and makes certain of it (V4, H2, H3).
+ * Kills every process of a data directory, and verifies that none is left (V4, H2, H3).
  *
- * <p><b>Order.</b> SIGQUIT to the postmaster when orderly, and 200 ms for it; then SIGSTOP to the
- * postmaster, so that it starts no more children, SIGKILL to all, and scans until two in a row
- * found none. SIGKILL to the postmaster alone is not enough: measured, a busy procedure went on
- * committing for 135 s after it. SIGQUIT alone is not enough: a stopped postmaster ignores it.
+ * <p><b>Order.</b> With {@link Manner#QUIT_THEN_KILL}, the postmaster first gets SIGQUIT and 200 ms
+ * to exit. Then it gets SIGSTOP, so that it starts no more children, and all processes get SIGKILL.
+ * This repeats until two consecutive scans find no process.
  *
- * <p><b>Failure modes.</b> A process in state D, or one that we may not signal, stays: {@link
- * Outcome#left} names it and nothing counts as fenced.
+ * <p>Killing only the postmaster is not enough: in a measurement, a busy procedure kept committing
+ * for 135 s afterwards. SIGQUIT alone is not enough either, because a stopped postmaster does not
+ * react to it.
+ *
+ * <p><b>Failure modes.</b> A process in state D, or one that the caller may not signal, survives.
+ * {@link Outcome#left} then names it, and the server does not count as fenced.
  */
 public final class Killer {
   private static final long QUIT_GRACE_NANOS = 200_000_000L;
@@ -27,18 +30,18 @@ public final class Killer {
 
   private Killer() {}
 
-  /** How the killing begins. */
+  /** Which signals are sent first. */
   public enum Manner {
-    /** SIGQUIT first: clients hear of it, and shared memory is given back. */
+    /** Sends SIGQUIT first, so that clients are notified and shared memory is released. */
     QUIT_THEN_KILL,
-    /** SIGSTOP and SIGKILL at once: a fence that is late. */
+    /** Sends SIGSTOP and SIGKILL immediately, as a fence that is already late must. */
     AT_ONCE
   }
 
   /**
-   * How it ended.
+   * The result of an attempt to kill.
    *
-   * @param left the processes still there when the bound was reached; none when all are gone
+   * @param left the processes that still existed when the time limit was reached
    */
   public record Outcome(List<Long> left) {
     public Outcome {

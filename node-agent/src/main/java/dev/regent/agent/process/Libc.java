@@ -13,15 +13,15 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** The few calls into the C library that Java has no class for. */
+/** The C library calls for which Java has no equivalent. */
 public final class Libc {
-  /** PostgreSQL: immediate shutdown. */
+  /** PostgreSQL performs an immediate shutdown. */
   public static final int SIGQUIT = 3;
 
-  /** A server reads its settings again. */
+  /** The server reloads its configuration. */
   public static final int SIGHUP = 1;
 
-  /** A server's fast stop. */
+  /** The server performs a fast shutdown. */
   public static final int SIGINT = 2;
 
   public static final int SIGKILL = 9;
@@ -32,10 +32,10 @@ public final class Libc {
   /** A backend ends its session. */
   public static final int SIGTERM = 15;
 
-  /** The postmaster looks for a promote file. */
+  /** The postmaster checks for a promote file. */
   public static final int SIGUSR1 = 10;
 
-  /** A stopped process runs nothing, and SIGKILL still ends it. */
+  /** Suspends a process. SIGKILL still ends a suspended process. */
   public static final int SIGSTOP = 19;
 
   public static final int SIGCONT = 18;
@@ -63,11 +63,11 @@ public final class Libc {
   /**
    * Sends a signal.
    *
-   * @return false when there is no such process or we may not; a scan tells which
+   * @return false if the process does not exist or may not be signaled; a scan tells which
    */
   public static boolean kill(long pid, int signal) {
     if (pid <= 1) {
-      // kill(0), kill(-1) and kill(1) address our own group, everyone, and init.
+      // The PIDs 0, -1 and 1 mean this process group, all processes, and init.
       throw new IllegalArgumentException("not a process to signal: " + pid);
     }
     return signal(pid, signal);
@@ -128,7 +128,7 @@ public final class Libc {
     }
   }
 
-  /** The session id (the process id of its leader); -1 when there is no such process. */
+  /** Returns the session ID of a process, or -1 if there is no such process. */
   public static int sessionOf(long pid) {
     try {
       return (int) bind("getsid", JAVA_INT).invokeExact((int) pid);
@@ -138,11 +138,11 @@ public final class Libc {
   }
 
   /**
-   * Moves the calling thread to another network (setns): sockets that it opens from now on, threads
-   * that it starts and programs that it runs are there. Other threads stay where they are.
+   * Moves the calling thread to another network namespace (setns). The sockets, threads and
+   * programs that it creates afterwards are in that namespace. Other threads are not affected.
    *
-   * @param namespace a file of {@code /run/netns} or {@code /proc/PID/ns/net}
-   * @return false when there is no such network, or this process may not go there
+   * @param namespace a file in {@code /run/netns}, or {@code /proc/PID/ns/net}
+   * @return false if the namespace does not exist, or this process may not enter it
    */
   public static boolean joinNetwork(Path namespace) {
     try (Arena arena = Arena.ofConfined()) {
@@ -162,10 +162,10 @@ public final class Libc {
   }
 
   /**
-   * Sends one datagram to a unix socket, for which Java has streams only.
+   * Sends one datagram to a Unix socket. Java supports only stream sockets in that domain.
    *
-   * @param address a path, or a name without one that begins with a zero byte
-   * @return false when nobody takes it
+   * @param address a path, or an abstract name, which begins with a zero byte
+   * @return false if the datagram could not be sent
    */
   public static boolean send(byte[] address, byte[] datagram) {
     try (Arena arena = Arena.ofConfined()) {
@@ -179,7 +179,8 @@ public final class Libc {
       if (socket < 0) {
         return false;
       }
-      // The zero byte behind a path counts for nothing, but would be part of a name.
+      // Omit the trailing zero byte. A path does not need it, and it would become part of an
+      // abstract name.
       int length = Short.BYTES + address.length;
       int sent =
           (int)
@@ -227,10 +228,10 @@ public final class Libc {
     }
   }
 
-  /** Whether the kernel knows that something keeps the machine's clock right. */
+  /** Returns whether the kernel considers the system clock synchronized. */
   public static boolean isClockSynchronised() {
     try (Arena arena = Arena.ofConfined()) {
-      // With all fields zero it changes nothing.
+      // With all fields zero, the call only reads the state.
       MemorySegment request = arena.allocate(TIMEX_BYTES, Long.BYTES);
       return (int) bind("adjtimex", ADDRESS).invokeExact(request) != TIME_ERROR;
     } catch (Throwable cause) {
@@ -238,7 +239,7 @@ public final class Libc {
     }
   }
 
-  /** What an errno(3) means, in the C library's words. */
+  /** Returns the C library's message for an errno(3) value. */
   @SuppressWarnings("restricted")
   public static String meaning(int errno) {
     Linker linker = Linker.nativeLinker();

@@ -24,7 +24,7 @@ public record Memory(long totalBytes, long hugePageBytes) {
    * Returns the memory of a server in a systemd scope of its own. The limits of the daemon's
    * service and of the operator's session do not apply to it.
    *
-   * @param root where the machine's files are: {@code /}
+   * @param root the root of the file system, normally {@code /}
    */
   public static Memory ofScope(Path root) throws IOException {
     return within(root, SYSTEM_SLICE);

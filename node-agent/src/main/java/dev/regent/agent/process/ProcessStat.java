@@ -10,11 +10,13 @@ import java.util.Optional;
 /**
  * One process as {@code /proc/PID/stat} shows it.
  *
- * @param command the kernel's short name, at most 15 characters
- * @param state R, S, D, T, Z, X, ...
- * @param terminal whether it has a controlling terminal: a person's
- * @param foregroundJob it leads its terminal's foreground process group, and not the session
- * @param startTicks clock ticks between boot and its start; with the pid it names one process
+ * @param command the kernel's short name for it, at most 15 characters
+ * @param state the state letter, such as R, S, D, T, Z or X
+ * @param terminal whether it has a controlling terminal, as an interactive process does
+ * @param foregroundJob whether it leads its terminal's foreground process group, but not the
+ *     session
+ * @param startTicks its start time in clock ticks since boot, which together with the PID
+ *     identifies the process
  */
 public record ProcessStat(
     long pid,
@@ -34,7 +36,7 @@ public record ProcessStat(
   private static final int STATUS_BYTES = 1024;
   private static final String UID_LINE = "\nUid:\t";
 
-  /** Reads it; empty when there is no such process (any more). */
+  /** Reads the state of a process, or returns empty if the process does not exist. */
   public static Optional<ProcessStat> read(long pid) {
     // QEMU gives an emulated process a /proc/PID/stat of its own, with a different start time.
     // The main thread's file has the same fields, and always comes from the kernel.
@@ -46,8 +48,8 @@ public record ProcessStat(
   }
 
   /**
-   * The arguments of a process as {@code /proc/PID/cmdline} shows them, each ended by a zero byte:
-   * blank of a zombie and of a process of the kernel; empty when there is none (any more).
+   * Returns the arguments in {@code /proc/PID/cmdline}, each terminated by a zero byte. The string
+   * is empty for a zombie or a kernel thread. The result is absent if the process does not exist.
    */
   public static Optional<String> commandLine(long pid) {
     try (FileInputStream file = new FileInputStream("/proc/" + pid + "/cmdline")) {
@@ -76,17 +78,17 @@ public record ProcessStat(
     return Files.readString(Path.of("/proc/" + pid + "/wchan"));
   }
 
-  /** A zombie or a dead one runs nothing any more; D is alive (V4). */
+  /** Returns whether the process is neither a zombie nor dead. State D counts as alive (V4). */
   public boolean isAlive() {
     return state != 'Z' && state != 'X' && state != 'x';
   }
 
-  /** It waits for something other than a disk. */
+  /** Returns whether the process is in interruptible sleep, which excludes waits for a disk. */
   public boolean isAsleep() {
     return state == 'S';
   }
 
-  // The command may hold blanks and parentheses, so that only the last ')' ends it.
+  // The command may contain spaces and parentheses, so only the last ')' ends it.
   static ProcessStat parse(long pid, String line) {
     int open = line.indexOf('(');
     int close = line.lastIndexOf(')');

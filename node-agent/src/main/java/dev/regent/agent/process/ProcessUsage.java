@@ -6,12 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How much a process has done since it began, by the kernel's count: seconds of CPU time, and MiB
- * that it had read from or written to a disk. Whole units, so that a process that only wakes up to
- * find nothing to do seems to stand still.
+ * Measures the work that a process has done since it started, as the sum of its seconds of CPU time
+ * and the MiB that it has read from or written to disk. Only whole units count, so that a process
+ * that merely wakes up and finds nothing to do appears idle.
  *
- * <p><b>Failure modes.</b> Reading and writing count nothing where {@code /proc/PID/io} is closed
- * to this process; a process that is gone has done nothing.
+ * <p><b>Failure modes.</b> I/O counts as zero if {@code /proc/PID/io} is not readable. The result
+ * is zero for a process that has exited.
  */
 public final class ProcessUsage {
   private static final long TICKS_A_SECOND = 100;
@@ -20,7 +20,7 @@ public final class ProcessUsage {
 
   private ProcessUsage() {}
 
-  /** Rises while the process works. */
+  /** Returns a number that rises while the process works. */
   public static long of(long pid) {
     return seconds(pid) + mebibytes(pid);
   }

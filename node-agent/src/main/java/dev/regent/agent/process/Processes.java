@@ -12,23 +12,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Who works in a directory: the definition of "no process left" (V4).
+ * Finds the processes that work in a directory. This defines "no process left" (V4).
  *
- * <p>A process belongs to a data directory when its working directory is that directory, by device
- * and inode, so that symbolic links, renames and mounts cannot hide it. The postmaster, every child
- * of it and what they start have it so. Zombies do not count; state D does. Never found: this
- * process, and a person's shell or editor, that is a process with a controlling terminal whose
- * program is no database server: it cannot commit, and killing the operator helps nobody.
+ * <p>A process belongs to a data directory if that is its working directory. The comparison uses
+ * device and inode, so that symbolic links, renames and mounts cannot hide a process. This covers
+ * the postmaster, its children and the programs that they start. Zombies do not count, but
+ * processes in state D do.
  *
- * <p><b>Failure modes.</b> A process of another user hides its working directory from a daemon that
- * is not root; it could not open the data directory either (mode 0700).
+ * <p>The calling process is never included. Neither is a process that has a controlling terminal
+ * and is not a database server, such as an operator's shell or editor. It cannot commit, so there
+ * is no reason to kill it.
+ *
+ * <p><b>Failure modes.</b> A daemon that is not root cannot see the working directory of another
+ * user's process. Such a process could not open the data directory either (mode 0700).
  */
 public final class Processes {
   private static final Path PROC = Path.of("/proc");
 
   private Processes() {}
 
-  /** Every living process of the directory; empty when there is no such directory. */
+  /** Returns all live processes in a directory, or none if the directory does not exist. */
   public static List<ProcessStat> in(Path directory) {
     Optional<Object> wanted = identity(directory);
     return wanted.map(Processes::workingIn).orElse(List.of());
@@ -46,20 +49,22 @@ public final class Processes {
     }
   }
 
-  /** Whether the process of that pid, started at that tick, still runs (a zombie does not). */
+  /** Returns whether the process with this PID and start time exists and is not a zombie. */
   public static boolean isAlive(long pid, long startTicks) {
     return ProcessStat.read(pid)
         .filter(found -> found.startTicks() == startTicks && found.isAlive())
         .isPresent();
   }
 
-  /** Those whose parent is none of them: the postmaster, or backends that it left behind. */
+  /**
+   * Returns the processes whose parent is not in the list: the postmaster, or orphaned backends.
+   */
   public static List<ProcessStat> roots(List<ProcessStat> found) {
     Set<Long> pids = found.stream().map(ProcessStat::pid).collect(Collectors.toSet());
     return found.stream().filter(process -> !pids.contains(process.parent())).toList();
   }
 
-  /** Device and inode of a directory, as a value to compare; symbolic links are followed. */
+  /** Returns the device and inode of a directory as a comparable value, following links. */
   static Optional<Object> identity(Path directory) {
     try {
       return Optional.ofNullable(
@@ -95,7 +100,7 @@ public final class Processes {
     return process.isAlive() && !(process.terminal() && !isServer(process.pid()));
   }
 
-  // A server that cannot be told for certain counts as one.
+  // A process whose binary cannot be identified counts as a server.
   private static boolean isServer(long pid) {
     try {
       String program = Files.readSymbolicLink(PROC.resolve(pid + "/exe")).toString();

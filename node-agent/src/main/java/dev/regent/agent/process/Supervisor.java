@@ -17,12 +17,12 @@ public record Supervisor(String address, Optional<Duration> patience) {
   private static final String WATCHDOG = "WATCHDOG_USEC";
 
   /**
-   * What tells a process of it. Who starts others that live longer leaves it out: a server of
-   * PostgreSQL speaks to systemd, too.
+   * The environment variables that describe the service manager. They must not be passed to child
+   * processes that outlive this one, because PostgreSQL notifies systemd too.
    */
   public static final Set<String> VARIABLES = Set.of(SOCKET, WATCHDOG, "WATCHDOG_PID");
 
-  /** Empty when nobody waits for word. */
+  /** Returns the service manager, or empty if none expects notifications. */
   public static Optional<Supervisor> of(Map<String, String> environment) {
     Optional<Duration> patience =
         Optional.ofNullable(environment.get(WATCHDOG))
@@ -44,7 +44,7 @@ public record Supervisor(String address, Optional<Duration> patience) {
   }
 
   private boolean say(String state) {
-    // A name that is no path begins with a zero byte, which the environment cannot hold.
+    // An abstract socket name begins with a zero byte, which the environment writes as "@".
     String name = address.startsWith("@") ? '\0' + address.substring(1) : address;
     return Libc.send(bytes(name), bytes(state));
   }

@@ -9,8 +9,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Directories that PostgreSQL's user gets through to its own, whatever umask the daemon was started
- * with. Who may list or change them is left to the umask.
+ * Creates directories that PostgreSQL's user can traverse to reach its own, whatever the daemon's
+ * umask is. The umask still determines the read and write permissions.
  */
 public final class TraversableDirectories {
   private static final Set<PosixFilePermission> THROUGH =
@@ -21,7 +21,7 @@ public final class TraversableDirectories {
 
   private TraversableDirectories() {}
 
-  /** Makes the directory and those above it where they are missing. The others stay as they are. */
+  /** Creates a directory and its missing parents. Existing directories are not changed. */
   public static void make(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
@@ -33,7 +33,9 @@ public final class TraversableDirectories {
     open(Directories.create(directory));
   }
 
-  /** The same for a directory of Regent's own: it is opened also when it was there. */
+  /**
+   * Like {@link #make}, but also makes an existing directory traversable. It must be Regent's own.
+   */
   public static void makeOwn(Path directory) throws IOException {
     make(directory);
     open(directory);

@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cell as far as its machines are known, the first one first.
+ * The cluster as far as its machines are known. The machine that began the setup comes first.
  *
  * @param vip an address that follows the primary, with its prefix length
  */
 record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMachine> machines) {
 
-  /** Why this machine cannot be one more of them, as a sentence for the person who sits there. */
+  /** Returns why a machine cannot join, as a message for its operator. */
   Optional<String> objection(ClusterMachine another) {
     ClusterMachine first = machines.getFirst();
     boolean sameName =
@@ -61,7 +61,7 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
         database, vip, Stream.concat(machines.stream(), Stream.of(another)).toList());
   }
 
-  /** The file that all nodes share. */
+  /** Returns the text of the configuration file that all nodes share. */
   String text() {
     return """
     # Written by "regent setup". Keep this file the same on every node.

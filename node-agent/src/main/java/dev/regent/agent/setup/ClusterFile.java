@@ -17,9 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file that all nodes of a cluster share.
+ * The configuration file that all nodes of a cluster share.
  *
- * @param place where it lies, beside the node's own
+ * @param place its path, beside the node's own file
  */
 record ClusterFile(Path place, String text) {
   private static final String LIST = "\\s*=\\s*\\[";
@@ -28,7 +28,7 @@ record ClusterFile(Path place, String text) {
   private static final Pattern DATA_NODES = Pattern.compile("\\bdata-nodes" + LIST);
   private static final Pattern VOTERS = Pattern.compile("\\bvoters" + LIST);
 
-  /** Reads that of the node whose own file is given. */
+  /** Reads the shared file that belongs to a node's own file. */
   static ClusterFile beside(Path node) throws IOException {
     Path place = SharedFileName.beside(node).in(node);
     return new ClusterFile(place, Files.readString(place));
@@ -71,7 +71,7 @@ record ClusterFile(Path place, String text) {
     return name.find() ? name.start() : 0;
   }
 
-  /** Whether it says what it is to say, and no less than before. */
+  /** Returns whether this text is valid, includes the new machine, and keeps all earlier nodes. */
   private boolean has(ClusterMachine machine, DatabaseName database, Path node) throws IOException {
     return load(Files.readString(node), SharedFileName.beside(node), text)
             instanceof LoadResult.Loaded(ClusterSettings cell, var _, var _)
@@ -83,7 +83,9 @@ record ClusterFile(Path place, String text) {
         && cell.database(database).filter(it -> it.nodes().contains(machine.name())).isPresent();
   }
 
-  /** What a node would read if these were its own file and the shared one. */
+  /**
+   * Loads the configuration as a node would if these texts were its own file and the shared file.
+   */
   static LoadResult load(String node, SharedFileName name, String cell) throws IOException {
     Path aside = Files.createTempDirectory("regent-cell");
     Path own = aside.resolve("node.conf");

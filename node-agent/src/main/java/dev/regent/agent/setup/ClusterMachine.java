@@ -8,12 +8,13 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * A machine as it describes itself to the one that sets the cell up.
+ * A machine's description of itself, which it sends to the machine that sets up the cluster.
  *
- * @param name of its node
- * @param host its address, by which the others reach it
- * @param device the network device that has this address; empty when none says so, as for loopback
- * @param postgres the major version of its PostgreSQL; 0 on a witness
+ * @param name the name of its node
+ * @param host the address at which the other nodes reach it
+ * @param device the network device that has this address, or empty if none lists it, as can happen
+ *     with a loopback address
+ * @param postgres the major version of its PostgreSQL, or 0 on a witness
  */
 record ClusterMachine(
     NodeRole role, NodeId name, String host, String device, int postgres, KeyDigest key) {
@@ -28,9 +29,9 @@ record ClusterMachine(
   }
 
   /**
-   * Reads one.
+   * Reads a description.
    *
-   * @throws RuntimeException when these are not its fields
+   * @throws RuntimeException if a field is invalid
    */
   static ClusterMachine read(DataInputStream in) throws IOException {
     return new ClusterMachine(

@@ -17,12 +17,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The machine that sets a cell up: it gathers a second data machine and a witness, and gives each
- * what it needs.
+ * The machine that sets up a cluster. It waits for a second data node and a witness to join, and
+ * sends each its configuration.
  *
- * <p><b>Guarantees.</b> Either all three have their files, or none has and each says why.
+ * <p><b>Guarantees.</b> Either all three machines get their files, or none does and each reports
+ * why.
  *
- * @param say takes lines for people
+ * @param say receives messages for the operator
  */
 public record FirstMachine(
     MachineDefaults own,
@@ -30,13 +31,13 @@ public record FirstMachine(
     DatabaseName database,
     Optional<String> vip,
     Consumer<String> say) {
-  /** Where machines join: later commands are taken there. */
+  /** The port at which machines join. The daemon later uses it for the HTTP API. */
   public static final int PORT = 7481;
 
   /**
-   * Checks that this machine is new, and describes its PostgreSQL.
+   * Checks that this machine has not been set up, and describes its PostgreSQL.
    *
-   * @throws SetupRefused naming what is here already
+   * @throws SetupRefused naming what already exists
    */
   public SetupFiles.Server server() throws SetupRefused, IOException {
     files.requireNew();
@@ -44,11 +45,11 @@ public record FirstMachine(
   }
 
   /**
-   * Runs until all are set up; the services are to be started then.
+   * Returns once all machines are set up. Their services must be started afterwards.
    *
-   * @param address by which the others reach this machine
-   * @param show takes the tokens, for a person alone
-   * @throws SetupRefused when it comes to nothing; nothing is left of it
+   * @param address the address at which the other machines reach this one
+   * @param show receives the join tokens, which only the operator may see
+   * @throws SetupRefused if the setup failed and was undone
    */
   public void run(InetAddress address, Origin origin, Consumer<List<JoinToken>> show)
       throws SetupRefused, IOException, InterruptedException {
@@ -116,7 +117,7 @@ public record FirstMachine(
     }
   }
 
-  /** What keeps the first of them from starting. */
+  /** Has each machine write its files, and returns the first problem that prevents a start. */
   private Optional<String> problem(
       List<JoinConnection> guests, Offer offer, SetupFiles.Server server) throws IOException {
     for (JoinConnection guest : guests) {
@@ -131,7 +132,7 @@ public record FirstMachine(
         : Optional.of("on %s: %s".formatted(own.name(), String.join("\n", problems)));
   }
 
-  /** A witness is told no secret. */
+  /** Sends an offer and returns the machine's answer. A witness receives no secrets. */
   static String answer(JoinConnection guest, Offer offer) {
     boolean isWitness = guest.machine().role() == NodeRole.WITNESS;
     try {
@@ -145,7 +146,7 @@ public record FirstMachine(
     try {
       guest.end(why);
     } catch (IOException gone) {
-      // It takes its files back by itself.
+      // A machine that has lost its connection removes its files by itself.
     }
   }
 }

@@ -12,23 +12,23 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Lets one machine join, as one kind of node (J1). It names the key of the machine that made it, so
- * whoever poses as that one learns nothing.
+ * A token that lets one machine join in a given role (J1). It names the key of the issuing machine,
+ * so an impostor of that machine never receives the secret.
  *
- * @param secret 32 digits
+ * @param secret 32 hexadecimal digits
  */
 public record JoinToken(NodeRole role, KeyDigest issuer, String secret) {
   private static final int DIGEST_BYTES = 32;
   private static final int SECRET_BYTES = 16;
 
-  /** A new one. */
+  /** Creates a token with a random secret. */
   static JoinToken make(NodeRole role, KeyDigest issuer, SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     return new JoinToken(role, issuer, HexFormat.of().formatHex(secret));
   }
 
-  /** Reads what somebody pasted; empty when it is no token, or lacks a part. */
+  /** Parses a pasted token. Returns empty if the text is malformed or incomplete. */
   public static Optional<JoinToken> parse(String text) {
     String[] parts = text.strip().split("-", 2);
     if (parts.length != 2) {
@@ -51,7 +51,7 @@ public record JoinToken(NodeRole role, KeyDigest issuer, String secret) {
     }
   }
 
-  /** As it is pasted. */
+  /** Returns the token in the form that the operator copies and pastes. */
   public String text() {
     HexFormat hex = HexFormat.of();
     byte[] bytes =
@@ -65,13 +65,13 @@ public record JoinToken(NodeRole role, KeyDigest issuer, String secret) {
             Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
   }
 
-  /** Takes as long for a wrong secret as for the right one. */
+  /** Compares a secret with this token's in constant time. */
   boolean isMeantBy(String other) {
     return MessageDigest.isEqual(
         secret.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Without the secret. */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "JoinToken[%s of %s]".formatted(role, issuer);

@@ -17,28 +17,28 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A machine that joins the one that sets the cell up.
+ * A machine that joins the one that sets up the cluster.
  *
- * <p><b>Guarantees.</b> It tells its token only to the machine that made it. What it wrote is taken
- * back unless all machines are ready.
+ * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. It removes the
+ * files that it wrote unless all machines are ready.
  *
- * @param say takes lines for people
+ * @param say receives messages for the operator
  */
 public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<String> say) {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_ANSWER_BYTES = 30_000;
 
   /**
-   * Returns when this machine is set up; its service is to be started then.
+   * Returns once this machine is set up. Its service must be started afterwards.
    *
-   * @param first as people call it
-   * @param from this machine's address; empty: the one on the way to the first
-   * @throws SetupRefused when it comes to nothing; nothing is left of it
+   * @param first the machine to contact, as the operator named it
+   * @param from this machine's address, or empty to use the one that routes to {@code first}
+   * @throws SetupRefused if the setup failed and was undone
    */
   public void join(String first, JoinToken token, Optional<InetAddress> from)
       throws SetupRefused, IOException {
     files.requireNew();
-    // Whoever is called does not wait for it.
+    // Generate the key before connecting, so that the other machine need not wait for it.
     own.key(files.state());
     JoinClient.Part part =
         new JoinClient.Part() {

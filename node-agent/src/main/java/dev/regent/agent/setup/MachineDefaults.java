@@ -25,20 +25,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What this machine is like, as far as nobody said otherwise.
+ * The setup options of this machine, with defaults for those that the operator has not given.
  *
- * @param name of its node
- * @param programs PostgreSQL's; empty: the newest that is installed
- * @param data its data directory; empty: the usual place
+ * @param name the name of its node
+ * @param programs the directory of PostgreSQL's binaries, or empty for the newest installed
+ * @param data the data directory, or empty for the default location
  */
 public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Path> data) {
   private static final Path DEBIAN_HOME = Path.of("/var/lib/postgresql");
   private static final Path RED_HAT_HOME = Path.of("/var/lib/pgsql");
 
   /**
-   * A node's name from what was said, or from the host's.
+   * Returns the given node name, or else the short host name.
    *
-   * @throws SetupRefused when it cannot be one
+   * @throws SetupRefused if that is not a valid node name
    */
   public static NodeId name(Optional<String> given) throws SetupRefused {
     try {
@@ -78,7 +78,7 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
     }
   }
 
-  /** Gives its key, which is made where there is none; that takes a second, or many. */
+  /** Returns this machine's key. A missing key is generated, which can take many seconds. */
   MemberKey key(Path state) throws IOException {
     Path file = state.resolve(MemberKey.FILE);
     Directories.create(state);
@@ -86,7 +86,7 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
     return MemberKey.read(file);
   }
 
-  /** Its description. */
+  /** Describes this machine for the one that sets up the cluster. */
   ClusterMachine describe(NodeRole role, InetAddress address, Path state)
       throws SetupRefused, IOException {
     requireUsable(address);
@@ -111,7 +111,7 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
                     + " binaries with --bin-directory"));
   }
 
-  /** The major version of its PostgreSQL. */
+  /** Returns the major version of this machine's PostgreSQL. */
   int major() throws SetupRefused, IOException {
     Path directory = bin();
     String version = PostgresPrograms.version(directory, "postgres");
@@ -120,7 +120,7 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
             () -> new SetupRefused("%s in %s is not PostgreSQL".formatted(version, directory)));
   }
 
-  /** Of a data node. */
+  /** Describes a data node's PostgreSQL. Its data directory must be empty or absent. */
   SetupFiles.Server server(DatabaseName database) throws SetupRefused, IOException {
     Path home =
         Files.exists(RED_HAT_HOME) && !Files.exists(DEBIAN_HOME) ? RED_HAT_HOME : DEBIAN_HOME;

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The node as a service of this machine.
+ * Controls the node's systemd service on this machine.
  *
- * @param root where the machine's files are: {@code /}
+ * @param root the root of the file system, normally {@code /}
  */
 public record MachineService(Path root) {
-  /** Starts the node, now and at each boot; gives whether there is a systemd to do that. */
+  /** Starts the node now and at each boot. Returns false if the machine has no systemd. */
   public boolean start() throws IOException {
     return run(List.of("systemctl", "enable", "--now", "regent"));
   }
@@ -27,7 +27,7 @@ public record MachineService(Path root) {
     return Files.isDirectory(root.resolve("run/systemd/system"));
   }
 
-  /** Restarts the daemon, and not its PostgreSQL; gives whether there is a systemd to do that. */
+  /** Restarts the daemon but not its PostgreSQL. Returns false if the machine has no systemd. */
   public boolean restart() throws IOException {
     return run(List.of("systemctl", "restart", "regent"));
   }

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * What a machine needs to take part.
+ * The configuration and secrets that a joining machine receives.
  *
  * @param cell the shared file, in the form of {@link SharedFileName#toOffered}
- * @param passwords of Regent's roles in PostgreSQL; empty for who has them, or must not know them
- * @param authority the cell's, if it has one
- * @param running whether the cell runs already, and its nodes have to learn of the machine first
+ * @param passwords the passwords of Regent's roles, or empty if the machine already has them or
+ *     must not know them
+ * @param authority the cluster's certificate authority, if it has one
+ * @param running whether the cluster is already running, so that its nodes must first learn of the
+ *     machine
  */
 record Offer(
     DatabaseName database,
@@ -32,7 +34,7 @@ record Offer(
     return fileName().fromOffered(cell);
   }
 
-  /** A witness is told no secret. */
+  /** Returns this offer without its secrets, which a witness must not receive. */
   Offer forWitness() {
     return new Offer(database, cell, Optional.empty(), Optional.empty(), running);
   }
@@ -70,7 +72,7 @@ record Offer(
     return new Offer(database, cell, passwords, authority, in.readBoolean());
   }
 
-  /** Without the secrets. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "Offer[%s]".formatted(database);

@@ -20,22 +20,22 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Gives the nodes of an open cell their keys, and the data nodes an authority.
+ * Gives keys to the nodes of an unsecured cluster, and a certificate authority to its data nodes.
  *
- * <p><b>Guarantees.</b> No file changes before all nodes are there and role changes are paused. If
- * one cannot take part, all files are as before.
+ * <p><b>Guarantees.</b> No configuration file changes until all nodes have connected and role
+ * changes are paused. If one node cannot take part, all files are restored.
  *
- * @param node this node's own file
- * @param say takes lines for people
+ * @param node this node's own configuration file
+ * @param say receives messages for the operator
  */
 public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> say) {
-  /** Nodes with and without keys do not hear each other, so nothing may depend on that. */
+  /** Pauses the cluster, because nodes with keys and nodes without cannot communicate. */
   public interface Pause {
-    /** Returns when every agent obeys it. */
+    /** Returns once every agent obeys the pause. */
     void begin() throws SetupRefused;
   }
 
-  /** On each other node; returns when its daemon is to be restarted. */
+  /** Takes part from one of the other nodes. Its daemon must be restarted afterwards. */
   public void join(String first, JoinToken token) throws SetupRefused, IOException {
     UnsecuredNode own = new UnsecuredNode(node, settings);
     own.key();
@@ -43,7 +43,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
         .run(first, token, Optional.of(InetAddress.getByName(own.self().host())));
   }
 
-  /** On one data node; returns when its daemon is to be restarted. */
+  /** Directs the procedure from one data node. Its daemon must be restarted afterwards. */
   public void lead(BiConsumer<NodeId, JoinToken> show, Pause pause)
       throws SetupRefused, IOException, InterruptedException {
     UnsecuredNode own = new UnsecuredNode(node, settings);
@@ -96,7 +96,10 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
     return "\nregent.cell.security {\n  keys {\n%s  }\n  postgres-tls = offer\n}\n".formatted(keys);
   }
 
-  /** Guests who are not told to start take their files back when the gathering ends. */
+  /**
+   * Has all nodes write their files. Nodes that are not told to start restore their files when the
+   * connection closes.
+   */
   private void prepare(UnsecuredNode own, List<JoinConnection> guests, Offer offer)
       throws SetupRefused {
     for (JoinConnection guest : guests) {

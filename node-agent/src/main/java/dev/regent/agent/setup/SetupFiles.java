@@ -36,16 +36,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What setting up writes on a machine.
+ * The files that the setup writes on a machine.
  *
  * <p><b>Guarantees.</b> No existing file of Regent's is changed. The service starts only if the
  * node's own file exists, so that file is written after all others are on disk, and removed first.
  * A setup that cannot work is undone.
  *
- * @param node the node's own file; the shared one lies beside it
+ * @param node the node's own configuration file; the shared file lies beside it
  * @param state the state directory
- * @param root where the machine's own files are: {@code /}
- * @param displaced servers that have PostgreSQL's port; they run until there is something to write
+ * @param root the root of the file system, normally {@code /}
+ * @param displaced the servers that occupy PostgreSQL's port. They keep running until the files are
+ *     written.
  */
 public record SetupFiles(Path node, Path state, Path root, List<DistributionCluster> displaced) {
   private static final List<String> ROLES = List.of("regent", "regent_repl", "regent_rewind");
@@ -53,7 +54,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   /** The socket directory of Debian's, Ubuntu's and Red Hat's packages, below the root. */
   private static final String SOCKETS = "var/run/postgresql";
 
-  /** What a data node's own file says of its PostgreSQL. */
+  /** The PostgreSQL settings in a data node's own file. */
   public record Server(Path programs, Path dataDirectory, long memoryBytes) {
     /** Returns settings for work before the daemon exists, with a run directory of their own. */
     public PostgresSettings temporarySettings(DatabaseName database, NodeId node)
@@ -84,7 +85,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
   }
 
-  /** The same, in place of these servers. */
+  /** Returns a copy that switches these servers off before it writes. */
   public SetupFiles displacing(List<DistributionCluster> others) {
     return new SetupFiles(node, state, root, others);
   }
@@ -107,9 +108,9 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   }
 
   /**
-   * Finds out whether this machine is new.
+   * Checks that this machine has not been set up.
    *
-   * @throws SetupRefused naming what is here already
+   * @throws SetupRefused naming the file that already exists
    */
   void requireNew() throws SetupRefused {
     for (Path file :
@@ -130,10 +131,11 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   }
 
   /**
-   * Writes all, and examines the machine.
+   * Writes all files, and checks the machine.
    *
    * @param server empty on a witness
-   * @return what keeps the node from starting, one sentence each; then nothing of it is left
+   * @return the problems that keep the node from starting, one sentence each. If there are any, the
+   *     setup has been undone.
    */
   List<String> write(NodeId self, Offer offer, Optional<Server> server) throws IOException {
     try {
@@ -170,7 +172,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
   }
 
-  /** In a cell that runs other nodes may be away, which keeps nobody from joining. */
+  /**
+   * Returns the problems that the doctor finds. With {@code alone}, only this machine is checked,
+   * because a running cluster can be joined even while some of its nodes are down.
+   */
   private List<String> problems(boolean alone) {
     return switch (ConfigLoader.load(node.toAbsolutePath())) {
       case LoadResult.Invalid invalid -> List.of(invalid.message());
@@ -183,7 +188,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     };
   }
 
-  /** What {@link #write} would write, read again; nothing of it is here yet. */
+  /** Loads the configuration that {@link #write} would write, without installing it. */
   LoadResult.Loaded draft(NodeId self, Offer offer, Optional<Server> server)
       throws SetupRefused, IOException {
     return switch (ClusterFile.load(
@@ -193,12 +198,12 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     };
   }
 
-  /** The nodes that run and do not let this machine in. */
+  /** Returns the running nodes that do not admit this machine. */
   List<NodeId> strangers(LoadResult.Loaded settings) {
     return new Doctor(settings, root).strangers();
   }
 
-  /** Takes back what {@link #write} did. The key stays: another try has the same one. */
+  /** Undoes {@link #write}. The node's key is kept, so that another attempt reuses it. */
   void undo() throws IOException {
     if (Files.deleteIfExists(node)) {
       Directories.syncParentOf(node);
@@ -253,7 +258,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
         : List.of();
   }
 
-  /** A quarter of the memory, as PostgreSQL's manual begins with, and no less than its default. */
+  /**
+   * Returns a quarter of the memory in MB, which PostgreSQL's manual suggests as a starting point,
+   * but no less than PostgreSQL's default.
+   */
   private static long sharedBuffers(Server server) {
     return Math.max(128, server.memoryBytes() >> 22);
   }

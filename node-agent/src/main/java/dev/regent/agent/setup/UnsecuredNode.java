@@ -17,8 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A node of an open cell, whose files are to be those of a secured one. Its daemon reads them at
- * its next start.
+ * A node of an unsecured cluster whose files are being converted for a secured one. Its daemon
+ * reads them at its next start.
  */
 final class UnsecuredNode implements JoinClient.Part {
   private final Path node;

@@ -37,9 +37,9 @@ final class ShutdownSwitchover {
     this.ledger = ledger;
   }
 
-  /** What this node's voter and agent know of the database, and the way to its leader. */
+  /** Gives access to the local voter's and agent's view of the database, and to the leader. */
   interface Ledger {
-    /** Empty while this node has no voter that runs. */
+    /** Returns the current state, or empty while this node has no running voter. */
     Optional<Standing> standing();
 
     CompletionStage<CommandResult> ask(Command command, Duration limit);
@@ -47,17 +47,17 @@ final class ShutdownSwitchover {
     MonotonicTime now();
   }
 
-  /** Where the database stands. */
+  /** The ledger's phase and revision, and the state of the local server. */
   record Standing(Phase phase, Revision revision, Own own) {}
 
-  /** What this node's PostgreSQL does. */
+  /** The state of this node's PostgreSQL. */
   enum Own {
     WRITABLE,
     FOLLOWS,
     NEITHER
   }
 
-  /** What comes next. */
+  /** The next step: to request a switchover, to wait, or to finish. */
   enum Next {
     ASK,
     WAIT,
@@ -97,10 +97,10 @@ final class ShutdownSwitchover {
   }
 
   /**
-   * The next step.
+   * Decides the next step.
    *
-   * @param begun the revision at which a switchover away from this node began; the node's own voter
-   *     may hear of it a little later
+   * @param begun the revision at which a switchover away from this node began. The local voter may
+   *     learn of that revision slightly later.
    */
   static Next next(NodeId self, Standing now, Optional<Revision> begun) {
     if (begun.filter(since -> since.isAbove(now.revision())).isPresent()) {

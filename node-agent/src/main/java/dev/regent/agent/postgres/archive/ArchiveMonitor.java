@@ -78,7 +78,10 @@ public final class ArchiveMonitor {
         .map(what -> what + "; see " + server.settings().logFile() + " on this node");
   }
 
-  /** It would look again after a minute. PostgreSQL 13 does not tell its process. */
+  /**
+   * Wakes the archiver, which would otherwise check again only after a minute. PostgreSQL 13 does
+   * not list the archiver's process, so this has no effect there.
+   */
   public static void wakeArchiver(ServerContext server, SqlSession session) throws JobFailed {
     session
         .rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")

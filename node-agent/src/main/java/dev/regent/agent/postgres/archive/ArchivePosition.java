@@ -15,11 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How far the primary's archive is, as a standby saw it last.
+ * How far the primary has archived its WAL, as a standby last saw it.
  *
- * <p>With {@code archive_mode = on} a standby counts each segment that it receives as archived, and
- * would as the new primary leave out what the old one took along: a restore ends at such a gap. So
- * it notes this beside its data directory, and archives what came after.
+ * <p>With {@code archive_mode = on}, a standby marks each segment that it receives as archived.
+ * After its promotion it would skip the segments that the old primary had not archived, and a
+ * restore would end at that gap. The standby therefore notes the primary's position beside its data
+ * directory, and archives everything after it.
  *
  * <p>Source: XLogWalRcvClose in walreceiver.c; the same in 13 to 18.
  */
@@ -30,7 +31,7 @@ public record ArchivePosition(ServerContext server) {
       "SELECT coalesce(max(last_archived_wal), '') FROM pg_stat_archiver"
           + " WHERE left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8)";
 
-  /** On a standby, with a session of its primary. */
+  /** Records the position on a standby, using a session to its primary. */
   public void note(SqlSession primary) throws JobFailed, IOException {
     String last = primary.value(QUERY);
     if (WalFiles.isSegment(last)) {

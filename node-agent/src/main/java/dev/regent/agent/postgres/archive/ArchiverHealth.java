@@ -4,29 +4,30 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What several looks at PostgreSQL's archiver say together. A failure that the next try mends is
- * none.
+ * Judges PostgreSQL's archiver from a series of samples. A failure that the next attempt fixes is
+ * not reported.
  *
- * @param failingSince when the failure began that no success has followed yet
- * @param silentSince the last look at which something was archived, or nothing waited
+ * @param failingSince when the current run of failures began
+ * @param silentSince the time of the last sample in which a file had been archived, or none was
+ *     waiting
  */
 record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silentSince) {
-  /** More waiting files than these are not counted. */
+  /** Waiting files are counted only up to this number. */
   static final long ENOUGH = 10_000;
 
-  /** The archiver tries three times within seconds, and then once in a minute. */
+  /** The archiver makes three attempts within seconds, and then retries once a minute. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
   /**
-   * One look.
+   * One sample of the archiver's state.
    *
-   * @param at on a monotonic clock
-   * @param archived files since the server's statistics began
-   * @param failing the file that failed last, unless something was archived after that
-   * @param isConfigured whether there is a command or a library
-   * @param waiting files that are to be archived
+   * @param at the time on a monotonic clock
+   * @param archived the number of files archived since the server's statistics were reset
+   * @param failing the file that failed last, unless another was archived after that
+   * @param isConfigured whether an archive command or library is set
+   * @param waiting the number of files that wait to be archived
    */
   record Look(
       Duration at, long archived, Optional<String> failing, boolean isConfigured, long waiting) {}
@@ -43,7 +44,7 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
         isSilent ? silentSince : next.at());
   }
 
-  /** What a person should mend. */
+  /** Returns the problem that the operator should fix, if there is one. */
   Optional<String> problem() {
     if (look.waiting() == 0) {
       return Optional.empty();
@@ -69,7 +70,7 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
         .formatted(roughly(look.waiting()), advice);
   }
 
-  /** Few different texts, since each new one is logged. */
+  /** Rounds down to one significant digit, because every change of the warning's text is logged. */
   static String roughly(long count) {
     long magnitude = 1;
     while (count / magnitude >= 10) {

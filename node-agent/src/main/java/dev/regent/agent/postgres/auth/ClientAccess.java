@@ -9,11 +9,12 @@ import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Admits clients by the users' own rules. */
+/** Opens the server to clients, under the operator's {@code pg_hba.conf} rules. */
 public record ClientAccess(ServerContext server) {
   /**
-   * Opens with the last rules that the server took ({@link HbaReloader}). A file with a bad line
-   * would be refused by the server as a whole and clients stay out, so it is asked before.
+   * Opens the server with the last rules that it accepted ({@link HbaReloader}). The rules are
+   * validated first, because one bad line makes the server reject the whole file, which would keep
+   * all clients out.
    */
   public void open() throws JobFailed, IOException {
     SlotTakeover.catchUp(server, server.sql());

@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Looks after the users' access rules: a change of pg_hba.conf in the data directory, or of a file
- * that it names, is judged by the server and comes into force by itself; one with an error does
- * not, and is a warning. The last ones without are kept beside the file, and a server that opens
- * takes those: a mistake does not lock anybody out.
+ * Keeps the operator's {@code pg_hba.conf} rules in force. When that file in the data directory
+ * changes, or a file that it names, the server validates the new rules. Valid rules take effect
+ * automatically, and invalid ones raise a warning.
+ *
+ * <p>The last valid rules are kept beside the file and used whenever a server opens, so a mistake
+ * locks no client out.
  */
 public final class HbaReloader implements PeriodicChecks.Check {
 
@@ -37,7 +39,7 @@ public final class HbaReloader implements PeriodicChecks.Check {
   private Set<String> lastAddresses = Set.of();
   private int quietRounds;
 
-  /** What the last round found; a file that is being written may be half there. */
+  /** The rules of the previous round. Two rounds must agree, because a file may be half written. */
   private Optional<HbaRules> seen = Optional.empty();
 
   private Optional<HbaRules> judged = Optional.empty();
@@ -88,12 +90,15 @@ public final class HbaReloader implements PeriodicChecks.Check {
         : QUIET_ROUNDS_WITHOUT_INCLUDES;
   }
 
-  /** They were good, and rules of the whole database took their place for a while. */
+  /**
+   * Returns whether valid rules are no longer the kept ones, because cluster-wide rules replaced
+   * them for a while.
+   */
   private boolean isForgotten(HbaRules now) throws IOException {
     return good && !server.config().access().keeps(now);
   }
 
-  /** The daemon before may have died between writing and reloading. */
+  /** The previous daemon may have died between writing the file and reloading it. */
   private boolean isLoaded(SqlSession session) throws JobFailed, IOException {
     Instant written = server.files().modified(server.layout().hba());
     return loaded || session.isTrue(ServerContext.LOADED_SINCE, written);
@@ -116,7 +121,7 @@ public final class HbaReloader implements PeriodicChecks.Check {
                     + " file, no reload is needed"));
   }
 
-  /** What the server finds wrong with rules that are not in force; one question at a time. */
+  /** Returns the server's objection to rules that are not in force. One check runs at a time. */
   public synchronized Optional<String> problem(SqlSession session, HbaRules rules)
       throws JobFailed, IOException {
     return rules.areNone()

@@ -10,12 +10,15 @@ import dev.regent.agent.sql.Sql;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts Regent's roles right on the primary before the next login needs them. */
+/** Repairs Regent's roles on the primary before the next login needs them. */
 public final class RolesCheck implements PeriodicChecks.Check {
   private final ServerContext server;
   private final LoginRepair logins;
 
-  /** To compare a password with its verifier takes thousands of hashes. */
+  /**
+   * The rows last found correct. They are cached, because verifying a password takes thousands of
+   * hashes.
+   */
   private List<List<String>> right = List.of();
 
   private Optional<Roles> rightFor = Optional.empty();

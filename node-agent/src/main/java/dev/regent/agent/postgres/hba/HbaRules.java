@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * The users' access rules as text that stands for itself. What they take from other files ({@code
- * @names}, and from 16 on {@code include}) is in it, found beside the file that names it, as
- * PostgreSQL finds it; a file that cannot be read stays named, for PostgreSQL to say so.
+ * The operator's {@code pg_hba.conf} rules as self-contained text. References to other files
+ * ({@code @names}, and {@code include} since PostgreSQL 16) are expanded. As in PostgreSQL, they
+ * are relative to the file that contains them. A reference to an unreadable file is kept, so that
+ * PostgreSQL reports it.
  *
  * <p>Source: "The pg_hba.conf File" in PostgreSQL's manual.
  */
@@ -24,17 +25,17 @@ public record HbaRules(List<Rule> rules) {
   private static final int MOST_NESTED = 10;
   private static final int COST_OF_A_FILE = 256;
 
-  /** Until 13 a longer line is refused, though the same names in a file are not. */
+  /** PostgreSQL 13 and older refuse longer lines, but accept the same names from a file. */
   private static final int LONGEST_LINE = 8000;
 
-  /** One rule in one line, and where it is written. */
+  /** One rule as a single line, with the place where it is written. */
   public record Rule(String text, Path file, int line) {}
 
   public HbaRules {
     rules = List.copyOf(rules);
   }
 
-  /** None when there is no such file. */
+  /** Reads the rules of a file. A missing file has none. */
   public static HbaRules read(PostgresFiles files, Path file, int major) throws IOException {
     List<Rule> rules = new ArrayList<>();
     if (files.isRegularFile(file)) {
@@ -51,7 +52,7 @@ public record HbaRules(List<Rule> rules) {
     return rules.stream().map(rule -> rule.text() + "\n").collect(Collectors.joining());
   }
 
-  /** Where these rules come from does not matter. */
+  /** Compares the text of the rules, and ignores which files they come from. */
   public boolean saysTheSameAs(HbaRules other) {
     return text().equals(other.text());
   }
@@ -121,7 +122,9 @@ public record HbaRules(List<Rule> rules) {
       return tooLong ? named.toString() : whole.toString();
     }
 
-    /** All words of a file, as one list; an empty one matches nobody. */
+    /**
+     * Returns all names in a file as one list. An empty file yields a name that matches nothing.
+     */
     private String names(Path file, int depth) throws IOException {
       List<String> names = new ArrayList<>();
       for (String line : content(file).lines().toList()) {
@@ -167,7 +170,7 @@ public record HbaRules(List<Rule> rules) {
     }
   }
 
-  /** The files that {@code include_dir} means, in its order. */
+  /** Returns the files that {@code include_dir} includes, in PostgreSQL's order. */
   public static List<Path> configurationIn(PostgresFiles files, Path directory) throws IOException {
     return files.list(directory).stream()
         .filter(entry -> entry.getFileName().toString().matches("[^.].*\\.conf"))

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The words of a line of pg_hba.conf: separated by blanks and commas, which belong to a word within
- * double quotes; a {@code #} outside of them begins a comment.
+ * Splits a line of pg_hba.conf into words. Spaces and commas separate words, and {@code #} begins a
+ * comment, except within double quotes.
  */
 final class HbaTokens {
   private HbaTokens() {}
 
   /**
-   * A word.
+   * One word of a line.
    *
-   * @param before what separates it from the one before
-   * @param raw as it is written, with its quotes
+   * @param before the separator that precedes it
+   * @param raw the word as it is written, including its quotes
    */
   record Word(String before, String raw) {
     /** Without quotes. */
@@ -34,7 +34,7 @@ final class HbaTokens {
       return value.toString();
     }
 
-    /** Whether it stands for the words of a file. */
+    /** Returns whether the word refers to a file of names. */
     boolean isFile() {
       return raw.startsWith("@") && raw.length() > 1;
     }
@@ -62,7 +62,7 @@ final class HbaTokens {
     return words;
   }
 
-  /** The same as the start where there is none any more. */
+  /** Returns the index after the word, or {@code start} if the line has no more words. */
   private static int endOfWord(String line, int start) {
     boolean quoted = false;
     int end = start;

@@ -17,17 +17,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Whether the postmaster takes new sessions: a held one answers also while the postmaster hangs,
- * and then every client that comes is lost.
+ * Checks whether the postmaster accepts new connections. An existing session keeps answering while
+ * the postmaster hangs, although no new client can connect.
  *
- * <p>One that sleeps until a client comes will take it: the kernel says so, and nobody has to ask.
- * Only when it was not seen like that for a second it is asked, each second, as {@code libpq} does
- * first, whether the server speaks TLS (SSLRequest, in "Message Formats" of PostgreSQL's manual):
- * the postmaster has to accept and fork for the answer, whatever its state and however many
- * sessions there are. With {@code log_connections} each question is a line of the log. Through the
- * unix socket where there is one, so that a storm of clients is not taken for a hang.
+ * <p>If the kernel shows that the postmaster is waiting for connections, no probe is needed. If it
+ * has not been seen in that state for a second, it gets an SSLRequest every second, which is the
+ * first message that {@code libpq} sends (see "Message Formats" in PostgreSQL's manual). To answer,
+ * the postmaster must accept and fork, whatever its state and its number of sessions. With {@code
+ * log_connections}, each probe adds a line to the log. The probe prefers the Unix socket, so that a
+ * flood of clients is not mistaken for a hang.
  *
- * <p>Never blocks: one thread asks, and is judged by the next look.
+ * <p>This class never blocks. A separate thread probes, and a later health check reads the result.
  */
 final class ConnectionProbe {
   private static final Duration PACE = Duration.ofSeconds(1);
@@ -71,7 +71,7 @@ final class ConnectionProbe {
     asked = Optional.empty();
   }
 
-  /** What was seen of another postmaster says nothing of this one. */
+  /** Discards the results, which say nothing about a new postmaster. */
   void forget() {
     asked.ifPresent(Question::close);
     asked = Optional.empty();
@@ -86,7 +86,7 @@ final class ConnectionProbe {
         : new InetSocketAddress(server.sessions().own().host(), port);
   }
 
-  /** One question; true once it is answered, false once it is known that it will not be. */
+  /** One probe. Its result is true if the server answered, and false if the attempt failed. */
   private record Question(Optional<SocketChannel> channel, CompletableFuture<Boolean> answer) {
     static Question to(PostgresFiles files, SocketAddress address) {
       try {
@@ -104,7 +104,8 @@ final class ConnectionProbe {
       }
     }
 
-    // Closed at once: whoever serves it waits for more words, and a stop waits for that one.
+    // Closes the connection at once, because the backend would wait for more input, and a shutdown
+    // would wait for that backend.
     private static boolean isAnswered(
         PostgresFiles files, SocketChannel channel, SocketAddress address) {
       try (channel) {
@@ -133,7 +134,7 @@ final class ConnectionProbe {
         try {
           open.close();
         } catch (IOException nothingToLose) {
-          // It was a question only.
+          // The probe carried no data, so nothing is lost.
         }
       });
     }

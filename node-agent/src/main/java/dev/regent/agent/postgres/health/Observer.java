@@ -31,14 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the server: one SQL statement on a held session, and IDENTIFY_SYSTEM when the timeline
- * may have changed. Never throws for an unwell server and never blocks longer than one deadline and
- * one connection attempt.
+ * Probes the server with one SQL statement on a persistent session, and with IDENTIFY_SYSTEM when
+ * the timeline may have changed. It never throws because of an unhealthy server, and never blocks
+ * for longer than one deadline plus one connection attempt.
  */
 public final class Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
 
-  /** A session that fails sooner was lost; later, the server missed its deadline. */
+  /** A failure within this time means a lost session. A later one means a missed deadline. */
   private static final Duration QUICK = Duration.ofMillis(300);
 
   /** Checks may end in errors for this long before the status says so. */
@@ -59,7 +59,7 @@ public final class Observer {
   private final LoginRepair logins;
   private final Runnable changed;
 
-  /** The life of the postmaster that answered last. */
+  /** The postmaster that answered last. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
 
   private Optional<PostgresView> lastAnswer = Optional.empty();
@@ -138,7 +138,10 @@ public final class Observer {
         .review(Optional.of(status).filter(_ -> status.answers() && failingSince.isEmpty()));
   }
 
-  /** The process that recovers is looked for only where there may be one with something to do. */
+  /**
+   * Returns a measure of recovery's progress. The costly scan for the startup process runs only in
+   * states in which that process may have work to do.
+   */
   private Optional<Long> recovery(PostgresView view) {
     return switch (view.status()) {
       case STARTING, UNRESPONSIVE -> server.processes().recoveryWork();
@@ -268,7 +271,7 @@ public final class Observer {
     return position;
   }
 
-  /** First answer of a life, or first after a promotion. */
+  /** Resets the state on the first answer in a new session, or the first after a promotion. */
   private void begin(boolean inRecovery) {
     sessionIsNew = false;
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
@@ -299,7 +302,7 @@ public final class Observer {
     if (!FailedCheck.isAnswer(state)) {
       return view;
     }
-    // A position from before a cut is none that a candidate may be judged by (S2).
+    // The view may hold a position from before a cut, by which no candidate may be judged (S2).
     connecting = true;
     warnIfLasting(failure);
     return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;

@@ -16,10 +16,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Warns when a standby's machine lacks what the databases need ({@link HostRequirements}). Such a
- * standby replicates like any other, so clients would only find out after its promotion.
+ * Warns when a standby's machine lacks something that the databases need ({@link
+ * HostRequirements}). Such a standby replicates like any other, so clients would only find out
+ * after its promotion.
  *
- * <p>Works on a thread of its own with sessions of its own: no look waits for it.
+ * <p>The check has its own thread and sessions, so no probe waits for it.
  */
 public final class StandbyReadiness {
   private static final String SUBJECT = "whether this standby could serve as the primary";
@@ -41,7 +42,7 @@ public final class StandbyReadiness {
     this.server = server;
   }
 
-  /** Called with each look. A new primary is looked at for as long as it lacks something. */
+  /** Called after each probe. A new primary is checked for as long as it lacks something. */
   public void runIfDue(boolean isStandby) {
     if (due.isEmpty() || isStandby != standby) {
       standby = isStandby;

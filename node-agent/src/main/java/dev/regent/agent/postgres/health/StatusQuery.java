@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The one statement of an observation, and its answer. */
+/** The single SQL statement of a probe, and the parser of its result. */
 final class StatusQuery {
-  /** A receiver of a server that is no peer: named so that it is seen. */
+  /** Stands for a WAL receiver's source that is not a known peer, so that it is still reported. */
   private static final NodeId STRANGER = new NodeId("unknown");
 
   /**
-   * Whether anybody waits until WAL is on the disk: for the disk, or for the lock of who does.
-   * Names of wait events changed their case in PostgreSQL 17. What is not flushed is looked at
-   * first: that costs nothing, and is so for moments only.
+   * Tests whether a process is waiting for WAL to reach the disk, either for the I/O or for the WAL
+   * write lock. The names of wait events changed case in PostgreSQL 17. The cheap test for
+   * unflushed WAL comes first, because WAL normally stays unflushed only for moments.
    */
   private static final String AWAITS_DISK =
       "CASE WHEN r.rec THEN false"
@@ -54,12 +54,13 @@ final class StatusQuery {
   }
 
   /**
-   * An answer.
+   * The result of the query.
    *
-   * @param flushed received LSN of a standby, zero if it never received; flush LSN of a primary
-   * @param receiverPid the process behind {@code receiver}
-   * @param awaitsDisk a process of a primary waits until WAL is written or synced
-   * @param connecting there is a receiver that is not connected yet
+   * @param flushed a primary's flush LSN, or a standby's received LSN, which is zero if it has
+   *     received nothing
+   * @param receiverPid the PID of {@code receiver}
+   * @param awaitsDisk whether a process of a primary is waiting for WAL to be written or synced
+   * @param connecting whether a WAL receiver exists that has not connected yet
    */
   record Look(
       boolean inRecovery,

@@ -4,7 +4,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.server.JobRunner;
 import dev.regent.protocol.report.ProblemCode;
 
-/** Ends a job; {@link JobRunner} turns it into its {@link JobResult.Failed}. */
+/** The failure of a job. {@link JobRunner} turns it into a {@link JobResult.Failed}. */
 public class JobFailed extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -39,13 +39,13 @@ public class JobFailed extends Exception {
   public static final class Sql extends JobFailed {
     private static final long serialVersionUID = 1L;
 
-    /** SQLSTATE 53300: every connection is taken; the server lives. */
+    /** SQLSTATE 53300: the server is running, but all its connection slots are taken. */
     public static final String TOO_MANY_CONNECTIONS = "53300";
 
-    /** SQLSTATE XX000: at a login, that the database's locale is unknown here. */
+    /** SQLSTATE XX000: during a login, it means that this machine lacks the database's locale. */
     public static final String INTERNAL_ERROR = "XX000";
 
-    /** SQLSTATE 57P03: starting up or shutting down. */
+    /** SQLSTATE 57P03: the server is starting up or shutting down. */
     public static final String CANNOT_CONNECT_NOW = "57P03";
 
     private final String state;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/** Waiting for conditions, on an injected clock; an interrupt ends the job. */
+/** Waits for conditions, using an injected clock. An interrupt cancels the job. */
 public final class Waits {
   private final LongSupplier nanos;
 
@@ -13,12 +13,12 @@ public final class Waits {
     this.nanos = nanos;
   }
 
-  /** Something to wait for. */
+  /** A condition to wait for. */
   public interface Condition {
     boolean holds() throws JobFailed, java.io.IOException;
   }
 
-  /** Something that gets on: another value than before means that it did. */
+  /** A measure of progress. Any change of the value counts as progress. */
   public interface Progress {
     long done() throws JobFailed, java.io.IOException;
   }
@@ -31,7 +31,7 @@ public final class Waits {
     return now() - since >= duration.toNanos();
   }
 
-  /** Returns whether the condition held before the limit was over; looks at least once. */
+  /** Returns whether the condition held within the limit. It is checked at least once. */
   public boolean until(Condition condition, Duration step, Duration limit)
       throws JobFailed, java.io.IOException {
     long start = now();
@@ -45,8 +45,8 @@ public final class Waits {
   }
 
   /**
-   * Waits as long as there is progress: gives up when there was none for the pace's patience, and
-   * then returns false. However long it takes, what gets on is waited for.
+   * Waits for a condition for as long as there is progress, with no overall limit. Returns false if
+   * there was no progress for the pace's patience.
    */
   public boolean whileAdvancing(Condition condition, Progress progress, Pace pace)
       throws JobFailed, java.io.IOException {
@@ -68,10 +68,10 @@ public final class Waits {
   }
 
   /**
-   * How often to look, and for how long something may stand still.
+   * How often to check a condition, and how long progress may stall.
    *
-   * @param step the first pause; it grows with the time waited, since looking takes from the
-   *     machine that is waited for
+   * @param step the first pause. Pauses grow with the time waited, because each check takes
+   *     resources from the work that is awaited.
    */
   public record Pace(Duration step, Duration patience) {
     private static final Duration LONGEST = Duration.ofMillis(100);

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where a server's data are. Nothing can be renamed to a mount point, and a copy takes the place of
- * a whole directory: so a volume of its own has the database in a directory of the database's name.
+ * Locates a server's data. A new copy replaces the whole data directory by a rename, which is
+ * impossible for a mount point. On a dedicated volume, the data therefore lives in a subdirectory
+ * that is named after the database cluster.
  */
 public final class DataLocation {
   private DataLocation() {}
@@ -50,7 +51,10 @@ public final class DataLocation {
     return Optional.empty();
   }
 
-  /** One with a database right in the mount point stays there, to be warned of. */
+  /**
+   * Returns the settings with the effective data directory. A database that already lies directly
+   * in a mount point stays there, and causes a warning.
+   */
   public static LocalPostgres of(LocalPostgres postgres) throws IOException {
     Path data = Path.of(postgres.dataDirectory());
     PostgresFiles files = files(postgres);
@@ -61,8 +65,8 @@ public final class DataLocation {
   }
 
   /**
-   * The postmaster that runs in a data directory which is not Regent's. Not by the number in
-   * postmaster.pid, which may be that of a container.
+   * Returns the postmaster of a data directory that Regent does not own. It is found by a process
+   * scan, because the PID in postmaster.pid may belong to a container's namespace.
    */
   public static Optional<Long> stranger(LocalPostgres postgres) {
     Path data = Path.of(postgres.dataDirectory());

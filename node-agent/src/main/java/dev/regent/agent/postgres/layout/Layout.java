@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where everything lies: the data directory, things beside it, and the run directory.
+ * The paths of a server's files: in the data directory, beside it, and in the run directory.
  *
- * @param data as it is configured; may be a link to a directory on another volume
- * @param files the way to all of them
+ * @param data the configured data directory, which may be a link to another volume
+ * @param files gives access to all of these files
  */
 public record Layout(Path data, Path run, PostgresFiles files) {
   public static final String SIGNAL = "standby.signal";
@@ -30,7 +30,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return files.isDirectory(data.resolve("pg_tde"));
   }
 
-  /** Keeps every start in recovery (H1). */
+  /** Makes every start begin in recovery (H1). */
   public Path standbySignal() {
     return data.resolve(SIGNAL);
   }
@@ -40,7 +40,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolve("recovery.signal");
   }
 
-  /** Names the database that a data directory belongs to; without it Regent touches nothing. */
+  /**
+   * Names the database cluster that a data directory belongs to. Regent does not touch a directory
+   * without this file.
+   */
   public Path owner() {
     return owner(data);
   }
@@ -49,7 +52,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolve(".regent_owner");
   }
 
-  /** In a copy that was made of a backup, until it streams. */
+  /** Marks a copy that was restored from a backup, until it streams. */
   public static Path restoredMarker(Path directory) {
     return directory.resolve(".regent_restored");
   }
@@ -66,27 +69,31 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolve("postmaster.pid");
   }
 
-  /** Of the unix socket that a server with this port has in the run directory. */
+  /** The lock file of the Unix socket that a server with this port has in the run directory. */
   public Path socketLock(int port) {
     return run.resolve(".s.PGSQL." + port + ".lock");
   }
 
-  /** What is replaced when the data directory is: where the link leads, never the link. */
+  /**
+   * The directory that is replaced by a new copy. For a link this is its target, never the link.
+   */
   public Path place() throws IOException {
     return RelocatedDirectories.end(files, data);
   }
 
-  /** Siblings are renamed to and from {@link #place}, so they share its volume. */
+  /** A directory that is renamed to or from {@link #place}, and so lies on the same volume. */
   public Path sibling(String suffix) throws IOException {
     return beside(place(), suffix);
   }
 
-  /** {@link #place}, and the link where there is one: what is beside that may be older. */
+  /** Returns {@link #place} and the link to it, if any. Older siblings may lie beside the link. */
   public List<Path> places() throws IOException {
     return Stream.of(place(), data).distinct().toList();
   }
 
-  /** A note about the data directory; beside the link, so that it stays when the link changes. */
+  /**
+   * A note about the data directory. It lies beside the link, so it survives a change of target.
+   */
   private Path note(String suffix) {
     return beside(data, suffix);
   }
@@ -112,25 +119,27 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("pg_hba.conf");
   }
 
-  /** The users' own access rules. */
+  /** The operator's own {@code pg_hba.conf} rules. */
   public Path userRules() {
     return data.resolve("pg_hba.conf");
   }
 
-  /** The last of them that the server took. */
+  /** The last version of {@link #userRules} that the server accepted. */
   public Path keptUserRules() {
     return data.resolve("pg_hba.conf.regent_good");
   }
 
   /**
-   * Settings of the whole database, by the ledger. In here so that a copy has them from the start.
+   * The cluster-wide settings from the ledger. They are in the data directory, so that a new copy
+   * has them from the start.
    */
   public Path sharedSettings() {
     return data.resolve("regent_settings.conf");
   }
 
   /**
-   * Access rules of the whole database, if the ledger has some; then the users' own do not count.
+   * The cluster-wide {@code pg_hba.conf} rules, if the ledger has any. They then replace {@link
+   * #userRules}.
    */
   public Path sharedRules() {
     return data.resolve("regent_hba.conf");
@@ -143,7 +152,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return data.resolve("regent_hba.trial");
   }
 
-  /** What the data nodes' host names led to. */
+  /** Holds the addresses to which the data nodes' host names last resolved. */
   public Path addresses() {
     return run.resolve("addresses");
   }
@@ -153,39 +162,43 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * The promise of a report (S2). Beside the data directory: a reboot empties many run directories,
-   * and a rewind or a copy replaces what is inside.
+   * Records a report's promise that the server receives no more WAL (S2). It lies beside the data
+   * directory, because a reboot may empty the run directory, and a rewind or a copy replaces the
+   * data directory's contents.
    */
   public Path cutMarker() {
     return note("cut");
   }
 
-  /** There while a rewind or a swap of the directory is under way (S2). */
+  /** Exists while the data directory is being rewound or replaced (S2). */
   public Path notIntactMarker() {
     return note("not_intact");
   }
 
-  /** Names what a copy that is under way writes outside its own directory. */
+  /** Lists the paths that a running copy writes outside its own directory. */
   public Path outsideMarker() {
     return note("new_outside");
   }
 
-  /** The users' slots as this node saw them last. */
+  /** Holds the users' replication slots as this node last saw them. */
   public Path slotNotes() {
     return note("slots");
   }
 
-  /** Settings of a server that applies WAL late; none for others. */
+  /** Holds the settings of a delayed standby. Other servers have none. */
   public Path delay() {
     return note("delay");
   }
 
-  /** The files that the server was started with before Regent; beside what is replaced. */
+  /**
+   * Records the configuration that the server was started with before Regent. It lies beside the
+   * data directory, so that it survives a new copy.
+   */
   public Path startedBefore() {
     return note("started_before");
   }
 
-  /** How far the primary's archive is. */
+  /** Records how far the primary has archived its WAL. */
   public Path archivedNote() {
     return note("archived");
   }
@@ -240,7 +253,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("poolers");
   }
 
-  /** The helper process that runs, to be ended by the next daemon. */
+  /** Identifies the running helper process, so that the next daemon can end it. */
   public Path helperPid() {
     return run.resolve("helper.pid");
   }

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The PgBouncer instances in front of a server, and how to log in to them.
+ * The PgBouncer instances in front of a server, and the login for them.
  *
- * @param password of the role {@code regent_pgbouncer}, at each of them
+ * @param password the password of the role {@code regent_pgbouncer}, which is the same at all
+ *     instances
  * @param problem why the configured instances are left out, if they are
  */
 public record PgBouncerAccess(List<PgBouncer> all, String password, Optional<String> problem) {
-  /** Of a server that has none. */
+  /** The value for a server without PgBouncer. */
   public static final PgBouncerAccess NONE = new PgBouncerAccess(List.of(), "");
 
   public PgBouncerAccess {

@@ -17,29 +17,29 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the engine needs to know about the server of one node.
+ * The settings that the engine needs for one node's server.
  *
- * <p><b>Invariants.</b> 1 all paths are absolute; 2 the run directory lies outside the data
- * directory, because pg_rewind and pg_basebackup copy the source's data directory; 3 peers do not
- * name the own node.
+ * <p><b>Invariants.</b> All paths are absolute. The run directory lies outside the data directory,
+ * because pg_rewind and pg_basebackup copy the source's data directory. The peers do not include
+ * this node.
  *
- * @param database the database that the data directory must belong to
- * @param node the own node; also cluster_name and application_name
+ * @param database the database cluster that the data directory must belong to
+ * @param node this node, whose name is also the cluster_name and application_name
  * @param endpoint where the server listens for peers
- * @param peers the other data nodes by this node's file
- * @param binaries programs of exactly one major version, 13 to 19
+ * @param peers the other data nodes, according to this node's configuration file
+ * @param binaries the binaries of exactly one major version, 13 to 19
  * @param dataDirectory the data directory
- * @param runDirectory files of this node only: settings, pg_hba, passfile, socket; written again at
- *     every start, so a reboot may empty it
+ * @param runDirectory holds this node's settings, pg_hba.conf, password file and socket. They are
+ *     written again at every start, so a reboot may empty it.
  * @param logFile the server's log
- * @param osUser who runs PostgreSQL when the daemon is root; ignored otherwise
- * @param passwords those of Regent's roles
+ * @param osUser the user that runs PostgreSQL if the daemon is root; ignored otherwise
+ * @param passwords the passwords of Regent's roles
  * @param mode the protection mode
- * @param leaseTtl bounds of replication and TCP timeouts derive from it
- * @param pgbouncers before this server
- * @param copyProgram puts a base backup into the directory that it is given
+ * @param leaseTtl the lease duration, from which the replication and TCP timeouts are derived
+ * @param pgbouncers the PgBouncer instances in front of this server
+ * @param copyProgram a program that puts a base backup into the directory that it is given
  * @param extraSettings the user's own settings; they override Regent's, with a warning
- * @param container has the programs, and is where they run
+ * @param container the container that has the binaries and runs them
  * @param defaultSharedBuffers applies unless the cluster or this node sets shared_buffers
  */
 public record PostgresSettings(
@@ -143,7 +143,7 @@ public record PostgresSettings(
     return new Endpoint(server.host(), Math.floorMod(server.port() - 1 + offset, PORTS) + 1);
   }
 
-  /** Whether a server there may be told passwords, and be copied. */
+  /** Returns whether a server may be sent passwords and used as the source of a copy. */
   public boolean trusts(Endpoint server) {
     return security.stream().allMatch(known -> known.isDataNode().test(server));
   }
@@ -171,12 +171,15 @@ public record PostgresSettings(
     return binDirectory().resolve(name).toString();
   }
 
-  /** The physical slot that a node uses on whatever it follows. */
+  /** Returns the name of the physical replication slot that a node uses on its upstream. */
   public static String slotOf(NodeId node) {
     return "regent_" + node.slotPart();
   }
 
-  /** In front of a command that a person gives: run where, and as whom, the server does. */
+  /**
+   * Returns the prefix that runs a command as the server's user, and in its container if it has
+   * one. It is for commands that Regent runs on the operator's behalf.
+   */
   public List<String> byHand() throws IOException {
     return container.isPresent() ? container.get().exec() : account().detachedPrefix();
   }

@@ -9,14 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Where directories lie that people moved to another volume, by a link or by a mount. */
+/** Resolves directories that the operator has moved to another volume with a link or a mount. */
 public final class RelocatedDirectories {
 
   private static final int MOST_LINKS = 40;
 
   private RelocatedDirectories() {}
 
-  /** Where a path leads when it is a link; that need not exist. */
+  /** Follows a chain of symbolic links to its final target, which need not exist. */
   public static Path end(PostgresFiles files, Path path) throws IOException {
     Path end = path;
     for (int links = 0; files.isSymbolicLink(end); links++) {
@@ -28,7 +28,7 @@ public final class RelocatedDirectories {
     return end;
   }
 
-  /** Nothing can be renamed to or from a mount point. */
+  /** Returns whether a directory is a mount point, which can be neither renamed nor replaced. */
   public static boolean isMountPoint(PostgresFiles files, Path directory) throws IOException {
     return files.isDirectory(directory)
         && Mounts.ofThisProcess().isMountPoint(files.realPath(directory));
@@ -47,7 +47,7 @@ public final class RelocatedDirectories {
     return path.startsWith(directory) || real(files, path).startsWith(real(files, directory));
   }
 
-  /** The directory, on the same volume, in which another one takes the place of {@code path}. */
+  /** Returns the directory, on the same volume, that holds a replacement for {@code path}. */
   private static Path around(PostgresFiles files, Path path) throws IOException {
     Path end = end(files, path);
     return isMountPoint(files, end) ? end : end.resolveSibling(".").normalize();
@@ -89,7 +89,7 @@ public final class RelocatedDirectories {
     return targets;
   }
 
-  /** Without links in its parents, where they are there. */
+  /** Resolves the links in a path's parent directory, if that directory exists. */
   private static Path real(PostgresFiles files, Path path) throws IOException {
     Path parent = path.getParent();
     return parent != null && files.isDirectory(parent)

@@ -4,17 +4,17 @@ import dev.regent.protocol.Invariants;
 import java.util.List;
 
 /**
- * The passwords of Regent's three roles, as values: they reach PostgreSQL through a 0600 passfile
- * and as SCRAM verifiers only, never through argv, a conninfo or a log.
+ * The passwords of Regent's three roles. They reach PostgreSQL only through a password file with
+ * mode 0600 and as SCRAM verifiers, never through argv, a connection string or a log.
  */
 public record RolePasswords(String superuser, String replication, String rewind) {
-  /** Superuser of the agent's own sessions, here and at peers. */
+  /** The superuser for the agent's own sessions, on this node and on its peers. */
   public static final String SUPERUSER_ROLE = "regent";
 
-  /** REPLICATION: walreceivers and pg_basebackup. */
+  /** The role with the REPLICATION attribute, for WAL receivers and pg_basebackup. */
   public static final String REPLICATION_ROLE = "regent_repl";
 
-  /** EXECUTE on the four functions that pg_rewind calls, nothing else. */
+  /** The role for pg_rewind. It may only execute the four functions that pg_rewind calls. */
   public static final String REWIND_ROLE = "regent_rewind";
 
   /** The managed poolers look up password verifiers as this role. It has no password itself. */

@@ -17,11 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server has in a cell with an authority.
+ * The security settings of a server in a cluster with a certificate authority.
  *
- * @param state a directory that outlives a reboot, and that PostgreSQL's user cannot write
- * @param names the node's host and the VIPs, which its certificate has besides the client names
- * @param isDataNode by this node's own file: the ledger's word may be that of a stolen witness
+ * @param state a directory that survives a reboot, and that PostgreSQL's user cannot write
+ * @param names the node's host and the VIPs, which its certificate lists besides the client names
+ * @param isDataNode decides without relying on the ledger alone, because a compromised witness
+ *     could have written to the ledger
  */
 public record ServerSecurity(
     PostgresTls tls,

@@ -14,12 +14,15 @@ public final class Versions {
   /** The oldest one that Regent can take over in order to upgrade it. */
   public static final int OLDEST_TO_UPGRADE = 12;
 
-  /** The newest one. */
+  /** The newest major version that Regent manages. */
   public static final int NEWEST = 19;
 
   private Versions() {}
 
-  /** That of a data directory; the oldest where there is none, as what all versions know. */
+  /**
+   * Returns the major version of a data directory. If it is unknown, returns the oldest version,
+   * whose features all versions have.
+   */
   public static int of(Layout layout) {
     return in(layout.files(), layout.data()).orElse(OLDEST_TO_UPGRADE);
   }

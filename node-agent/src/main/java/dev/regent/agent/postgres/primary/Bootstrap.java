@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates the database in a side directory and renames it into place when it is complete.
+ * Creates the database cluster in a side directory, and renames it into place once it is complete.
  *
- * <p><b>Failure modes.</b> Interrupted anywhere: the side directory, which is only ever ours, is
- * removed and made again. A directory in place is either whole or not there.
+ * <p><b>Failure modes.</b> After an interruption at any point, the side directory, which only
+ * Regent uses, is removed and created again. The data directory is either complete or absent.
  */
 public record Bootstrap(ServerContext server) {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -55,13 +55,13 @@ public record Bootstrap(ServerContext server) {
     }
   }
 
-  /** In single-user mode: no port is open and no client can be there yet. */
+  /** Creates Regent's roles in single-user mode, so that no client can connect yet. */
   private void createRoles(Path side) throws JobFailed, IOException {
     List<String> command =
         List.of(server.settings().program("postgres"), "--single", "-D", side.toString());
     List<String> whole = new ArrayList<>(command);
     for (String setting : RecoveryMinimums.SETTINGS) {
-      // pg_control gets the user's value now: no later start can lower it.
+      // Store the user's value in pg_control now, because no later start can lower it.
       String value = server.settings().extraSettings().get(setting);
       if (value != null) {
         whole.addAll(List.of("-c", setting + "=" + value));

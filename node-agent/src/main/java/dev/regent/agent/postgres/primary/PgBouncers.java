@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  * instances, transactions that last longer than {@link #PAUSE_LIMIT} fail.
  */
 public final class PgBouncers {
-  /** The one that PgBouncer has to list in {@code admin_users}. */
+  /** The role that PgBouncer must list in {@code admin_users}. */
   static final String ROLE = "regent_pgbouncer";
 
-  /** How long new statements wait for transactions that were there before. */
+  /** How long a pause holds new statements while it waits for open transactions. */
   static final Duration PAUSE_LIMIT = Duration.ofSeconds(2);
 
   /** A pause ends after this time if the server that asked for it is still open to clients. */
@@ -54,7 +54,7 @@ public final class PgBouncers {
   private final Path passfile;
   private final ConcurrentSkipListMap<String, String> problems = new ConcurrentSkipListMap<>();
 
-  /** Whoever pauses or resumes next ends what the former one still tries. */
+  /** Counts pauses and resumes. Each new one ends the retries of the previous one. */
   private final AtomicInteger turn = new AtomicInteger();
 
   private volatile ManagedPoolers managed = ManagedPoolers.NONE;
@@ -154,8 +154,9 @@ public final class PgBouncers {
   }
 
   /**
-   * Lets the clients go on, with new sessions: after a failover the old ones are dead. Returns at
-   * once, and goes on until each has obeyed or this node is the primary no more.
+   * Resumes the clients on new server connections, because the old ones are dead after a failover.
+   * It returns at once, and retries in the background until every instance has obeyed or this node
+   * is no longer the primary.
    */
   private synchronized void resume() {
     pausedAt = OptionalLong.empty();
@@ -183,9 +184,10 @@ public final class PgBouncers {
   }
 
   /**
-   * Takes the agent's newest report; returns at once.
+   * Accepts the agent's latest report. Never blocks.
    *
-   * @param byVip clients come when the VIP does, and {@link #atVip} says so
+   * @param byVip whether PgBouncer connects through the VIP, in which case resuming waits for
+   *     {@link #atVip}
    */
   public synchronized void report(NodeReport report, boolean byVip) {
     open = report.isWritable() && report.open();
@@ -203,7 +205,7 @@ public final class PgBouncers {
     }
   }
 
-  /** This node has the VIP; returns at once. */
+  /** Resumes the instances, now that this node has the VIP. Never blocks. */
   public synchronized void atVip() {
     if (open && !resumed) {
       resumed = true;

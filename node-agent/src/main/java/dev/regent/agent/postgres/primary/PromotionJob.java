@@ -88,7 +88,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     if (server.guard().promote(job.token()) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to promote: " + reason);
     }
-    // An archive may have more to replay.
+    // The archive may supply more WAL to replay, so wait for as long as there is progress.
     Replay replay = new Replay(server);
     if (!server.waits().whileAdvancing(() -> !server.isInRecovery(), replay::done, PROMOTING)) {
       throw JobFailed.retry(

@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes PostgreSQL take the timeline that the ledger reserved (S5): it takes the first number above
- * its own of which it finds no history file, so each number below the reserved one gets an empty
- * one.
+ * Makes PostgreSQL choose the timeline that the ledger reserved (S5). PostgreSQL takes the first
+ * number above its own for which it finds no history file, so each skipped number gets an empty
+ * history file.
  *
- * <p>A restore looks for its newest timeline in the archive in the same way, and ends at the first
- * number that is missing there. So where WAL is archived, the skipped numbers are archived too, and
- * before the history that follows them; but never while the promotion may yet be aborted, since a
- * restore whose newest history is an empty one does not end.
+ * <p>A restore searches the archive for the newest timeline in the same way, and stops at the first
+ * missing number. If WAL is archived, the empty files are therefore archived too, ahead of the
+ * history file that follows them. This never happens while the promotion may still be aborted,
+ * because a restore whose newest history file is empty never finishes.
  */
 public final class ReservedTimelines {
   private final ServerContext server;
@@ -33,7 +33,7 @@ public final class ReservedTimelines {
     this.archive = new ArchiveStatus(server.layout().wal(), server.files());
   }
 
-  /** Leaves {@code wanted} as the first free number above {@code current}. */
+  /** Makes {@code wanted} the first free timeline number above {@code current}. */
   void reserve(TimelineId current, TimelineId wanted) throws JobFailed, IOException {
     TimelineId free = current.next();
     while (server.files().exists(history(free))) {
@@ -50,11 +50,11 @@ public final class ReservedTimelines {
       }
       placed.add(history(free));
     }
-    // The archiver begins only after the promotion.
+    // In this mode, the archiver starts only after the promotion.
     offerIfArchiving("on");
   }
 
-  /** The promotion was aborted: nothing is reserved any more. */
+  /** Removes the placeholder files after an aborted promotion. */
   void release() throws IOException {
     for (Path history : placed.reversed()) {
       archive.withdraw(name(history));
@@ -62,9 +62,12 @@ public final class ReservedTimelines {
     }
   }
 
-  /** The server was promoted. Followers fetch every history between their timeline and its own. */
+  /**
+   * Makes the placeholder files durable after the promotion. Standbys fetch every history file
+   * between their own timeline and the primary's.
+   */
   void keep() throws JobFailed, IOException {
-    // This archiver was at work all the time.
+    // In this mode the archiver was already running, so the files could not be offered earlier.
     if (offerIfArchiving("always")) {
       ArchiveMonitor.wakeArchiver(server, server.sql());
     }

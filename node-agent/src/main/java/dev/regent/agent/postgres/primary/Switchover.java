@@ -32,17 +32,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The orderly stop of a switchover (R3).
+ * Shuts the primary down cleanly for a switchover (R3).
  *
- * <p>The result is the end of the shutdown checkpoint's record: pg_control of the stopped server
- * tells where the record starts, and the record's own length where it ends. It is the last record
- * of the old primary, so a target with {@code flushed >= end} has every byte of it.
+ * <p>The result is the end of the shutdown checkpoint record. The stopped server's pg_control gives
+ * the record's start, and the record gives its own length. It is the old primary's last record, so
+ * a target with {@code flushed >= end} has all of its WAL.
  *
- * <p><b>Failure modes.</b> {@code target-unfit}, {@code archiver-behind}, {@code target-lags},
- * {@code target-silent}, {@code transaction-open}: the primary keeps serving. {@code stop-bound}:
- * the server is still stopping, closed to clients. {@code stopped-immediately}: it was killed after
- * the bound; what the target lacks is not known. {@code not-streaming}: the server has stopped, but
- * a target at the other site may lack its last WAL.
+ * <p><b>Failure modes.</b> After {@code target-unfit}, {@code archiver-behind}, {@code
+ * target-lags}, {@code target-silent} and {@code transaction-open}, the primary keeps serving.
+ * After {@code stop-bound}, the server is still stopping, and is closed to clients. After {@code
+ * stopped-immediately}, it was killed at the time limit, and the target may lack an unknown amount
+ * of WAL. After {@code not-streaming}, the server has stopped, but a target at the other site may
+ * lack its last WAL.
  */
 public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drain) {
   private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
@@ -277,9 +278,11 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   /**
-   * Nobody serves between the stop and the end of the target's replay, so both are waited for while
-   * the primary still serves. The checkpoint before has written WAL, which a living target confirms
-   * within a round trip. A frozen one still has its connection, and would hold up the stop.
+   * Waits for the target to catch up while the primary still serves, because no server accepts
+   * writes between the stop and the end of the target's replay.
+   *
+   * <p>The preceding checkpoint has written WAL, which a healthy target acknowledges within a round
+   * trip. This detects a frozen target, which keeps its connection and would delay the shutdown.
    */
   private void requireTargetNear(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server.waits().until(() -> isNear(job), STEP, job.bound())) {
@@ -308,7 +311,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     }
   }
 
-  /** What the target has to receive is little, and so is what it has to replay, or soon done. */
+  /**
+   * Returns whether the target has little WAL left to receive, and either little to replay or a
+   * short replay lag.
+   */
   private boolean isNear(Job.StopForSwitchover job) throws JobFailed {
     return server
         .sql()

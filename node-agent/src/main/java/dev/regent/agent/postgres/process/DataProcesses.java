@@ -14,15 +14,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The processes of the data directory, as the guard counts them too (V4). */
+/** The processes of the data directory, by the same definition as the guard uses (V4). */
 public record DataProcesses(Layout layout) {
-  /** As {@code postgres: startup recovering 0000...}, or after {@code cluster_name} and a colon. */
+  /**
+   * Matches titles like {@code postgres: startup recovering 0000...}, with or without a {@code
+   * cluster_name}.
+   */
   private static final Pattern RECOVERS = Pattern.compile("postgres: (.*: )?startup[ \\x00]");
 
-  /** A process, told from a later one with the same number by its start time. */
+  /** Identifies a process. The start time distinguishes it from a later one with the same PID. */
   public record Identity(long pid, long startTicks) {}
 
-  /** The postmaster that postmaster.pid names, if it lives and works in the data directory. */
+  /** Returns the process in postmaster.pid, if it is alive and works in the data directory. */
   public Optional<Identity> postmaster() {
     try {
       Optional<String> text = layout.files().read(layout.postmasterPid());
@@ -37,8 +40,8 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * Whether the postmaster sleeps in the call that ends when a client comes: {@code select}, or
-   * {@code epoll} from 16 on. False where the kernel does not tell.
+   * Returns whether the postmaster is sleeping in the call that waits for connections: {@code
+   * select}, or {@code epoll} since PostgreSQL 16. Returns false if the kernel does not tell.
    */
   public static boolean isWaitingForClients(Identity postmaster) {
     return ProcessStat.read(postmaster.pid())
@@ -57,9 +60,9 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * Whether a lock file of PostgreSQL's, which names a process and its data directory, is of this
-   * directory, but its process works elsewhere, or has ended and its parent has not noticed. False
-   * when that cannot be told.
+   * Returns whether a PostgreSQL lock file of this data directory is stale, although its PID
+   * exists. That is the case if the process works in another directory or is a zombie. Returns
+   * false when in doubt.
    */
   public boolean isOfNobody(Path lockFile) {
     try {
@@ -85,7 +88,7 @@ public record DataProcesses(Layout layout) {
     return Processes.worksIn(pid, layout.data());
   }
 
-  /** All processes of the data directory that could still do something. */
+  /** Returns all live processes of the data directory. */
   public List<Long> left() {
     WorkCounter.PROCESS_SCANS.add();
     return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
@@ -111,8 +114,8 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * The postmaster's children that wait for the first word of their client: until they have it they
-   * go by its title.
+   * Returns the postmaster's children that are waiting for their client's first message. Until it
+   * arrives, they have the same process title as the postmaster.
    */
   public List<Long> waitingForClients() {
     Optional<Long> postmaster = postmaster().map(Identity::pid);
@@ -126,8 +129,8 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * What the process that recovers has done since it began ({@link ProcessUsage}): also while the
-   * server does not answer yet, and in the middle of a record. Empty when there is none.
+   * Returns the {@link ProcessUsage} of the startup process, or empty if there is none. It shows
+   * progress even before the server answers, and during the replay of a single record.
    */
   public Optional<Long> recoveryWork() {
     return startupProcesses().map(ProcessUsage::of).max(Long::compare);
@@ -147,7 +150,7 @@ public record DataProcesses(Layout layout) {
     return RECOVERS.matcher(title).lookingAt();
   }
 
-  /** Empty when there is no such process or it is a zombie. */
+  /** Returns empty if the process does not exist or is a zombie. */
   static Optional<Identity> identity(long pid) {
     return ProcessStat.read(pid)
         .filter(ProcessStat::isAlive)

@@ -8,10 +8,10 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Waits for the end of a process with pidfd_open and poll, which the JDK does not offer.
+ * Waits for a process to exit, using pidfd_open and poll, which the JDK does not offer.
  *
- * <p>Measured: {@code ProcessHandle.onExit} of a process that is not a child takes 1.4 s; a pidfd
- * is readable at once, for a zombie too.
+ * <p>{@code ProcessHandle.onExit} was measured to take 1.4 s for a process that is not a child. A
+ * pidfd becomes readable immediately, even if the process remains a zombie.
  */
 @SuppressWarnings("restricted")
 final class PidFd {
@@ -41,7 +41,7 @@ final class PidFd {
 
   private PidFd() {}
 
-  /** Blocks the calling platform thread until the process has exited; at once if there is none. */
+  /** Blocks the calling platform thread until the process exits, if it exists at all. */
   static void awaitExit(long pid) {
     try (Arena arena = Arena.ofConfined()) {
       long fd = (long) SYSCALL.invokeExact(PIDFD_OPEN, pid, 0L);

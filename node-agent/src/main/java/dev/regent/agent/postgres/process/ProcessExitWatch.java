@@ -5,9 +5,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Notices the end of the postmaster and of the WAL receiver at once, by a pidfd: the first is a
- * failover, the second tells that a primary has sent the last of its WAL. One thread per life: a
- * platform thread, because poll(2) would pin the carrier of a virtual one.
+ * Detects the exit of the postmaster and of the WAL receiver immediately, using a pidfd. The first
+ * leads to a failover, and the second shows that a primary has sent the last of its WAL.
+ *
+ * <p>Each watched process has its own platform thread, because poll(2) would pin the carrier of a
+ * virtual thread.
  */
 public final class ProcessExitWatch {
   private final Runnable died;
@@ -19,7 +21,7 @@ public final class ProcessExitWatch {
     this.died = died;
   }
 
-  /** Called with each new session; begins a watch when the process is another one. */
+  /** Watches this postmaster unless it is already watched. Called for each new session. */
   public void postmaster(DataProcesses.Identity found) {
     if (!postmaster.equals(Optional.of(found))) {
       postmaster = Optional.of(found);
@@ -34,7 +36,7 @@ public final class ProcessExitWatch {
     }
   }
 
-  /** Called with each look; begins a watch when the process is another one. */
+  /** Watches this WAL receiver unless it is already watched. Called for each probe. */
   public void receiver(OptionalLong pid) {
     if (!pid.equals(receiver)) {
       receiver = pid;

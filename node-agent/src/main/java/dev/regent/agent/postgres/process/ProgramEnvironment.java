@@ -10,18 +10,18 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The environment of PostgreSQL and its programs: the daemon's own. What {@code archive_command}
- * and extensions call may need what the service was given, as a PATH, a region, or pgBackRest's
- * options.
+ * The environment of PostgreSQL and its tools, which is derived from the daemon's. Programs that
+ * {@code archive_command} or extensions call may need the service's variables, such as PATH, a
+ * cloud region or pgBackRest's options.
  */
 public final class ProgramEnvironment {
-  /** Where a service has no PATH, programs that were installed by hand are found all the same. */
+  /** The PATH for a service that has none. It includes locally installed programs. */
   private static final String USUAL_PATH =
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /**
-   * Stays with the daemon: what would lead libpq and PostgreSQL elsewhere, languages, since
-   * messages are read here, and what systemd says to the one process that it started.
+   * The variables that are not passed on: those that would redirect libpq or PostgreSQL, the locale
+   * (Regent parses their messages), and those that systemd or a shell sets for the daemon alone.
    */
   private static final Pattern OWN =
       Pattern.compile(
@@ -43,10 +43,10 @@ public final class ProgramEnvironment {
   }
 
   /**
-   * What a program gets.
+   * Returns the environment of a child program.
    *
    * @param daemon the daemon's environment
-   * @param user whom the program runs as, when that is another one than the daemon's
+   * @param user the user that runs the program, if that is not the daemon's user
    */
   static Map<String, String> of(Map<String, String> daemon, Optional<Login> user) {
     Map<String, String> variables = new TreeMap<>(daemon);

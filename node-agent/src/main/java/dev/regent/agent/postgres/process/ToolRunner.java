@@ -31,11 +31,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs initdb, pg_rewind, pg_basebackup and the like as the user that runs PostgreSQL, each in a
- * process group of its own.
+ * Runs tools such as initdb, pg_rewind and pg_basebackup as the user that runs PostgreSQL, each in
+ * its own process group.
  *
- * <p><b>Failure modes.</b> Cancelled or past its limit: the whole group is killed. The daemon dies:
- * the next one kills the group, known by pid and start time, before it does anything else (H3).
+ * <p><b>Failure modes.</b> If a tool is canceled or exceeds its time limit, its whole group is
+ * killed. If the daemon dies, the next daemon identifies the group by PID and start time, and kills
+ * it before doing anything else (H3).
  */
 public final class ToolRunner {
   private static final int TAIL_CHARACTERS = 2000;
@@ -56,7 +57,7 @@ public final class ToolRunner {
     this.container = settings.container();
   }
 
-  /** Kills what an earlier daemon left running. */
+  /** Kills the tool that an earlier daemon left running, if any. */
   public void endLeftovers() throws IOException {
     Optional<String> noted = files.read(layout.helperPid());
     if (noted.isPresent()) {
@@ -69,12 +70,12 @@ public final class ToolRunner {
     }
   }
 
-  /** Runs a program to its end and returns its output. */
+  /** Runs a program, waits for it to exit, and returns its output. */
   public String run(Tool tool, List<String> command, Duration limit) throws JobFailed, IOException {
     return run(tool, command, "", limit);
   }
 
-  /** The same with text on standard input, for what must not be in argv. */
+  /** Runs a program with text on its standard input, for values that must not appear in argv. */
   public String run(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
     return runUntil(tool, command, input, within(tool, limit));
@@ -129,7 +130,9 @@ public final class ToolRunner {
     }
   }
 
-  /** The same beside the job that runs, for a program that changes no file and ends by itself. */
+  /**
+   * Runs a program concurrently with the current job. It must change no files and exit on its own.
+   */
   public String runBeside(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {
     return finish(tool, start(command, output(tool)), input, within(tool, limit));
@@ -141,7 +144,7 @@ public final class ToolRunner {
       try (var stdin = process.getOutputStream()) {
         stdin.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException closedEarly) {
-        // It ended before reading everything: its exit code and output say why.
+        // The program exited before reading all input. Its exit code and output explain why.
       }
       ending.await(process);
     } catch (InterruptedException interrupted) {
@@ -171,16 +174,14 @@ public final class ToolRunner {
     return layout.run().resolve("helper-" + tool.name() + ".log");
   }
 
-  /**
-   * In front of a command: become the user that runs PostgreSQL, in its container if it has one.
-   */
+  /** Returns the prefix that runs a command as PostgreSQL's user, in its container if any. */
   private List<String> asOsUser(Path directory) throws IOException {
     return container.isPresent()
         ? container.get().running().entering(directory)
         : account.commandPrefix();
   }
 
-  /** The same for the server, which does not outlive its guard (H3). */
+  /** Returns the command prefix for the server itself, which must not outlive its guard (H3). */
   public List<String> asServer() throws IOException {
     List<String> words =
         new ArrayList<>(container.isPresent() ? container.get().running().joining() : List.of());
@@ -191,14 +192,14 @@ public final class ToolRunner {
     return words;
   }
 
-  /** By which the server knows that user at its unix socket. */
+  /** Returns the name of PostgreSQL's user, as the server sees it on its Unix socket. */
   public String userName() throws IOException {
     return container.isPresent()
         ? container.get().running().userName()
         : user.map(Login::name).orElseGet(() -> System.getProperty("user.name"));
   }
 
-  /** Of every program that runs as that user. */
+  /** Returns the environment of every program that runs as PostgreSQL's user. */
   public Map<String, String> environment() throws IOException {
     return ProgramEnvironment.of(
         container.isPresent() ? container.get().running().environment() : System.getenv(), user);

@@ -14,25 +14,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this server apply WAL as late as it was ordered to. The order is a file of settings beside
- * the data directory: it holds for every start, also before a daemon has heard its leader, or a
- * reboot would apply at once what is to wait.
+ * Applies the ordered replay delay to this server. The delay is stored in a settings file beside
+ * the data directory, so it holds for every start, even before the daemon has heard from its
+ * leader. Otherwise a reboot would immediately replay the WAL that should wait.
  *
- * <p>PostgreSQL asks for WAL only when it has applied what it has. So a delayed standby receives
- * nothing from a restart, or a change of the primary, until its delay is over; the primary keeps
- * that WAL by its slot.
+ * <p>PostgreSQL requests WAL only after it has replayed what it has. After a restart or a change of
+ * primary, a delayed standby therefore receives nothing until its delay has passed. The primary
+ * retains that WAL in the standby's replication slot.
  */
 public final class DelayedReplay implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedReplay.class);
 
-  /** Recovery works, or waits for its delay: there is WAL here that it has not applied. */
+  /** Tests whether local WAL remains, so that recovery is replaying or waiting out its delay. */
   private static final String APPLIES =
       "SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'"
           + " AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream'))";
 
   private final ServerContext server;
 
-  /** Empty until a leader has said something: then what is on disk holds. */
+  /** Empty until a leader has sent a delay. Until then, the file on disk applies. */
   private volatile Optional<Duration> wanted = Optional.empty();
 
   private boolean needsReload;
@@ -41,14 +41,15 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     this.server = server;
   }
 
-  /** Whether a standby without a receiver has WAL to apply before it asks for more. */
+  /** Returns whether a standby without a WAL receiver has WAL to replay before it requests more. */
   public static boolean appliesFirst(ServerContext server, SqlSession session) throws JobFailed {
     return RegentSettings.isDelayed(server.layout()) && session.isTrue(APPLIES);
   }
 
   /**
-   * The setting, what the server has, and what was ordered, where only a restart brings that in: a
-   * server that an earlier release started, or that was taken over, heeds no file of Regent for it.
+   * Returns the setting's name, current value and ordered value, if only a restart can apply the
+   * delay. That is the case for a server that an earlier release started or that was taken over,
+   * because it does not take this setting from Regent's file.
    */
   public static List<List<String>> notInForce(ServerContext server, SqlSession session)
       throws JobFailed, IOException {
@@ -67,7 +68,7 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     return text.replaceAll("[^']*'([^']*)'\\s*", "$1");
   }
 
-  /** Returns at once. */
+  /** Sets the delay in the background. Never blocks. */
   public void order(Duration delay) {
     if (!wanted.equals(Optional.of(delay))) {
       wanted = Optional.of(delay);
@@ -75,7 +76,7 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     }
   }
 
-  /** Where the server does not answer now, {@link #run} does it later. */
+  /** Applies the delay. If the server does not answer now, {@link #run} applies it later. */
   private void bringIn() {
     try {
       if (!write()) {
@@ -99,7 +100,7 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     }
   }
 
-  /** Whether the server is to read it. */
+  /** Writes or deletes the delay file, and returns whether the server must reload. */
   private synchronized boolean write() throws IOException {
     Optional<Duration> delay = wanted;
     if (delay.filter(Duration::isPositive).isPresent()) {

@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The five settings that must not be lower in recovery than they were on the primary that wrote the
- * WAL, or the server refuses to start. Since every start is in recovery (H1), the values of
- * pg_control are a floor; one that the user set lower is raised, with a warning. So is what
- * replication itself needs.
+ * Enforces the five settings that must not be lower in recovery than on the primary that wrote the
+ * WAL, or the server refuses to start. Since every start begins in recovery (H1), the values in
+ * pg_control are a minimum. A lower value is raised, with a warning. The same applies to the
+ * settings that replication itself needs.
  */
 public record RecoveryMinimums(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryMinimums.class);
@@ -42,13 +42,16 @@ public record RecoveryMinimums(ServerContext server) {
           "max_prepared_transactions",
           "max_locks_per_transaction");
 
-  /** pg_controldata cuts long names. */
+  /** The abbreviations that pg_controldata prints for long names. */
   private static final Map<String, String> LABELS =
       Map.of(
           "max_prepared_transactions", "max_prepared_xacts",
           "max_locks_per_transaction", "max_locks_per_xact");
 
-  /** The settings to raise, and to what; the configuration files have to be written before. */
+  /**
+   * Returns the settings that must be raised, with their new values. The configuration files must
+   * have been written already.
+   */
   public Map<String, String> raised() throws JobFailed, IOException {
     Map<String, Integer> floors = ofWal();
     floors.put("max_replication_slots", slotsOnDisk());
@@ -76,7 +79,7 @@ public record RecoveryMinimums(ServerContext server) {
     return raised;
   }
 
-  /** A server with more than it may have does not start. */
+  /** Counts the replication slots. A server with more than max_replication_slots does not start. */
   private int slotsOnDisk() throws IOException {
     Path slots = server.layout().data().resolve("pg_replslot");
     return server.files().list(slots).size();
@@ -88,7 +91,7 @@ public record RecoveryMinimums(ServerContext server) {
     return server.files().exists(file) ? (int) (server.files().size(file) / ORIGIN_BYTES) : 0;
   }
 
-  /** What the primary had when it wrote the WAL that was replayed last. */
+  /** Returns the values that the primary had when it wrote the last replayed WAL. */
   private Map<String, Integer> ofWal() throws JobFailed, IOException {
     ControlFile control = ControlFile.read(server);
     Map<String, Integer> floors = new TreeMap<>();
@@ -100,11 +103,11 @@ public record RecoveryMinimums(ServerContext server) {
   }
 
   /**
-   * The primary was started with a higher value than this standby: replay has paused for good
-   * (until 13 the server ends by itself). Stopped, it is started again with enough. Until then it
-   * could not be promoted either.
+   * Stops this standby if replay has paused because the primary was started with a higher value.
+   * Such a standby can neither continue nor be promoted, and its next start raises the value.
+   * PostgreSQL 13 and older exit by themselves instead of pausing.
    *
-   * @return whether it was stopped
+   * @return whether the server was told to stop
    */
   public boolean stopIfTooLow(SqlSession session) throws JobFailed, IOException {
     if (!session.isTrue(IS_PAUSED)) {

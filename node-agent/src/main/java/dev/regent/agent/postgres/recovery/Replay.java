@@ -12,21 +12,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** What a server in recovery has left to replay, and whether it gets on. */
+/** Measures and awaits the replay of the WAL that a server in recovery has received. */
 public record Replay(ServerContext server) {
   private static final Waits.Pace PACE =
       new Waits.Pace(Duration.ofMillis(5), Duration.ofSeconds(10));
   private static final String STARTUP =
       "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'";
 
-  /** The same on a server that may have clients: none come back to hold it up. */
+  /**
+   * Closes the server to clients, so that none can reconnect and block replay, and then calls
+   * {@link #finish}.
+   */
   public void alone() throws JobFailed, IOException {
     server.requireRecovery();
     server.close();
     finish();
   }
 
-  /** Replays all that was received, however long that takes while it gets on. */
+  /** Waits until all received WAL is replayed, for as long as replay makes progress. */
   public void finish() throws JobFailed, IOException {
     server.sql().run("SELECT pg_wal_replay_resume()");
     if (!server.waits().whileAdvancing(this::isFinished, this::done, PACE)) {
@@ -50,7 +53,7 @@ public record Replay(ServerContext server) {
     return finished;
   }
 
-  /** Bytes of whole records that are here and not replayed yet; never negative. */
+  /** Returns the bytes of complete records that have been received but not replayed. */
   public long left() throws JobFailed, IOException {
     List<String> row =
         server
@@ -63,16 +66,19 @@ public record Replay(ServerContext server) {
         : 0;
   }
 
-  /** Progress: what is replayed, and the work in it, since one record may take long. */
+  /**
+   * Returns a measure of progress. It adds the startup process's work to the replay position,
+   * because a single record may take long.
+   */
   public long done() throws JobFailed {
     return server.lsn("pg_last_wal_replay_lsn()").value()
         + server.processes().recoveryWork().orElse(0L);
   }
 
   /**
-   * Recovery that waits for a reader sleeps up to 1 s before it looks whether the reader is gone. A
-   * signal to read its settings again ends the sleep, and does nothing else. One that works gets
-   * none: it would read its settings all the time.
+   * Wakes the startup process. While it waits for a conflicting query, it sleeps for up to 1 s
+   * before it checks again, and SIGHUP ends that sleep harmlessly. A busy startup process is not
+   * signaled, because it would keep reloading its configuration.
    */
   private void wake() throws JobFailed {
     server.sql().rows(STARTUP).stream()

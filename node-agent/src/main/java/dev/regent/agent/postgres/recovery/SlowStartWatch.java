@@ -13,20 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells people what the log of a PostgreSQL says that has been starting for long: nobody can ask it
- * by SQL, and it may wait for something that never comes.
+ * Shows the last log line of a server that has been starting for a long time. Such a server cannot
+ * be queried with SQL, and it may be waiting for something that never comes.
  */
 public final class SlowStartWatch {
   private static final Logger LOG = LoggerFactory.getLogger(SlowStartWatch.class);
 
-  /** An ordinary recovery is shorter. */
+  /** An ordinary recovery takes less than this. */
   private static final Duration LONG = Duration.ofSeconds(20);
 
   private static final Duration PACE = Duration.ofSeconds(10);
 
   private static final int TAIL_BYTES = 8192;
 
-  /** Refused logins, and lines that belong to the one before. */
+  /** Matches refused logins, and lines that continue an earlier message. */
   private static final Pattern NEEDLESS =
       Pattern.compile(
           ".*(FATAL: {2}the database system is|DETAIL: |HINT: |STATEMENT: |CONTEXT: ).*|\\s.*|");
@@ -39,7 +39,7 @@ public final class SlowStartWatch {
     this.server = server;
   }
 
-  /** Called with each look. */
+  /** Called after each probe. */
   public void saw(PostgresStatus status) {
     if (status != PostgresStatus.STARTING) {
       if (told.isPresent()) {
@@ -66,7 +66,7 @@ public final class SlowStartWatch {
     }
   }
 
-  /** The last line that says something of the start. */
+  /** Returns the last line that is informative about the start. */
   static String lastOf(List<String> lines) {
     return lines.reversed().stream()
         .filter(line -> !NEEDLESS.matcher(line).matches())

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the server, always in recovery (H1), always through the guard.
+ * Starts the server, always in recovery (H1) and always through the guard.
  *
- * <p><b>Failure modes.</b> {@code died-at-start} with the end of the log; {@code processes-left}
- * while any process of the directory lives, since a new postmaster would be refused. Recovery may
- * take as long as it gets on.
+ * <p><b>Failure modes.</b> {@code died-at-start} includes the end of the log. {@code
+ * processes-left} is reported while any process of the directory is alive, since a new postmaster
+ * would refuse to start. Recovery has no time limit as long as it makes progress.
  */
 public record Starter(ServerContext server, DataDirectory directory, SyncControl sync, int major) {
   private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
@@ -44,15 +44,19 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   private static final int LOG_TAIL_BYTES = 1500;
 
   /**
-   * The startup process waits for more WAL, so it replayed all that is here. In 13 to 18 it does so
-   * under one of these two names, and never before pg_wal (and the archive) had nothing more.
+   * Tests whether the startup process has replayed all local WAL and asked for more. In PostgreSQL
+   * 13 to 18 it waits under one of these two events, and only after pg_wal and the archive are
+   * exhausted.
    */
   public static final String EXHAUSTED =
       "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'"
           + " AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream'))"
           + " OR pg_last_wal_receive_lsn() IS NOT NULL";
 
-  /** Starts following nothing, or confirms that it runs, and waits for its exact end of WAL. */
+  /**
+   * Starts the server without an upstream unless it is running, and waits until its exact end of
+   * WAL is known.
+   */
   public void startAlone() throws JobFailed, IOException {
     if (!directory.isWhole()) {
       throw JobFailed.retry(
@@ -64,7 +68,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     start(Optional.empty());
     server.requireRecovery();
     if (RegentSettings.isDelayed(server.layout())) {
-      // It is no candidate, and may be at it for days.
+      // A delayed standby is not a candidate for promotion, and its replay may take days.
       return;
     }
     Replay replay = new Replay(server);
@@ -87,7 +91,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     launch(Optional.empty());
   }
 
-  /** Starts unless it runs, and returns when it answers. */
+  /** Starts the server unless it is running, and returns once it answers. */
   public void start(Optional<Upstream> upstream) throws JobFailed, IOException {
     directory.requireOurs();
     new RecoveryTarget(server).requireNone();
@@ -127,11 +131,12 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   }
 
   /**
-   * After a power loss the process that a lock file names may be anybody's, and PostgreSQL refuses
-   * to start for as long as that one lives; a server that was taken over and whose parent has not
-   * noticed its end counts as living too. A file whose process is gone it replaces itself. Called
-   * when no process of the directory is left. Nor can one come before the guard's: while such a
-   * file is there no postmaster gets past it, whoever starts it.
+   * Removes stale lock files that PostgreSQL would not replace by itself. After a power loss, the
+   * PID in a lock file may belong to an unrelated process, and PostgreSQL refuses to start while
+   * that process exists. The same happens if a server that was taken over has become a zombie.
+   *
+   * <p>This is called when no process of the directory is left. No other postmaster can start in
+   * the meantime, because the stale file stops it too.
    */
   private void removeLocksOfNobody() throws IOException {
     Layout layout = server.layout();
@@ -185,7 +190,10 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
   }
 
-  /** On a busy machine a program may need seconds until it works in the data directory. */
+  /**
+   * Returns whether the start has failed. On a busy machine, a new process may need seconds to
+   * enter the data directory, so an empty scan alone proves nothing.
+   */
   private boolean isGone(long start, long deaths) {
     boolean reported = server.deaths().get() > deaths && server.waits().passed(start, EXIT_LIMIT);
     return (reported || server.waits().passed(start, SPAWN_LIMIT))

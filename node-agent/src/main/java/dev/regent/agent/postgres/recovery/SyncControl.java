@@ -86,8 +86,8 @@ public final class SyncControl {
   }
 
   /**
-   * A promotion begins. A standby has the blocking rule from its start on, so if the flag is known
-   * to be set, the blocking rule is in force without further proof.
+   * Records that a promotion begins. A standby has the blocking rule from its start, so if the flag
+   * is known to be set, that rule is in force without further proof.
    */
   public synchronized void promotingUnder(SyncRule initial) {
     flagIsSet &= initial.required() > 0;
@@ -139,7 +139,7 @@ public final class SyncControl {
         .toList();
   }
 
-  /** Whether every commit acknowledged under {@code old} is one under {@code rule} too. */
+  /** Returns whether every commit acknowledged under {@code old} also satisfies {@code rule}. */
   static boolean implies(SyncRule old, SyncRule rule) {
     long dropped = old.standbys().stream().filter(node -> !rule.standbys().contains(node)).count();
     return old.isBlocking() || rule.required() + dropped <= old.required();
@@ -193,7 +193,7 @@ public final class SyncControl {
         .equals(ConfigFiles.standbyNames(rule));
   }
 
-  /** Someone used ALTER SYSTEM: postgresql.auto.conf is read last. */
+  /** Resets a value set with ALTER SYSTEM, which wins because postgresql.auto.conf is read last. */
   private void removeOverride(SyncRule rule) throws JobFailed, IOException {
     server.sql().run("ALTER SYSTEM RESET synchronous_standby_names");
     server.reloadProven();
@@ -215,7 +215,10 @@ public final class SyncControl {
     }
   }
 
-  /** A walsender that cannot send is ended: its standby confirms nothing anyway. */
+  /**
+   * Returns whether all streaming WAL senders have sent up to this position. A stuck sender is
+   * terminated after a while, since its standby acknowledges nothing anyway.
+   */
   private boolean allSent(Lsn written, long start) throws JobFailed {
     Sql behind =
         Sql.of("FROM pg_stat_replication WHERE state = 'streaming' AND sent_lsn < ?", written);

@@ -15,8 +15,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Stops receiving WAL, for good (S2): primary_conninfo is empty on disk, no walreceiver runs and
- * none can start; the marker that says so is written last, so that it is a proof.
+ * Stops the receipt of WAL durably (S2). Afterwards primary_conninfo is empty on disk, no WAL
+ * receiver is running, and none can start. The marker file is written last, so that its presence
+ * proves all of this.
  */
 public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   private static final Duration STEP = Duration.ofMillis(2);
@@ -47,7 +48,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().followingNothing());
     if (server.processes().postmaster().isEmpty()) {
-      // Not running: Starter writes no upstream either, so the promise holds.
+      // The server is not running. Starter sets no upstream either, so the promise holds.
       return;
     }
     if (!Versions.reloadsUpstream(server.layout())) {
@@ -61,10 +62,12 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * The startup process stops the receiver when it next waits for WAL. It may not get there, while
-   * a query or a pause holds up replay: then the receiver itself is ended. It may also be about to
-   * start one with the setting that it read before: so it has to be seen asleep, or else none may
-   * be there twice.
+   * Waits until no WAL receiver runs or can start.
+   *
+   * <p>The startup process stops the receiver when it next waits for WAL. If a query or a pause
+   * blocks replay, it may never get there, so the receiver is then terminated directly. The startup
+   * process may also be about to start a receiver with the old setting. The receiver's absence is
+   * therefore checked again, after the startup process was seen asleep or a short wait has passed.
    */
   private void endReceiver() throws JobFailed, IOException {
     long start = server.waits().now();
@@ -74,7 +77,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
           ProblemCode.RECEIVER_LIVES,
           "the WAL receiver did not stop within " + DurationFormat.of(LIMIT));
     }
-    // Asleep, or so long ago that a receiver asked for before would be here.
+    // After this wait, any receiver that was requested earlier has appeared.
     var _ = server.waits().until(this::isAsleep, STEP, CONFIRM);
     if (!server.waits().until(() -> isGone(start), STEP, LIMIT)) {
       throw JobFailed.retry(
@@ -83,8 +86,8 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Between two attempts to get WAL: it has asked for no receiver, and reads the settings, for
-   * which it has its signal, before it asks for the next.
+   * Returns whether the startup process is sleeping between two attempts to get WAL. It then has no
+   * request for a receiver pending, and handles the reload signal before it makes another.
    */
   private boolean isAsleep() throws JobFailed {
     return server

@@ -29,12 +29,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The layers of settings, later ones winning: the data directory's postgresql.conf, Regent's, the
- * whole database's, this node's, the dynamic file, and last postgresql.auto.conf, from which
- * Regent's keys are removed.
+ * Writes the server's configuration files. Later layers override earlier ones, in this order: the
+ * data directory's postgresql.conf, Regent's settings, the cluster-wide settings, this node's
+ * settings, the dynamic file, and postgresql.auto.conf, from which Regent's own settings are
+ * removed.
  */
 public final class ConfigFiles {
-  /** Cannot be a node's name, which begins with a letter: nobody ever confirms (S4). */
+  /** A standby name that never matches, because node names begin with a letter (S4). */
   static final String NOBODY = "\"_regent_nobody\"";
 
   private static final int FIRST_WITH_FAILOVER_SLOTS = 17;
@@ -44,7 +45,7 @@ public final class ConfigFiles {
   private final PostgresFiles files;
   private final HbaFile access;
 
-  /** Unknown for a daemon that just came: it may have died between writing and reloading. */
+  /** Initially true, because the previous daemon may have died between a write and the reload. */
   private boolean needsReload = true;
 
   private volatile boolean isOpening;
@@ -57,7 +58,7 @@ public final class ConfigFiles {
     this.access = new HbaFile(layout, files, addresses);
   }
 
-  /** What changes while the server runs. */
+  /** The settings that change while the server runs. */
   public record Dynamic(String conninfo, String slot, String syncNames) {
     public Dynamic followingNothing() {
       return new Dynamic("", "", syncNames);
@@ -78,7 +79,10 @@ public final class ConfigFiles {
     }
   }
 
-  /** Everything a start needs: follows nothing, closed, acknowledges nothing (S2, R6, S4). */
+  /**
+   * Writes all files for a start. The server begins closed to clients, with the upstream and the
+   * synchronous standbys given in {@code dynamic} (S2, R6, S4).
+   */
   public void writeForStart(int major, Dynamic dynamic) throws IOException {
     RegentSettings.logOverrides(settings, major, userSettings(major));
     writeStandbySlots(major, List.of());
@@ -88,7 +92,10 @@ public final class ConfigFiles {
     removeReservedFromAutoConf();
   }
 
-  /** Returns whether the file was another one, as a server has that an older release started. */
+  /**
+   * Writes the main configuration file and returns whether it changed, as it does for a server that
+   * an older release started.
+   */
   public synchronized boolean writeSettings(int major) throws IOException {
     return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
   }
@@ -124,7 +131,10 @@ public final class ConfigFiles {
     }
   }
 
-  /** A standby's rule: the checkpointer then knows of a rule before any promotion (S4). */
+  /**
+   * Returns the dynamic settings of a standby. In a synchronous mode they include the blocking
+   * rule, so that the checkpointer already knows of a rule before any promotion (S4).
+   */
   public Dynamic following(Optional<Upstream> upstream) {
     SyncRule rule = settings.mode().isSynchronous() ? SyncRule.BLOCK : SyncRule.NONE;
     return new Dynamic(
@@ -157,7 +167,7 @@ public final class ConfigFiles {
     return access;
   }
 
-  /** Whether the running server may have read other files than these. */
+  /** Returns whether the files may have changed since the running server read them. */
   public boolean needsReload() {
     return needsReload;
   }
@@ -206,7 +216,10 @@ public final class ConfigFiles {
     return isOpen() && !isOpening;
   }
 
-  /** The database is for {@code sync_replication_slots} of 17 and later; a receiver needs none. */
+  /**
+   * Returns the {@code primary_conninfo}. The WAL receiver needs no database name, but {@code
+   * sync_replication_slots} in PostgreSQL 17 and later does.
+   */
   private String streaming(Upstream upstream) {
     return "%s dbname=postgres options=%s"
         .formatted(
@@ -230,7 +243,7 @@ public final class ConfigFiles {
         + new ServerTls(settings).conninfo();
   }
 
-  /** Helpers and walreceivers read the passwords from it. */
+  /** Writes the password file that tools and WAL receivers read. */
   void writePassfile() throws IOException {
     RolePasswords secrets = settings.secrets();
     files.writeIfDifferent(
@@ -240,14 +253,17 @@ public final class ConfigFiles {
             + Quote.passfileLine(RolePasswords.REWIND_ROLE, secrets.rewind()));
   }
 
-  /** {@link SettingsCheck} names those that are left out, or have no effect. */
+  /**
+   * Returns this node's settings without those that Regent owns. {@link SettingsCheck} reports the
+   * ones that are omitted or have no effect.
+   */
   private Map<String, String> userSettings(int major) {
     Map<String, String> used = RemovedSettings.translated(settings.extraSettings(), major);
     used.keySet().removeIf(ServerParameters::isOwned);
     return used;
   }
 
-  /** It is read last. */
+  /** Removes Regent's own settings from postgresql.auto.conf, which would override them. */
   private void removeReservedFromAutoConf() throws IOException {
     Path auto = layout.data().resolve("postgresql.auto.conf");
     if (!files.isRegularFile(auto)) {
@@ -268,7 +284,7 @@ public final class ConfigFiles {
     return text.isEmpty() ? Stream.empty() : Stream.of(text.split("\n"));
   }
 
-  /** The settings in a file that Regent wrote; none when it is missing. */
+  /** Returns the settings in a file that Regent wrote, or none if the file is missing. */
   public static SortedMap<String, String> written(PostgresFiles files, Path file)
       throws IOException {
     SortedMap<String, String> values = new TreeMap<>();
@@ -295,7 +311,7 @@ public final class ConfigFiles {
     if (rule.required() == 0) {
       return "";
     }
-    // Quoted: a node may be called "first" or "any", or have a "-" in its name.
+    // The names are quoted, because a node may be called "first" or "any", or contain a "-".
     String names =
         rule.standbys().stream()
             .map(node -> Quote.name(node.name()))

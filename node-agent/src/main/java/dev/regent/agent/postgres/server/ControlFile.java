@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** global/pg_control of a stopped server, through pg_controldata, which knows its version. */
+/**
+ * The contents of a stopped server's global/pg_control. They are read with pg_controldata, which
+ * knows the format of its version.
+ */
 public record ControlFile(
     String state,
     TimelineId timeline,
@@ -90,7 +93,9 @@ public record ControlFile(
     return bytes.order(ByteOrder.nativeOrder());
   }
 
-  /** The system identifier: the first eight bytes of pg_control in every version. */
+  /**
+   * Returns the system identifier, which is the first eight bytes of pg_control in every version.
+   */
   public static Optional<SystemId> systemIdOf(PostgresFiles files, Path directory) {
     try {
       return Optional.of(

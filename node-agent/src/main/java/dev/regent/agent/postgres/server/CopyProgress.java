@@ -10,11 +10,16 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/** How the copy gets on that is being made, for {@code status}; any thread may ask. */
+/**
+ * Tracks the progress of a running copy for {@code regent status}. It may be read from any thread.
+ */
 public final class CopyProgress {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** Counting many files takes from the disk that is written to: it rests that much longer. */
+  /**
+   * Counting files competes with the copy for the disk, so each count is followed by a pause this
+   * many times as long.
+   */
   private static final int REST = 20;
 
   private final PostgresFiles files;
@@ -24,13 +29,13 @@ public final class CopyProgress {
     this.files = files;
   }
 
-  /** Ends with the copy, whatever became of it. */
+  /** A running measurement. It must be closed when the copy ends, whatever the outcome. */
   public interface Counting extends AutoCloseable {
     @Override
     void close();
   }
 
-  /** Counts from now on what comes into {@code places}, of {@code total} bytes. */
+  /** Starts measuring how many of {@code total} bytes have arrived in {@code places}. */
   public Counting of(List<Path> places, long total) {
     return of(() -> places.stream().mapToLong(this::size).sum(), total);
   }
@@ -66,7 +71,7 @@ public final class CopyProgress {
     return current.map(AtomicReference::get);
   }
 
-  /** Files that go meanwhile count nothing. */
+  /** Returns the size of a directory, or zero if it cannot be read, as when files vanish. */
   private long size(Path directory) {
     try {
       return files.sizeOfTree(directory);

@@ -23,9 +23,12 @@ public final class FastShutdown {
   private FastShutdown() {}
 
   /**
-   * Stops the server fast; returns whether no process was left within the bound. PostgreSQL waits,
-   * up to authentication_timeout, for clients that connected too late, or when there were too many,
-   * and say nothing; it sends their processes no signal. Once all is on disk they get theirs here.
+   * Performs a fast shutdown, and returns whether all processes exited within the bound.
+   *
+   * <p>PostgreSQL does not signal the processes of clients that connected too late, or when the
+   * server was full. If such a client stays silent, the shutdown waits for up to
+   * authentication_timeout. This method therefore terminates those processes once everything is on
+   * disk.
    */
   public static boolean stop(ServerContext server, Duration bound) throws JobFailed, IOException {
     server.sessions().dropWorking();

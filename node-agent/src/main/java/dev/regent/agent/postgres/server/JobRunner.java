@@ -14,18 +14,18 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * What every engine does around its jobs: one at a time, and a result for each expected failure.
- * {@link Job.Kill} does not wait for a job that runs: fencing never does.
+ * Runs an engine's jobs one at a time, and turns each expected failure into a result. {@link
+ * Job.Kill} does not wait for the running job, because fencing must never wait.
  */
 public final class JobRunner {
   private final ReentrantLock oneJob = new ReentrantLock();
 
-  /** A job as an engine does it. */
+  /** An engine's implementation of its jobs. */
   public interface Work {
     JobResult carryOut(Job job) throws JobFailed, IOException;
   }
 
-  /** Work that has nothing to tell. */
+  /** A piece of work that returns no result. */
   public interface Step {
     void run() throws JobFailed, IOException;
   }

@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mends Regent's roles when PostgreSQL refuses the agent itself: as the operating system's user
- * that runs PostgreSQL, by the unix socket. Only for that moment a rule admits this user, who could
- * do anything to the data directory anyway, under the role of the same name and nobody else.
+ * Repairs Regent's roles when PostgreSQL refuses the agent's own login. It connects over the Unix
+ * socket as the operating system user that runs PostgreSQL. A temporary rule admits only this user,
+ * and only as the role of the same name. That user has full control of the data directory anyway.
  *
- * <p><b>Failure modes.</b> On a standby nothing can be mended: its roles come from the primary.
- * What keeps it from mending is a warning, and it is tried again.
+ * <p><b>Failure modes.</b> Nothing can be repaired on a standby, whose roles come from the primary.
+ * A failed repair raises a warning and is retried.
  */
 public final class LoginRepair {
   private static final Logger LOG = LoggerFactory.getLogger(LoginRepair.class);
@@ -49,8 +49,8 @@ public final class LoginRepair {
   }
 
   /**
-   * Whether a server that lives does not let the agent in, or not as a superuser; then that is
-   * mended, on a thread of its own.
+   * Returns whether a failure means that the server refuses the agent's login or its superuser
+   * privileges. If so, a repair starts on a separate thread.
    */
   public synchronized boolean isRefusal(JobFailed how) {
     boolean refused =
@@ -91,7 +91,10 @@ public final class LoginRepair {
     }
   }
 
-  /** Says so for a while: whoever changed a password wants to know why it is not in force. */
+  /**
+   * Raises a temporary warning, so that an operator who changed a password learns why the change
+   * was reverted.
+   */
   public synchronized void reportRepair() {
     mended = Optional.of(server.waits().now());
     LOG.warn("roles={} were changed in the database, and have been restored", RolePasswords.ROLES);
@@ -113,7 +116,10 @@ public final class LoginRepair {
     }
   }
 
-  /** Gives what keeps the agent's from being mended; the others are {@link RolesCheck}'s. */
+  /**
+   * Repairs the agent's own role, or returns why it cannot. {@link RolesCheck} repairs the other
+   * roles.
+   */
   private Optional<String> repair() throws IOException, JobFailed {
     String user = server.helpers().userName();
     HbaFile.Offer rule = server.config().access().admitOwner(user);

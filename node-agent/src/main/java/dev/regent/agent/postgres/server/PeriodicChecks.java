@@ -37,7 +37,7 @@ public final class PeriodicChecks implements AutoCloseable {
   private final HeldSession session;
   private final AtomicBoolean running = new AtomicBoolean();
 
-  /** No virtual thread: name servers and disks may keep it for long. */
+  /** A platform thread, because name resolution and disk I/O may block it for a long time. */
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("checks").factory());
 
@@ -120,7 +120,9 @@ public final class PeriodicChecks implements AutoCloseable {
     }
   }
 
-  /** Lets the round that may run end: a file that it offers to the server is to be taken back. */
+  /**
+   * Waits for a running round, which may have to take back a file that it offered to the server.
+   */
   @Override
   public void close() {
     thread.shutdown();

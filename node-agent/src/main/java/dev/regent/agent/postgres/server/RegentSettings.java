@@ -21,8 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings that Regent sets (docs/internals/postgres.md), as the text of the configuration
- * file.
+ * Builds the configuration file with the settings that Regent manages (docs/internals/postgres.md).
  */
 public final class RegentSettings {
   public static final String APPLY_DELAY = "recovery_min_apply_delay";
@@ -43,18 +42,18 @@ public final class RegentSettings {
   private static final String SOCKETS = "unix_socket_directories";
   private static final String LISTENS = "listen_addresses";
 
-  /** Regent's own, made of what its configuration says. */
+  /** The settings that Regent owns, but derives from values in the node's configuration. */
   public static final Set<String> CONFIGURED = Set.of(LISTENS, SOCKETS);
 
-  /** The longest path of a unix socket, less {@code /.s.PGSQL.65535}. */
+  /** The longest path of a Unix socket, minus the length of {@code /.s.PGSQL.65535}. */
   private static final int SOCKET_DIRECTORY_MAX = 92;
 
   private RegentSettings() {}
 
   /**
-   * Arguments of every postgres that is started in the data directory. They win over files and
-   * ALTER SYSTEM: among them is what has one value always, such as that a recovery, which every
-   * start is, ends only by a promotion through the guard (H1).
+   * Returns the arguments of every postgres command on the data directory. They override the files
+   * and ALTER SYSTEM, so they carry the settings with fixed values. Some of these ensure that
+   * recovery, in which every start begins, ends only with a promotion through the guard (H1).
    */
   public static List<String> arguments(Layout layout) {
     List<String> arguments = new ArrayList<>(List.of("-D", layout.data().toString()));
@@ -65,9 +64,9 @@ public final class RegentSettings {
   }
 
   /**
-   * The configuration file.
+   * Returns the text of the configuration file.
    *
-   * @param shared the file of the whole database's settings, which those of this node override
+   * @param shared the file with the cluster-wide settings, which this node's settings override
    */
   public static String text(
       PostgresSettings settings, int major, Map<String, String> user, Path shared)
@@ -102,14 +101,17 @@ public final class RegentSettings {
     }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, APPLY_DELAY, "0");
-    // Of a file that is missing every process would log a line at every reload.
+    // If the file were missing, every process would log a line about it at every reload.
     if (isDelayed(layout)) {
       text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
     }
     return text.toString();
   }
 
-  /** For a start, not for each time that the text is compared. */
+  /**
+   * Logs the settings that override Regent's. It is separate from {@link #text}, so that it runs
+   * only at a start.
+   */
   static void logOverrides(PostgresSettings settings, int major, Map<String, String> user)
       throws IOException {
     own(settings, major).keySet().stream()
@@ -141,7 +143,7 @@ public final class RegentSettings {
     own.put("cluster_name", settings.node().name());
   }
 
-  /** Regent's own, and those that a person wants beside it. */
+  /** Returns Regent's socket directory, unless its path is too long, and the operator's. */
   private static String sockets(PostgresSettings settings, String run) {
     String others = settings.extraSettings().getOrDefault(SOCKETS, "");
     String own = run.length() > SOCKET_DIRECTORY_MAX ? "" : run;
@@ -162,16 +164,17 @@ public final class RegentSettings {
     }
   }
 
-  /** After so long without a word the other end of a replication is given up. */
+  /** Returns the time of silence after which a replication connection is closed. */
   private static Duration replicationTimeout(PostgresSettings settings) {
     Duration twice = settings.leaseTtl().multipliedBy(2);
     return twice.compareTo(SHORTEST_REPLICATION_TIMEOUT) < 0 ? SHORTEST_REPLICATION_TIMEOUT : twice;
   }
 
   /**
-   * What a standby asks of its walsender, for their connection alone: there a cut link or a frozen
-   * standby is to be noticed soon. A client or a backup that does not read for a while is no fault,
-   * and {@code tcp_user_timeout} would end it all the same.
+   * Returns the options that a standby sets for its WAL sender, so that a broken link or a frozen
+   * standby is noticed quickly. They apply to that connection only, because {@code
+   * tcp_user_timeout} would also disconnect a healthy client or backup that stops reading for a
+   * while.
    */
   public static String ofWalSender(PostgresSettings settings) {
     return "-c tcp_user_timeout=%d -c wal_sender_timeout=%d %s"
@@ -180,8 +183,8 @@ public final class RegentSettings {
   }
 
   /**
-   * WAL may have a volume of its own; before there is any it will lie in the data directory. Zero
-   * where the system does not tell.
+   * Returns the size of the WAL's volume, or zero if it is unknown. Until pg_wal exists, the data
+   * directory's volume is assumed.
    */
   private static long walVolumeMegabytes(Layout layout) throws IOException {
     Path wal = layout.files().exists(layout.wal()) ? layout.wal() : layout.data();
@@ -196,7 +199,7 @@ public final class RegentSettings {
     return Quote.setting(path.toString());
   }
 
-  /** Whether the server of this layout applies late. */
+  /** Returns whether this server is a delayed standby. */
   public static boolean isDelayed(Layout layout) {
     return layout.files().exists(layout.delay());
   }

@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS of this node's server, and of its connections to those of the other data nodes.
+ * The TLS settings of this node's server, and of its connections to the other data nodes.
  *
- * <p><b>Guarantees.</b> No date counts. The files lie outside the data directory, which copies
- * replace.
+ * <p><b>Guarantees.</b> The certificates do not depend on the date. The files lie outside the data
+ * directory, because a new copy replaces that directory.
  */
 public record ServerTls(PostgresSettings settings) {
-  /** Where the parameters of {@link #conninfo} are in a connection string. */
+  /** Matches the parameters of {@link #conninfo} in a connection string. */
   public static final String IN_CONNINFO = " (ssl[a-z]+|channel_binding)='(\\\\.|[^'\\\\])*'";
 
   private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
@@ -46,7 +46,7 @@ public record ServerTls(PostgresSettings settings) {
     return settings.runDirectory().resolve(name).toString();
   }
 
-  /** Gives PostgreSQL's user its key and the authority's certificate. */
+  /** Writes the server's key and certificate, and the authority's certificate, for PostgreSQL. */
   void writeFiles(PostgresFiles files) throws IOException {
     if (settings.security().isEmpty()) {
       return;
@@ -65,7 +65,7 @@ public record ServerTls(PostgresSettings settings) {
     }
   }
 
-  /** Settings that every other one overrides. */
+  /** Returns the TLS settings of the lowest precedence, which any other setting overrides. */
   public Map<String, String> defaults() {
     return mode() == PostgresTls.OFF || usual().stream().anyMatch(settings.files()::exists)
         ? Map.of()
@@ -79,13 +79,14 @@ public record ServerTls(PostgresSettings settings) {
         : Map.of();
   }
 
-  /** Where PostgreSQL looks by default. */
+  /** Returns PostgreSQL's default paths for the certificate and the key. */
   private List<Path> usual() {
     return Stream.of("server.crt", "server.key").map(settings.dataDirectory()::resolve).toList();
   }
 
   /**
-   * Leaves the certificate with a server that goes on without Regent; gives its settings for that.
+   * Installs the certificate for a server that continues without Regent, and returns the settings
+   * that enable it.
    */
   public Map<String, String> handBack(PostgresFiles files) throws IOException {
     Optional<String> kept =
@@ -101,7 +102,10 @@ public record ServerTls(PostgresSettings settings) {
     return Map.of("ssl", "on");
   }
 
-  /** Settings that nothing overrides: with another certificate no standby would stream. */
+  /**
+   * Returns the settings that nothing may override, because under verify-full no standby could
+   * stream from a server with another certificate.
+   */
   public Map<String, String> fixed() {
     return mode() == PostgresTls.VERIFY_FULL ? serving() : Map.of();
   }
@@ -111,7 +115,10 @@ public record ServerTls(PostgresSettings settings) {
         Map.of("ssl", "on", "ssl_cert_file", file(OWN), "ssl_key_file", file(OWN)));
   }
 
-  /** For libpq. Files that are not there keep it from those in its user's home. */
+  /**
+   * Returns the TLS parameters for libpq. Unused ones name a missing file, so that libpq does not
+   * fall back to the files in its user's home directory.
+   */
   String conninfo() {
     Map<String, String> all = new TreeMap<>(connection("channel_binding", file(AUTHORITY)));
     if (!all.isEmpty()) {
@@ -140,9 +147,12 @@ public record ServerTls(PostgresSettings settings) {
     };
   }
 
-  /** Brings it to a server that ran before, and takes back what ALTER SYSTEM did against it. */
+  /**
+   * Returns the check that applies the TLS settings to a running server, and reverts conflicting
+   * changes made with ALTER SYSTEM.
+   */
   public PeriodicChecks.Check check(ServerContext server) {
-    // The files may be new, and a server reads them at a reload only.
+    // The first run always reloads, because the files may be new.
     AtomicBoolean isFirst = new AtomicBoolean(true);
     return session -> {
       if (mode() != PostgresTls.OFF) {
@@ -178,8 +188,8 @@ public record ServerTls(PostgresSettings settings) {
   }
 
   /**
-   * A standby that streams since another mode connects anew. Only while no job runs: a cut stays
-   * (S2).
+   * Reconnects a standby whose connection string dates from another TLS mode. It must run only
+   * while no job does, so that it cannot undo a cut (S2).
    */
   public void renewStream(ServerContext server) throws JobFailed, IOException {
     ConfigFiles.Dynamic now = server.config().dynamic();

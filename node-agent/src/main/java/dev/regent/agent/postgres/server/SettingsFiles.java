@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** All that a server reads as settings, as one text: the same text gives the same settings. */
+/** Concatenates all configuration files that a server reads. Equal texts imply equal settings. */
 public final class SettingsFiles {
-  /** PostgreSQL's own limit. */
+  /** PostgreSQL's own limit on nested includes. */
   private static final int MOST_NESTED = 10;
 
-  /** Only names that need no unquoting. */
+  /** Matches only includes whose file names contain no escapes. */
   private static final Pattern INCLUDE =
       Pattern.compile("(?i)include(_if_exists|_dir)?\\s*=?\\s*'([^'\\\\]+)'\\s*(#.*)?");
 
@@ -36,8 +36,8 @@ public final class SettingsFiles {
   }
 
   /**
-   * But for what {@link ConfigFiles.Dynamic} holds. Empty when a file cannot be read, or an include
-   * is written in a way that is not followed here.
+   * Returns the text of all files except the one for {@link ConfigFiles.Dynamic}. The result is
+   * empty if a file cannot be read, or an include has a form that this class cannot follow.
    */
   static Optional<String> text(Layout layout) {
     SettingsFiles all = new SettingsFiles(layout);
@@ -46,7 +46,7 @@ public final class SettingsFiles {
           all.add(layout.config(), 0) && all.add(layout.data().resolve("postgresql.auto.conf"), 0);
       return whole ? Optional.of(all.text.toString()) : Optional.empty();
     } catch (IOException unreadable) {
-      // PostgreSQL is asked then, and says what is wrong.
+      // The caller then asks PostgreSQL, which reports what is wrong.
       return Optional.empty();
     }
   }

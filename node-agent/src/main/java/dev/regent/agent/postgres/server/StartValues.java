@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What settings a server would have that starts now. PostgreSQL tells one for each process that is
- * asked, and a start needs eight: so its answers are kept while no file of settings changes.
+ * The values that settings would have if the server started now. Each value costs one run of
+ * postgres, and a start needs eight, so the answers are cached until a configuration file changes.
  */
 public final class StartValues {
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -21,12 +21,12 @@ public final class StartValues {
   private Optional<String> answeredFor = Optional.empty();
 
   /**
-   * In the setting's own unit.
+   * Returns a setting's value in its own unit.
    *
-   * @throws JobFailed {@code setting-failed} with PostgreSQL's words, when a file is invalid
+   * @throws JobFailed {@code setting-failed} with PostgreSQL's message, if a file is invalid
    */
   synchronized String of(ServerContext server, String setting) throws JobFailed, IOException {
-    // A container has files that are not seen from here.
+    // A container may have files that are invisible from here, so nothing is cached for it.
     Optional<String> files =
         server.settings().container().isPresent()
             ? Optional.empty()
@@ -51,7 +51,10 @@ public final class StartValues {
     return valueIn(server.helpers().runBeside(Tool.SETTING, command, "", LIMIT));
   }
 
-  /** Of {@code postgres -C}: the last line, which may be empty. Warnings may come before it. */
+  /**
+   * Returns the value from the output of {@code postgres -C}. It is the last line, which may be
+   * empty, and warnings may precede it.
+   */
   public static String valueIn(String output) {
     return output.lines().toList().getLast().strip();
   }

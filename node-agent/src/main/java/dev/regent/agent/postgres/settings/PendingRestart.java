@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Tells of settings that were changed and wait for a restart of the server. */
+/** Warns about changed settings that take effect only after a restart. */
 public record PendingRestart(ServerContext server) implements PeriodicChecks.Check {
   private static final String CHANGED =
       "SELECT name, current_setting(name), coalesce((SELECT f.setting FROM pg_file_settings f"

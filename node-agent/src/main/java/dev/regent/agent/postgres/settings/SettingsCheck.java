@@ -22,14 +22,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names what breaks a promise, or would keep the server from starting, among the settings of this
- * node's configuration, of ALTER SYSTEM, of files that somebody edited, and of roles and databases.
+ * Warns about settings that break one of Regent's guarantees, or would keep the server from
+ * starting. It checks this node's configuration, ALTER SYSTEM, edited files, and the settings of
+ * roles and databases.
  */
 public final class SettingsCheck implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsCheck.class);
   private static final int MOST_NAMES = 40;
 
-  /** PostgreSQL's word for a line that waits for a restart. */
+  /** PostgreSQL's error text for a setting that needs a restart. */
   private static final String LATER = "setting could not be applied";
 
   private static final String STARTED_BEFORE =
@@ -89,7 +90,10 @@ public final class SettingsCheck implements PeriodicChecks.Check {
     return others.isEmpty() ? few : few + ": " + String.join(", ", others);
   }
 
-  /** Another one has files of its own, in which nothing is Regent's to take away. */
+  /**
+   * Returns whether Regent started the server. Otherwise the server uses the operator's own files,
+   * from which Regent must remove nothing.
+   */
   private boolean isStartedByRegent(SqlSession session) throws JobFailed {
     return session
         .value("SELECT current_setting('config_file')")
@@ -104,7 +108,10 @@ public final class SettingsCheck implements PeriodicChecks.Check {
     return ServerParameters.finding(name, value, place, server.peers().dataNodes());
   }
 
-  /** The last line for a setting counts; those of Regent's own files are no person's. */
+  /**
+   * Checks the configuration files. Only the last line for each setting counts, and Regent's own
+   * files are exempt.
+   */
   private List<String> inFiles(SqlSession session) throws JobFailed {
     Map<String, List<String>> last = new TreeMap<>();
     List<String> found = new ArrayList<>();
@@ -143,8 +150,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * The files of the run directory come after all others but that of ALTER SYSTEM, so a line that
-   * counts in place of Regent's own is there.
+   * Resets a setting that Regent owns. Only postgresql.auto.conf is read after the files in the run
+   * directory, so an override must have come from ALTER SYSTEM.
    */
   private static void takeAway(SqlSession session, String name) throws JobFailed {
     if (ServerParameters.isOwned(name)) {
@@ -153,7 +160,7 @@ public final class SettingsCheck implements PeriodicChecks.Check {
     }
   }
 
-  /** These are in no file. */
+  /** Checks the settings made with ALTER ROLE and ALTER DATABASE, which are not in any file. */
   private List<String> ofRolesAndDatabases(SqlSession session) throws JobFailed {
     List<String> found = new ArrayList<>();
     for (List<String> row :

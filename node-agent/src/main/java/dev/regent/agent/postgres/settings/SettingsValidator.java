@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Has this node's PostgreSQL judge settings that are not in force, by its own programs and views
- * (M14, M16). Nothing that the server reads changes. Only new libraries and access rules need a
- * server that runs, so a setting that keeps it from starting can be taken back.
+ * Validates proposed settings with the binaries and views of this node's PostgreSQL (M14, M16). The
+ * settings in force do not change. Only new libraries and {@code pg_hba.conf} rules need a running
+ * server, so a setting that keeps the server from starting can still be reverted.
  */
 public record SettingsValidator(ServerContext server, HbaReloader rules) {
   private static final List<String> LIBRARIES =
       List.of("shared_preload_libraries", "session_preload_libraries", "local_preload_libraries");
 
-  /** One sentence for each thing that is wrong. */
+  /** Returns one sentence for each problem. */
   public List<String> problems(ServerSettings settings) {
     try {
       ServerSettings now = SharedSettings.written(server.layout());
@@ -49,7 +49,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
     }
   }
 
-  /** Set, or reset. */
+  /** Returns the names of the settings that are added, changed or reset. */
   private static Set<String> changed(ServerSettings now, ServerSettings next) {
     return Stream.of(now, next)
         .flatMap(one -> one.parameters().keySet().stream())
@@ -62,7 +62,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
     Set<String> here = new HashSet<>(changed);
     here.removeAll(server.settings().extraSettings().keySet());
     try {
-      // An invalid value or an unknown name keeps the program from saying any value.
+      // postgres prints no value at all if any value is invalid or any name unknown.
       var _ = trial.value("port");
       List<String> problems = new ArrayList<>(new StartRequirements(trial, here).problems());
       for (String name : RecoveryMinimums.SETTINGS) {
@@ -76,7 +76,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
     }
   }
 
-  /** PostgreSQL's own words, without what leads to this file and to its log. */
+  /** Extracts PostgreSQL's messages, without their log prefixes and the trial file's name. */
   public static String reason(String output) {
     return output
         .lines()
@@ -87,7 +87,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
         .orElse(output);
   }
 
-  /** M15: every start is a recovery, which refuses less than there was. */
+  /** Refuses a lower value, because every start begins in recovery, which would reject it (M15). */
   private Optional<String> lowers(String name, long next) {
     try (SqlSession session = server.sessions().beside()) {
       String now = session.value("SELECT setting FROM pg_settings WHERE name = ?", name);
@@ -98,12 +98,15 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
                   .formatted(name, now))
           : Optional.empty();
     } catch (JobFailed down) {
-      // Its next start raises what is too low.
+      // The server's next start raises any value that is too low.
       return Optional.empty();
     }
   }
 
-  /** Without one of them the server would not start, or refuse every login. */
+  /**
+   * Returns the preload libraries that are not installed. Without one of them, the server would
+   * fail to start or refuse every login.
+   */
   private List<String> missingLibraries(ServerSettings settings, Set<String> changed)
       throws JobFailed {
     List<String> missing = new ArrayList<>();

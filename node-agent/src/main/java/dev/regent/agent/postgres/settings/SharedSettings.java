@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the whole database's settings to this node's server (M14): they come into force at once,
- * and stay there when the directory is replaced by a copy that has older ones.
+ * Applies the cluster-wide settings to this node's server (M14). They take effect immediately, and
+ * are applied again if the data directory is replaced by a copy with older ones.
  */
 public final class SharedSettings implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
@@ -56,7 +56,10 @@ public final class SharedSettings implements PeriodicChecks.Check {
     return signed;
   }
 
-  /** Why the server is not even shown these: judging them loads what they name. */
+  /**
+   * Returns the reasons to refuse settings before PostgreSQL validates them, since validation loads
+   * the files that they name.
+   */
   public List<String> refusals(ServerSettings settings) {
     if (signed.filter(one -> !one.isSigned(settings)).isPresent()) {
       return List.of("they are not signed by this node's authority.pem");
@@ -71,7 +74,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
         .toList();
   }
 
-  /** Returns at once. */
+  /** Applies the settings in the background. Never blocks. */
   public void use(ServerSettings settings) {
     if (!wanted.equals(Optional.of(settings))) {
       wanted = Optional.of(settings);
@@ -79,7 +82,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
     }
   }
 
-  /** Where the server does not answer now, {@link #run} does it later. */
+  /** Applies the settings. If the server does not answer now, {@link #run} applies them later. */
   private void bringIn() {
     try {
       write();
@@ -142,7 +145,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
             .writeIfDifferent(layout.sharedSettings(), text(known(settings, Versions.of(layout))));
     needsReload |= server.config().writeSettings(Versions.of(layout));
     if (writeRules(settings.accessRules())) {
-      // Every data node has judged them before they were agreed on.
+      // Every data node validated these rules before they were committed.
       server.config().access().keep(server.config().access().written());
       needsReload |= server.config().access().refresh();
     }
@@ -168,7 +171,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
         settings.accessRules());
   }
 
-  /** Those in a data directory. */
+  /** Reads the cluster-wide settings that are stored in a data directory. */
   public static ServerSettings written(Layout layout) throws IOException {
     if (layout.files().read(layout.owner()).isEmpty()) {
       throw new IOException("it has no copy of the database yet");

@@ -31,11 +31,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL's settings run programs and let people in, and whoever leads sends them, a witness
- * too. So they count only as a data node signed them, and never older ones than this node had.
+ * Signs and verifies the cluster-wide settings. PostgreSQL's settings can run programs and admit
+ * clients, and they are sent by the leader, which may be a witness. A node therefore accepts only
+ * settings that a data node has signed, and never older ones than it already has.
  *
- * <p>The newest are kept outside the data directory, which a copy could take back in time.
- * Thread-safe.
+ * <p>The newest settings are stored outside the data directory, because a new copy could bring
+ * older ones. This class is thread-safe.
  */
 public final class SignedSettings {
 
@@ -45,7 +46,9 @@ public final class SignedSettings {
   private final ServerSecurity security;
   private final Layout layout;
 
-  /** Not static: an open node calls {@link #setAside} while it starts, and needs none. */
+  /**
+   * Not static, because an unsecured node calls {@link #setAside} at startup and needs no mapper.
+   */
   private final ObjectMapper mapper = new ObjectMapper();
 
   SignedSettings(DatabaseName database, ServerSecurity security, Layout layout) {
@@ -54,7 +57,10 @@ public final class SignedSettings {
     this.layout = layout;
   }
 
-  /** Without an authority settings change unsigned, so what was kept must not count again later. */
+  /**
+   * Retires the stored settings. Without an authority, settings change unsigned, so the stored ones
+   * must not take effect again later.
+   */
   public static void setAside(Path state) throws IOException {
     try (DirectoryStream<Path> kept = Files.newDirectoryStream(state, FILE + "*.json")) {
       for (Path file : kept) {
@@ -63,14 +69,14 @@ public final class SignedSettings {
     }
   }
 
-  /** What is signed, and kept; {@code rules} has one text or none. */
+  /** The content that is signed and stored. {@code rules} has at most one element. */
   record Content(
       String database, long number, SortedMap<String, String> parameters, List<String> rules) {
     ServerSettings settings() {
       return new ServerSettings(Revision.NONE, parameters, rules.stream().findFirst());
     }
 
-    /** Each part after its length, so that no two have the same text. */
+    /** Prefixes each part with its length, so that different contents never give the same text. */
     String signedText() {
       Stream<String> head =
           Stream.of("regent-settings-1", database, "" + number, "" + rules.size());
@@ -103,7 +109,7 @@ public final class SignedSettings {
         settings.accessRules().stream().toList());
   }
 
-  /** Whether a data node signed them, if only for a trial. */
+  /** Returns whether a data node has signed the settings, even if only for a dry run. */
   boolean isSigned(ServerSettings settings) {
     return settings
         .signature()
@@ -114,7 +120,10 @@ public final class SignedSettings {
         .isPresent();
   }
 
-  /** What counts here: {@code told}, which is kept then, or what counted before. */
+  /**
+   * Stores and returns {@code told} if it is signed and newer. Otherwise returns the stored
+   * settings.
+   */
   synchronized Optional<ServerSettings> admit(Optional<ServerSettings> told) throws IOException {
     return newest(told).map(Content::settings);
   }
@@ -153,11 +162,11 @@ public final class SignedSettings {
   }
 
   /**
-   * Signs what an administrator's change makes of the settings that count here: never of a ledger's
-   * word alone.
+   * Applies an administrator's change to the settings in force on this node, and signs the result.
+   * Unsigned settings from the ledger are never used as the basis.
    *
-   * @param now sets the number apart from that of an order which was refused; empty for a dry run
-   * @throws IOException when this node does not know what counts
+   * @param now makes the number differ from that of an earlier, refused order; empty for a dry run
+   * @throws IOException if this node does not know which settings are in force
    */
   public synchronized Command.Signed sign(
       Command.OfSettings change, ServerSettings ledger, Optional<Instant> now) throws IOException {

@@ -15,10 +15,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds valid values with which a server does not start (M14): PostgreSQL itself looks at them only
- * then.
+ * Finds values that pass validation but keep a server from starting, because PostgreSQL checks them
+ * only at startup (M14).
  *
- * @param changed the settings that get another value on this node; only these are judged
+ * @param changed the settings whose values change on this node; only these are checked
  */
 record StartRequirements(TrialSettings trial, Set<String> changed) {
   private static final long BLOCK_BYTES = 8192;
@@ -28,7 +28,7 @@ record StartRequirements(TrialSettings trial, Set<String> changed) {
   private static final List<String> TLS_FILES =
       List.of("ssl_cert_file", "ssl_key_file", "ssl_ca_file", "ssl_crl_file", "ssl_dh_params_file");
 
-  /** One sentence for each thing that is wrong. */
+  /** Returns one sentence for each problem. */
   List<String> problems() throws JobFailed, IOException {
     List<String> problems = new ArrayList<>();
     if (changes("superuser_reserved_connections", "reserved_connections")) {

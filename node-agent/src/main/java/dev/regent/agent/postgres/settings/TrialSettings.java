@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Settings in files that no server reads, and the values that a start would make of them. */
+/**
+ * Proposed settings in files that no server reads, and the values that they would give at a start.
+ */
 record TrialSettings(ServerContext server, Path config) {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -27,9 +29,9 @@ record TrialSettings(ServerContext server, Path config) {
   }
 
   /**
-   * In the setting's own unit.
+   * Returns a setting's value in its own unit.
    *
-   * @throws JobFailed with PostgreSQL's words, when any name or value of the files is invalid
+   * @throws JobFailed with PostgreSQL's message, if any name or value in the files is invalid
    */
   String value(String name) throws JobFailed, IOException {
     List<String> command = new ArrayList<>(List.of(server.settings().program("postgres")));
@@ -42,7 +44,7 @@ record TrialSettings(ServerContext server, Path config) {
     return Long.parseLong(value(name));
   }
 
-  /** The output of a program that runs as the server would. */
+  /** Runs a program as the server's user, and returns its output. */
   String run(List<String> command) throws JobFailed, IOException {
     return server.helpers().runBeside(Tool.TRIAL, command, "", LIMIT);
   }

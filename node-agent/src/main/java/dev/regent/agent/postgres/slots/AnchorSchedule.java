@@ -36,7 +36,7 @@ final class AnchorSchedule {
   private Optional<Long> advancedAt = Optional.empty();
   private Duration rest = Duration.ZERO;
 
-  /** The primary's position a round ago: slots made since then begin after it. */
+  /** The primary's position in the previous round. Slots created since then begin after it. */
   private Lsn before = Lsn.ZERO;
 
   private Optional<Long> markedAt = Optional.empty();
@@ -112,7 +112,10 @@ final class AnchorSchedule {
     }
   }
 
-  /** Not past what a consumer still needs, nor where a slot may begin that is not known yet. */
+  /**
+   * Returns how far an anchor may advance: not past any logical slot's position, and not past
+   * {@code before}, after which a slot that is still unknown may begin.
+   */
   static Lsn target(Lsn before, List<UserSlot> slots) {
     Lsn least = before;
     for (UserSlot slot : slots) {

@@ -53,12 +53,12 @@ public record LogicalAnchor(ServerContext server) {
     return server.layout().data().resolve("pg_replslot").resolve(of(server.settings().node()));
   }
 
-  /** Of a server that writes what decoding needs. */
+  /** Returns whether the server's {@code wal_level} allows logical decoding. */
   static boolean isPossible(SqlSession session) throws JobFailed {
     return session.value("SELECT current_setting('wal_level')").equals("logical");
   }
 
-  /** Where it is, if there is one that still has its WAL. */
+  /** Returns the position of a node's anchor, if it exists and has not lost its WAL. */
   static Optional<Lsn> position(SqlSession session, NodeId node) throws JobFailed {
     return session
         .rows(
@@ -241,7 +241,10 @@ public record LogicalAnchor(ServerContext server) {
         .parseHex(session.value("SELECT encode(pg_read_binary_file(?), 'hex')", file));
   }
 
-  /** With it a server does not start that is told to write less than logical decoding needs. */
+  /**
+   * Removes the anchors if {@code wal_level} is below logical, because the server would refuse to
+   * start with them.
+   */
   public void removeUnlessPossible() throws JobFailed, IOException {
     Path slots = server.layout().data().resolve("pg_replslot");
     List<Path> ours =

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the users' replication slots follow the primary.
+ * Makes the users' replication slots follow the primary.
  *
  * <p>A standby keeps notes on the primary's slots, a copy of each physical slot, and the {@link
  * LogicalAnchor} for the logical ones. {@link SlotTakeover} uses these at a promotion. A demoted
@@ -39,7 +39,7 @@ public final class SlotFailover {
   private static final Duration INTERVAL_WITH_LOGICAL = Duration.ofSeconds(2);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
-  /** A new primary has that long to make the slots of the old one. */
+  /** The time that a new primary has to recreate the old primary's slots. */
   private static final Duration GRACE = Duration.ofSeconds(60);
 
   /** A standby warns when it has been unable to follow the primary's slots for this long. */
@@ -64,7 +64,7 @@ public final class SlotFailover {
   private Optional<Long> begun = Optional.empty();
   private boolean lastRecovery;
 
-  /** Since when this node is a standby, if it was the primary before. */
+  /** When this node became a standby, if it was the primary before. */
   private Optional<Long> demoted = Optional.empty();
 
   private Optional<Long> standbySince = Optional.empty();
@@ -84,7 +84,7 @@ public final class SlotFailover {
     this.toPrimary = new HeldSession(server.sessions());
   }
 
-  /** Called with each look. */
+  /** Called after each probe. */
   void runIfDue(boolean inRecovery) {
     Duration interval = hasLogical ? INTERVAL_WITH_LOGICAL : INTERVAL;
     boolean due =
@@ -258,7 +258,10 @@ public final class SlotFailover {
     return LogicalAnchor.coversAll(there) ? SlotNotes.Seen.STANDBY : SlotNotes.Seen.UNREADY;
   }
 
-  /** No walsender moves it while this standby streams from another one. */
+  /**
+   * Advances this node's slot on the primary, since no WAL sender does so while this standby
+   * streams from another standby.
+   */
   private void advanceOwn(SqlSession own, SqlSession there) throws JobFailed {
     String received = own.value("SELECT pg_last_wal_receive_lsn()");
     if (!received.isEmpty()) {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public record SlotNotes(
     Seen as, List<UserSlot> slots, List<String> invalidated, List<String> inDoubt) {
-  /** What the node was when it noted them. */
+  /** The node's role when it wrote the notes. */
   public enum Seen {
     PRIMARY,
     STANDBY,

@@ -15,9 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One physical slot per peer on every data node. A standby's are advanced to its own replay
- * position now and then, so that they hold WAL back for a failover but not for ever; a primary's
- * are advanced by its walsenders. A slot that lost its WAL is made anew: its peer must rebuild.
+ * Maintains one physical replication slot per peer on every data node.
+ *
+ * <p>A standby periodically advances its slots to its own replay position, so that they retain WAL
+ * for a failover, but not forever. On a primary, the WAL senders advance them. A slot that has lost
+ * its WAL is recreated, and its peer must be reinitialized.
  */
 public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
@@ -64,7 +66,9 @@ public final class Slots {
     }
   }
 
-  /** M9: what is kept for a node that left would fill the disk. */
+  /**
+   * Drops the slots of nodes that have left the cluster, which would otherwise fill the disk (M9).
+   */
   private void dropFormer(SqlSession session) {
     String own = LogicalAnchor.of(server.settings().node());
     List<String> wanted =
@@ -121,7 +125,10 @@ public final class Slots {
         slot);
   }
 
-  /** On a primary, for a standby that has all before {@code reached} and no walsender there. */
+  /**
+   * Advances an inactive slot on the primary, for a standby that has received all WAL before {@code
+   * reached} from another server.
+   */
   static void advance(SqlSession primary, String slot, Lsn reached) throws JobFailed {
     primary.run(
         "SELECT pg_replication_slot_advance(slot_name, least(?, pg_current_wal_flush_lsn()))"

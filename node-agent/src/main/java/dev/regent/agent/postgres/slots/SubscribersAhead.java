@@ -13,11 +13,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds subscribers that got more from the old primary than the new one has.
+ * Finds subscribers that received more from the old primary than the new primary has.
  *
- * <p>A primary sends changes to subscribers before its standbys have them. If it fails then, such a
- * subscriber has changes that the database lost, and goes on from a position where the new primary
- * has others, which it never gets. It says that position when it first connects.
+ * <p>A primary can send changes to subscribers before its standbys have them. If it then fails,
+ * such a subscriber has changes that the database lost. It also resumes at a later position, and so
+ * misses the changes that the new primary wrote before that position. The subscriber reveals this
+ * position when it first connects.
  */
 final class SubscribersAhead {
 
@@ -41,7 +42,8 @@ final class SubscribersAhead {
   }
 
   /**
-   * Called on the primary. A slot that is made again, as the warning says, is no more looked at.
+   * Checks the watched slots on the primary. A slot that is dropped to be recreated, as the warning
+   * advises, is forgotten.
    */
   void look(SqlSession own, List<UserSlot> here) throws JobFailed, IOException {
     watched.removeIf(name -> !UserSlot.isIn(here, name));

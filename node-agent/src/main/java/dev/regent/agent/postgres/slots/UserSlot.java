@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 public record UserSlot(
     String name, String plugin, Lsn position, String database, boolean failover) {
-  /** Regent's own begin like this. */
+  /** Matches the names of Regent's own slots. */
   static final String OURS = "^(regent|regentlogical)_";
 
   /** The slots of an online upgrade, which stay on one node, begin like this. */

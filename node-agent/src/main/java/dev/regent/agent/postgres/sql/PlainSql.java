@@ -17,13 +17,13 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks a server that knows nothing of Regent, as its operating system's user would: by psql and its
- * unix socket.
+ * Queries a server that Regent does not manage, with psql over the Unix socket, as the operating
+ * system user that runs the server.
  *
- * @param programs where the psql of the server's version is
- * @param prefix in front of psql: becomes the user that runs PostgreSQL
+ * @param programs the directory with the psql of the server's version
+ * @param prefix the command prefix that switches to the user that runs PostgreSQL
  * @param socket the directory of the socket
- * @param role a superuser of the database
+ * @param role a superuser role
  */
 public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
   private static final long LIMIT_SECONDS = 30;
@@ -44,9 +44,9 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
           + " SET synchronous_commit = local; SET lc_messages = 'C';\n";
 
   /**
-   * The rows of one statement, null as an empty text.
+   * Runs one statement and returns its rows. NULL becomes an empty string.
    *
-   * @throws IOException with psql's words
+   * @throws IOException with psql's error message
    */
   public List<List<String>> rows(@CompileTimeConstant String template, Object... values)
       throws IOException {
@@ -67,7 +67,7 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
         .toList();
   }
 
-  /** Statements in one transaction; what they print is dropped. */
+  /** Runs statements in one transaction, and discards their output. */
   public void run(List<Sql> statements) throws IOException {
     run(
         Sql.of("BEGIN;\n?;\nCOMMIT", Sql.join(";\n", statements)),
@@ -109,7 +109,7 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
       try (var stdin = psql.getOutputStream()) {
         stdin.write(input.getBytes(StandardCharsets.UTF_8));
       } catch (IOException endedBefore) {
-        // Its exit code and its words say why.
+        // psql has already exited. Its exit code and output explain why.
       }
       String output = RawText.decode(psql.getInputStream().readAllBytes());
       if (!psql.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || psql.exitValue() != 0) {
@@ -127,7 +127,7 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
     }
   }
 
-  /** In front of a command: become that user, where the caller is root. */
+  /** Returns the command prefix that switches to this user, if the caller is root. */
   public static List<String> as(String osUser) throws IOException {
     return Account.named(osUser).detachedPrefix();
   }

@@ -27,8 +27,8 @@ import org.postgresql.core.BaseConnection;
  * configuration files can hold bytes that are invalid in any one encoding. Such bytes are read as
  * {@link #UNREADABLE}.
  *
- * <p><b>Failure modes.</b> After a missed deadline or a lost connection the session is broken and
- * every further call throws; {@link Sessions} opens another one.
+ * <p><b>Failure modes.</b> After a missed deadline or a lost connection, the session is broken and
+ * every further call throws. {@link Sessions} then opens a new one.
  */
 public final class SqlSession implements AutoCloseable {
   /** The deadline of an ordinary answer; a server that misses it is unresponsive. */
@@ -56,7 +56,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /** The deadline of each answer from now on. */
+  /** Sets the deadline for all later answers. */
   public SqlSession answerWithin(Duration deadline) throws JobFailed {
     try {
       connection.setNetworkTimeout(Runnable::run, (int) deadline.toMillis());
@@ -66,7 +66,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /** The rows of a query, or of a replication command. */
+  /** Returns the rows of a query or a replication command. */
   public List<List<String>> rows(@CompileTimeConstant String template, Object... values)
       throws JobFailed {
     return rows(Sql.of(template, values));
@@ -90,7 +90,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /** The only row of a query. */
+  /** Returns the only row of a query, and fails if there is not exactly one. */
   public List<String> row(@CompileTimeConstant String template, Object... values) throws JobFailed {
     Sql sql = Sql.of(template, values);
     List<List<String>> rows = rows(sql);
@@ -121,7 +121,7 @@ public final class SqlSession implements AutoCloseable {
     return known;
   }
 
-  /** The first column of the only row of a query. */
+  /** Returns the first column of the only row of a query. */
   public String value(@CompileTimeConstant String template, Object... values) throws JobFailed {
     return row(template, values).getFirst();
   }
@@ -187,7 +187,10 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /** Asks the server: the end of an idle session shows no sooner. */
+  /**
+   * Tests the connection with a query, since that is the only way to notice that an idle session
+   * has ended.
+   */
   public boolean answers() {
     try {
       return isTrue("SELECT true");

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What PostgreSQL's archiver still has to do: it archives each file of pg_wal that has a {@code
- * .ready} beside it in {@code archive_status}, histories first and lower numbers first, and calls
- * that {@code .done} afterwards. It expects that others change these files too.
+ * The queue of PostgreSQL's archiver. The archiver takes each file in pg_wal that has a {@code
+ * .ready} marker in {@code archive_status}, history files first and then in ascending order. It
+ * then renames the marker to {@code .done}. It tolerates other processes changing the markers.
  *
  * <p>Source: pgarch.c, xlogarchive.c; the same in 13 to 18.
  */
@@ -16,7 +16,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
   private static final String READY = ".ready";
   private static final String DONE = ".done";
 
-  /** Has a file archived, unless the archiver knows it. */
+  /** Queues a file for archiving, unless it is already queued or archived. */
   public void offer(String file) throws IOException {
     if (!isKnown(file)) {
       // The server may offer it at the same moment.
@@ -24,7 +24,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     }
   }
 
-  /** Has a file archived that counts as archived. */
+  /** Queues a file for archiving, even if it is marked as archived. */
   public void offerAgain(String file) throws IOException {
     if (files.exists(of(file, DONE))) {
       files.rename(of(file, DONE), of(file, READY));
@@ -33,12 +33,12 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     }
   }
 
-  /** The archiver does not try this file any more, and it does not count as archived. */
+  /** Removes a file from the queue without marking it as archived. */
   public void withdraw(String file) throws IOException {
     files.deleteUnsynced(of(file, READY));
   }
 
-  /** Counts as archived from now on. */
+  /** Marks a file as archived. */
   public void settle(String file) throws IOException {
     offer(file);
     files.rename(of(file, READY), of(file, DONE));
@@ -63,7 +63,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     return files.exists(of(file, READY));
   }
 
-  /** Looks twice for the end state, since the archiver may rename in between. */
+  /** Checks for {@code .done} twice, since the archiver may rename the marker in between. */
   boolean isKnown(String file) {
     return files.exists(of(file, DONE)) || isWaiting(file) || files.exists(of(file, DONE));
   }
@@ -87,7 +87,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
         .toList();
   }
 
-  /** How many files wait; {@code enough} when there are more. */
+  /** Counts the queued files, up to {@code enough}. */
   public long waiting(long enough) throws IOException {
     return files.list(directory()).stream()
         .filter(entry -> entry.toString().endsWith(READY))

@@ -10,25 +10,26 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Where the last whole record of received WAL ends.
+ * Finds the end of the last complete record in the received WAL.
  *
- * <p>WAL streams in chunks that end with a page, not with a record. What a standby has of a record
- * that was cut off is never replayed, is no part of a newer timeline, and holds nothing that was
- * acknowledged: a position that counted it would never be reached by replay, would look diverged,
- * and would beat that of a standby with the same records.
+ * <p>A chunk of streamed WAL can end at a page boundary in the middle of a record. Such a partial
+ * record is never replayed, is not part of a newer timeline, and holds no acknowledged commit. If a
+ * standby's position included it, replay would never reach that position, the standby would appear
+ * diverged, and it would outrank another standby with the same complete records.
  *
- * <p>Pages tell how much of an earlier record they go on with, and records how long they are, so
- * that one page or two are read, however much is not replayed yet.
+ * <p>A page header gives the remaining length of a continued record, and each record gives its own
+ * length. Usually only one or two pages are therefore read, however much WAL awaits replay.
  *
  * <p>Source: src/include/access/xlog_internal.h, xlogrecord.h, in 13 to 19.
  *
- * @param timeline that of the segments with the received WAL
+ * @param timeline the timeline of the segments that hold the received WAL
  */
 record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
 
   /**
-   * The end of the last record that ends at or before {@code received}, in the form in which
-   * PostgreSQL tells the end of what it replayed; {@code received} where the WAL here does not say.
+   * Returns the end of the last record that ends at or before {@code received}, in the form in
+   * which PostgreSQL reports its replay position. Returns {@code received} itself if the local WAL
+   * does not show the answer.
    */
   Lsn endBefore(Lsn received) throws IOException {
     long limit = received.value();
@@ -40,7 +41,7 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
       }
       long end = page.lastEndBefore(limit);
       if (end == start && page.overwrites()) {
-        // The page before began a record that was given up: this one is written over its rest.
+        // The previous page began an abandoned record, whose remainder this page overwrites.
         limit = start;
       } else if (end >= start) {
         return new Lsn(end);
@@ -49,7 +50,7 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
     return received;
   }
 
-  /** Blank where the file is missing or ends. */
+  /** Reads a page. Bytes that the file lacks, or all of a missing file, are zero. */
   private Page read(long start) throws IOException {
     Path segment = wal.directory().resolve(wal.segmentName(timeline, new Lsn(start)));
     ByteBuffer bytes = ByteBuffer.allocate(WalFiles.PAGE).order(ByteOrder.nativeOrder());
@@ -73,7 +74,7 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
     /** Each page begins with a number that grows with PostgreSQL's version. */
     private static final int MAGIC_OF_18 = 0xD118;
 
-    /** Not blank, and not left of the segment's former use. */
+    /** Returns whether the page is neither blank nor left over from a recycled segment. */
     boolean isInPlace() {
       return bytes.getLong(ADDRESS) == start;
     }
@@ -83,7 +84,10 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
       return (bytes.getShort(INFO) & (isAfter18 ? OVERWRITES : OVERWRITES_UNTIL_18)) != 0;
     }
 
-    /** Below the page's start when all of it belongs to a record that ends beyond the limit. */
+    /**
+     * Returns the last record boundary up to the limit, or -1 if the page begins with the rest of a
+     * record that ends beyond the limit.
+     */
     long lastEndBefore(long limit) {
       boolean continues = (bytes.getShort(INFO) & CONTINUES) != 0;
       long end = continues ? wal.end(start, unsigned(REST)) : start;
@@ -93,7 +97,7 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
       while (end < Math.min(limit, start + WalFiles.PAGE)) {
         long length = unsigned((int) (wal.dataFrom(end) - start));
         if (length == 0) {
-          // Nothing follows a switch to the next segment, of which all the rest is a part.
+          // A WAL switch record is followed by padding, which counts as part of that record.
           return limit;
         }
         long next = wal.end(end, length);

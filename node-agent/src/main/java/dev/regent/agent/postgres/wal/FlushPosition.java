@@ -11,22 +11,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The position of the last flushed record (S2), which no SQL function of a standby shows.
+ * Determines the position of the last flushed record (S2), which no SQL function shows on a
+ * standby.
  *
- * <p>IDENTIFY_SYSTEM does, on a walsender session: in recovery it answers with the timeline of the
- * last <em>replayed</em> record, and as position the received LSN when the receiver is, or was, on
- * that timeline, the replayed LSN otherwise (walsender.c, GetStandbyFlushRecPtr; the same in 13 to
- * 18). So when its position is past {@code pg_last_wal_receive_lsn()}, it is the answer. When it is
- * not even there, WAL of a newer timeline was received and is not replayed yet: then the newest
- * segment that holds the last received byte tells the receiver's timeline, and that timeline's
- * history file, which the receiver fetched before, tells to whom the record belongs. What was
- * received may end inside a record, which does not count ({@link CompleteRecords}).
+ * <p>IDENTIFY_SYSTEM on a replication connection shows it in most cases. In recovery, it returns
+ * the timeline of the last <em>replayed</em> record. Its position is the received LSN if the
+ * receiver is or was on that timeline, and otherwise the replayed LSN (walsender.c,
+ * GetStandbyFlushRecPtr; the same in 13 to 18).
  *
- * <p>Not usable: pg_control_checkpoint and pg_control_recovery lag behind, and pg_walfile_name
- * refuses in recovery.
+ * <p>If that position is past {@code pg_last_wal_receive_lsn()}, it is the answer. If it is lower,
+ * WAL of a newer timeline has been received but not replayed. The newest segment that holds the
+ * last received byte then gives the receiver's timeline. That timeline's history file, which the
+ * receiver has already fetched, shows which timeline the record belongs to. The received WAL may
+ * end with a partial record, which does not count ({@link CompleteRecords}).
+ *
+ * <p>The alternatives do not work: pg_control_checkpoint and pg_control_recovery lag behind, and
+ * pg_walfile_name cannot be called in recovery.
  */
 public record FlushPosition(Layout layout) {
-  /** What IDENTIFY_SYSTEM says. */
+  /** The result of IDENTIFY_SYSTEM. */
   public record Identity(String systemId, TimelineId timeline, Lsn position) {}
 
   public static Identity identify(SqlSession session) throws JobFailed {
@@ -35,13 +38,13 @@ public record FlushPosition(Layout layout) {
         row.get(0), new TimelineId(Integer.parseInt(row.get(1))), Lsn.parse(row.get(2)));
   }
 
-  /** The end of the last whole record of a server in recovery: on disk, replayed or not. */
+  /** Returns the end of the last complete record on a standby's disk, replayed or not. */
   public WalPosition look(SqlSession session) throws JobFailed, IOException {
     String received = session.value("SELECT pg_last_wal_receive_lsn()");
     return resolve(session, received.isEmpty() ? Lsn.ZERO : Lsn.parse(received));
   }
 
-  /** The same when the received LSN is known already; it was read before this. */
+  /** Like {@link #look}, for a caller that has already read the received LSN. */
   public WalPosition resolve(SqlSession session, Lsn received) throws JobFailed, IOException {
     Identity identity = identify(session);
     if (!received.isAtLeast(identity.position())) {
@@ -56,13 +59,13 @@ public record FlushPosition(Layout layout) {
     return new WalPosition(history(receiver).ownerOf(end), end);
   }
 
-  /** The end of the last whole record of what was received on a timeline that is known. */
+  /** Returns the end of the last complete record received on a known timeline. */
   public Lsn wholeEnd(SqlSession session, WalPosition received) throws JobFailed, IOException {
     WalFiles wal = new WalFiles(layout.wal(), segmentBytes(session));
     return new CompleteRecords(layout.files(), wal, received.timeline()).endBefore(received.lsn());
   }
 
-  /** The history of a timeline as the local pg_wal has it; timeline 1 has none. */
+  /** Reads a timeline's history from the local pg_wal. Timeline 1 has no ancestors. */
   public TimelineHistory history(TimelineId timeline) throws IOException {
     Optional<String> text =
         layout.files().read(layout.wal().resolve(TimelineHistory.fileName(timeline)));

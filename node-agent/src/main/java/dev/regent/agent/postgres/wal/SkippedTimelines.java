@@ -15,14 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The numbers in pg_wal that no promotion here took: their history files are empty ({@link
- * ReservedTimelines}).
+ * Manages the empty history files in pg_wal, which stand for timeline numbers that a promotion
+ * skipped ({@link ReservedTimelines}).
  *
- * <p>Those below a full history belong into the archive. One may be there already, from a node that
- * took the number and died before anybody heard of it, and most archives refuse a second file of a
- * name: then the archiver would try this one for ever, and archive nothing else. So a refused one
- * steps aside. When something else was archived meanwhile, the archive works, and it gets a second
- * try; refused again, it is there.
+ * <p>The files below a real history file must be archived. The archive may already have such a
+ * name, from a node that used the number and died before the others learned of it. Most archives
+ * refuse a second file with the same name, so the archiver would retry forever and archive nothing
+ * else.
+ *
+ * <p>A refused file is therefore withdrawn from the queue. Once another file has been archived,
+ * which proves that the archive works, it gets a second attempt. If it is refused again, it is
+ * assumed to be in the archive.
  */
 public final class SkippedTimelines {
   private static final Logger LOG = LoggerFactory.getLogger(SkippedTimelines.class);
@@ -31,7 +34,7 @@ public final class SkippedTimelines {
   private final PostgresFiles files;
   private final ArchiveStatus archive;
 
-  /** By name, how many files had been archived when it stepped aside. */
+  /** The withdrawn files, each with the archiver's count of archived files at that time. */
   private final Map<String, Long> aside = new HashMap<>();
 
   private final Set<String> triedAgain = new HashSet<>();
@@ -43,9 +46,9 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Removes those of a promotion that never happened: above every full one. Recovery would choose
-   * the highest as its target and wait for it for ever (measured). Below a full one they stay,
-   * since followers fetch them all.
+   * Removes the empty files above the newest real one, which a promotion that never happened has
+   * left. In a test, recovery chose the highest as its target and waited for it forever. Empty
+   * files below a real one stay, since standbys fetch all of them.
    */
   public void removeUnused() throws IOException {
     for (Path history : histories()) {
@@ -58,7 +61,8 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Has those archived that the archiver does not know, as after a promotion by another release.
+   * Queues the empty files that the archiver does not know, as after a promotion by another
+   * release.
    */
   public void offer() throws IOException {
     boolean isBelowFull = false;
@@ -72,7 +76,10 @@ public final class SkippedTimelines {
     }
   }
 
-  /** Whether the archiver's newest failure is about one of these; it steps aside then. */
+  /**
+   * Returns whether the archiver's last failure concerns an empty history file. If so, that file is
+   * taken off the queue.
+   */
   public boolean isRefused(String file, long archived) throws IOException {
     if (!file.endsWith(TimelineHistory.SUFFIX) || !isEmpty(file)) {
       return false;
@@ -90,7 +97,7 @@ public final class SkippedTimelines {
     return true;
   }
 
-  /** Gives those a second try that were refused by an archive that works. */
+  /** Queues the refused files a second time, once the archive has accepted another file. */
   public void tryAgain(long archived) throws IOException {
     List<String> due =
         aside.entrySet().stream()
@@ -109,7 +116,7 @@ public final class SkippedTimelines {
     return files.exists(path) && files.size(path) == 0;
   }
 
-  /** Highest number first. */
+  /** Returns the history files, highest number first. */
   private List<Path> histories() throws IOException {
     return files.list(layout.wal()).stream()
         .filter(path -> path.getFileName().toString().endsWith(TimelineHistory.SUFFIX))

@@ -13,19 +13,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A timeline and those it descends from, each with the position where the next one left it.
+ * A timeline and its ancestors, each with the position at which its successor forked off.
  *
- * <p>Source: a {@code .history} file has one line per ancestor: timeline, fork, reason.
+ * <p>A {@code .history} file has one line per ancestor, with the timeline, the LSN and a reason.
  *
- * @param forks ancestors, oldest first; the LSN is where the next timeline leaves this one
+ * @param forks the ancestors, oldest first, each with the LSN at which the next timeline begins
  */
 public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
   static final String SUFFIX = ".history";
 
   /**
-   * Reads a history file.
+   * Parses a history file.
    *
-   * @throws IllegalArgumentException when a line is not timeline, LSN, reason
+   * @throws IllegalArgumentException if a line does not begin with a timeline and an LSN
    */
   public static TimelineHistory parse(TimelineId timeline, String text) {
     List<WalPosition> forks = new ArrayList<>();
@@ -82,12 +82,17 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
     return "%08X".formatted(timeline.number()) + SUFFIX;
   }
 
-  /** Where {@link #timeline} leaves its parent: the end of recovery of its promotion. */
+  /**
+   * Returns where {@link #timeline} forks from its parent, which is where its promotion ended
+   * recovery.
+   */
   public Optional<Lsn> begin() {
     return forks.isEmpty() ? Optional.empty() : Optional.of(forks.getLast().lsn());
   }
 
-  /** Where this line leaves {@code ancestor}; empty for the timeline itself and for strangers. */
+  /**
+   * Returns where this history forks from {@code ancestor}, or empty if that is not an ancestor.
+   */
   Optional<Lsn> forkFrom(TimelineId ancestor) {
     return lineage().stream()
         .filter(fork -> fork.timeline().equals(ancestor))
@@ -95,13 +100,16 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
         .findFirst();
   }
 
-  /** Whether a server that ends at {@code end} can follow: every byte of its WAL is ours too. */
+  /**
+   * Returns whether all WAL up to {@code end} is part of this history, so that a server at that
+   * position can follow it.
+   */
   public boolean contains(WalPosition end) {
     return end.timeline().equals(timeline)
         || forkFrom(end.timeline()).filter(fork -> fork.isAtLeast(end.lsn())).isPresent();
   }
 
-  /** The timeline of the record that ends at {@code end} on this line. */
+  /** Returns the timeline of the record that ends at {@code end} in this history. */
   public TimelineId ownerOf(Lsn end) {
     return lineage().stream()
         .filter(fork -> fork.lsn().isAtLeast(end))
@@ -111,8 +119,8 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * Where the line of a server that ends at {@code end} leaves this one: the fork from the newest
-   * timeline that both have, as pg_rewind finds it.
+   * Returns where another history diverges from this one. As in pg_rewind, that is the earlier fork
+   * from the newest timeline that both share.
    */
   public Optional<WalPosition> divergence(TimelineHistory other) {
     Optional<WalPosition> last = Optional.empty();

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The segment files of a pg_wal directory, as far as their layout is the same in all versions.
+ * The segment files of a pg_wal directory. This class relies only on the parts of their format that
+ * are the same in all versions.
  *
  * <p>Source: src/include/access/xlogrecord.h, xlog_internal.h.
  */
@@ -52,7 +53,7 @@ public record WalFiles(Path directory, long segmentBytes) {
     return "%08X%08X%08X".formatted(timeline.number(), segment / perLog, segment % perLog);
   }
 
-  /** The newest timeline of which the segment with the byte before {@code end} is here. */
+  /** Returns the newest timeline that has a local segment with the byte before {@code end}. */
   Optional<TimelineId> newestWithEnd(PostgresFiles files, Lsn end) throws IOException {
     String suffix = segmentName(TimelineId.NONE, new Lsn(end.value() - 1)).substring(8);
     return files.list(directory).stream()
@@ -62,7 +63,7 @@ public record WalFiles(Path directory, long segmentBytes) {
         .max(TimelineId::compareTo);
   }
 
-  /** Segments of a timeline that hold bytes from {@code from} on. */
+  /** Returns the segments of a timeline from the one that holds {@code from} onward. */
   public List<Path> segmentsFrom(PostgresFiles files, TimelineId timeline, Lsn from)
       throws IOException {
     String first = segmentName(timeline, from);
@@ -75,8 +76,8 @@ public record WalFiles(Path directory, long segmentBytes) {
   }
 
   /**
-   * Where the record that starts at {@code start} ends, so that a standby whose flush LSN is at
-   * least the result has all of it. Aligned as PostgreSQL aligns the next record.
+   * Returns the end of the record that begins at {@code start}, aligned as PostgreSQL aligns the
+   * next record. A standby whose flush LSN has reached the result has the whole record.
    */
   public Lsn endOfRecord(PostgresFiles files, TimelineId timeline, Lsn start) throws IOException {
     Path segment = directory.resolve(segmentName(timeline, start));
@@ -91,8 +92,8 @@ public record WalFiles(Path directory, long segmentBytes) {
   }
 
   /**
-   * Where that many bytes of a record end that begin or go on at {@code position}: pages have
-   * headers, and the next record is aligned. At the start of a page they follow its header.
+   * Returns the aligned end of {@code length} bytes of a record that begin at {@code position}.
+   * Page headers are skipped, including one at {@code position} itself.
    */
   long end(long position, long length) {
     long at = dataFrom(position);
@@ -104,7 +105,7 @@ public record WalFiles(Path directory, long segmentBytes) {
     return (at + left + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  /** The position itself, or that after the header where a page starts. */
+  /** Returns the position itself, or the end of the page header if a page begins there. */
   long dataFrom(long position) {
     if (position % PAGE != 0) {
       return position;
