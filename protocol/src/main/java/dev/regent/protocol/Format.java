@@ -76,6 +76,9 @@ public final class Format {
   /** Orders with a data node's signature. */
   public static final int SIGNED_ORDERS = SEVENTEENTH;
 
+  /** A reinitialization in place. */
+  public static final int COPY_IN_PLACE = SEVENTEENTH;
+
   /** The newest format that this release reads. */
   public static final int NEWEST = SEVENTEENTH;
 

@@ -21,6 +21,8 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     RESTART,
     /** Reinitialize the server. The existing data directory is kept aside (D1). */
     COPY,
+    /** Reinitialize the server. The existing data directory is deleted first (D1). */
+    COPY_IN_PLACE,
     /** Reload the server's configuration files. */
     RELOAD,
     /** As the revoked primary of a history that a restore replaces, archive the last WAL (B3). */
@@ -28,6 +30,16 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     /** Set the data directory aside, and put the restored copy in its place (B3). */
     USE_RESTORE,
     /** Put the data directory back that was set aside for a restored copy (B4). */
-    UNDO_RESTORE
+    UNDO_RESTORE;
+
+    /** Returns whether the task reinitializes a standby. */
+    public boolean isCopy() {
+      return this == COPY || this == COPY_IN_PLACE;
+    }
+
+    /** Returns the lowest {@link Format} in which an operator's task can be read (M17). */
+    public int format() {
+      return this == COPY_IN_PLACE ? Format.COPY_IN_PLACE : Format.SETTINGS;
+    }
   }
 }

@@ -138,7 +138,7 @@ public final class Instructions {
               case RELOAD -> true;
               case RESTART ->
                   !state.countsOn(node) || (isNeeded && state.mode() == ProtectionMode.PROTECTION);
-              case COPY -> !state.countsOn(node);
+              case COPY, COPY_IN_PLACE -> !state.countsOn(node);
               case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> false;
             });
   }

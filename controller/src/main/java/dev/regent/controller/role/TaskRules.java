@@ -3,6 +3,7 @@ package dev.regent.controller.role;
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.witness.WitnessView;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
@@ -69,6 +70,7 @@ final class TaskRules {
       case RELOAD -> Optional.empty();
       case RESTART -> restart(view, node, primary);
       case COPY -> copy(view, node, primary);
+      case COPY_IN_PLACE -> repeated(view, node).or(() -> copy(view, node, primary));
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
           refuse(Kind.INVALID, "only a restore orders this task");
     };
@@ -79,7 +81,7 @@ final class TaskRules {
     NodeId source = order.source().orElse(view.serving().holder().node());
     return view.last(source)
         .filter(report -> report.warns(WarningCode.DAMAGED_PAGES))
-        .filter(_ -> order.kind() == NodeTask.Kind.COPY)
+        .filter(_ -> order.kind().isCopy())
         .flatMap(_ ->
             refuse(
                 Kind.UNFIT,
@@ -126,6 +128,18 @@ final class TaskRules {
     return wouldStall(view, node) && !canWitnessStandIn(view)
         ? refuse(Kind.UNFIT, stall(view, node))
         : irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
+  }
+
+  /** A second order would delete the copy that the first one is making. */
+  private static Optional<Verdict> repeated(RoleView view, NodeId node) {
+    return view.state()
+        .member(node)
+        .flatMap(Member::task)
+        .filter(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE)
+        .flatMap(_ ->
+            refuse(
+                Kind.CONFLICT,
+                node + " is being reinitialized in place already; see regent status"));
   }
 
   /** Returns why no copy can take the place of a node's data directory. */

@@ -58,6 +58,9 @@ final class RequiredFormat {
   }
 
   private static int of(Instruction instruction) {
+    if (instruction.task().filter(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE).isPresent()) {
+      return Format.COPY_IN_PLACE;
+    }
     if (instruction.witness().isPresent()) {
       return Format.WITNESS_WAL;
     }

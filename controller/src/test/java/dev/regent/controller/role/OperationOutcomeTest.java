@@ -3,6 +3,7 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.http.view.history.OperationView;
+import dev.regent.protocol.Format;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
@@ -125,6 +126,17 @@ class OperationOutcomeTest extends OperationSteps {
     reports = ViewBuilder.in(Given.primary()).report(standby().taskDone(operation));
     commit(Outcome.proposed(MemberChangeDecision.decide(view()).orElseThrow()));
     expect("done");
+  }
+
+  @Test
+  void aCopyInPlaceReplacesAnOrdinaryOneButNotItself() {
+    Command inPlace = task(Given.B, NodeTask.Kind.COPY_IN_PLACE);
+    begin(task(Given.B, NodeTask.Kind.COPY), "running: copy");
+    give(inPlace);
+    expect("failed: a later command for b has replaced it");
+    assertThat(refusal(inPlace)).contains("in place already");
+    assertThat(inPlace.format()).isEqualTo(Format.COPY_IN_PLACE);
+    assertThat(entry.state().format()).isEqualTo(Format.COPY_IN_PLACE);
   }
 
   @Test

@@ -169,6 +169,7 @@ class OverlapTest extends OperationSteps {
     all.put("restart --node b", task(Given.B, NodeTask.Kind.RESTART));
     all.put("restart --node c", task(Given.C, NodeTask.Kind.RESTART));
     all.put("reinit --node c", task(Given.C, NodeTask.Kind.COPY));
+    all.put("reinit --node c --in-place", task(Given.C, NodeTask.Kind.COPY_IN_PLACE));
     all.put(
         "reload",
         new Command.RunTask(Optional.empty(), NodeTask.Kind.RELOAD, Optional.empty(), BY));

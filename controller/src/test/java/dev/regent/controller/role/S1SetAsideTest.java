@@ -163,6 +163,8 @@ class S1SetAsideTest {
     ViewBuilder view = confirmed().mode(ProtectionMode.PROTECTION).members(A, B, W);
     assertThat(refused(view.build(), Given.maintenance(Given.B))).isEqualTo(Kind.UNFIT);
     assertThat(refused(view.build(), task(Given.B, NodeTask.Kind.COPY))).isEqualTo(Kind.UNFIT);
+    assertThat(refused(view.build(), task(Given.B, NodeTask.Kind.COPY_IN_PLACE)))
+        .isEqualTo(Kind.UNFIT);
     assertThat(accepted(view.build(), task(Given.B, NodeTask.Kind.RESTART)))
         .isInstanceOf(LedgerEvent.TaskOrdered.class);
     DatabaseState restarting = view.members(A, B.with(Optional.of(RESTART)), W).build().state();

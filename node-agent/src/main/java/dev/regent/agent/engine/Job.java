@@ -180,8 +180,15 @@ public sealed interface Job {
    * directory is kept (D1).
    *
    * @param source a standby to copy from instead of the upstream
+   * @param inPlace whether the old data directory is deleted first instead
    */
-  record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) implements Ordered {
+  record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source, boolean inPlace)
+      implements Ordered {
+    /** Keeps the old directory. */
+    public CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) {
+      this(ordered, follow, source, false);
+    }
+
     @Override
     public List<Upstream> sources() {
       return Stream.concat(follow.sources().stream(), source.stream()).toList();

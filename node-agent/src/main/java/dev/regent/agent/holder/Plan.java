@@ -61,37 +61,6 @@ final class Plan {
     return turn.status().isOutOfRecovery() ? Optional.of(new Job.Kill()) : Optional.empty();
   }
 
-  /** Returns the Instruction's one-time task, unless this daemon has already completed it. */
-  private static Optional<NodeTask> task(AgentTurn turn) {
-    return turn.order()
-        .flatMap(Instruction::task)
-        .filter(task -> !turn.taskDone().equals(Optional.of(task.ordered())));
-  }
-
-  private static Optional<Job> taskOfPrimary(AgentTurn turn) {
-    return task(turn)
-        .flatMap(task ->
-            switch (task.kind()) {
-              case RESTART -> Optional.of(new Job.Restart(task.ordered()));
-              case RELOAD -> Optional.of(new Job.Reload(task.ordered()));
-              case COPY, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> Optional.empty();
-            });
-  }
-
-  private static Optional<Job> taskOfStandby(AgentTurn turn, Job.Follow follow) {
-    boolean runs = turn.status() == PostgresStatus.STANDBY;
-    return task(turn)
-        .flatMap(task ->
-            switch (task.kind()) {
-              case RESTART ->
-                  runs ? Optional.of(new Job.Restart(task.ordered())) : Optional.empty();
-              case RELOAD -> runs ? Optional.of(new Job.Reload(task.ordered())) : Optional.empty();
-              case COPY ->
-                  Optional.of(new Job.CopyAnew(task.ordered(), follow, source(turn, task, follow)));
-              case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> Optional.empty();
-            });
-  }
-
   /**
    * Plans without an Instruction. A running server is left to its guard. A stopped one is started
    * in recovery, which is harmless (H1) and reveals the node's position.
@@ -110,12 +79,7 @@ final class Plan {
     };
   }
 
-  /** Returns the standby to copy from, if the task names one. */
-  private static Optional<Job.Upstream> source(AgentTurn turn, NodeTask task, Job.Follow follow) {
-    return task.source().flatMap(node -> standby(turn, node, follow.upstream()));
-  }
-
-  private static Optional<Job.Upstream> standby(AgentTurn turn, NodeId node, Job.Upstream primary) {
+  static Optional<Job.Upstream> standby(AgentTurn turn, NodeId node, Job.Upstream primary) {
     return Optional.of(node)
         .filter(other -> !other.equals(primary.node()))
         .flatMap(other -> turn.setup().database().dataNode(other))
@@ -188,7 +152,7 @@ final class Plan {
     if (!isInForce(turn, serve)) {
       return Optional.of(new Job.ApplySync(turn.obeyed(), serve.rule(), opensAtOnce(turn, serve)));
     }
-    return taskOfPrimary(turn).or(() -> open(turn, serve));
+    return TaskJobs.ofPrimary(turn).or(() -> open(turn, serve));
   }
 
   /**
@@ -201,7 +165,7 @@ final class Plan {
     return waitsForNobody
         && !turn.facts().observed().orElseThrow().acceptsClients()
         && turn.work().failures() == 0
-        && taskOfPrimary(turn).isEmpty();
+        && TaskJobs.ofPrimary(turn).isEmpty();
   }
 
   /**
@@ -291,7 +255,7 @@ final class Plan {
    */
   private static Optional<Job> stand(AgentTurn turn) {
     Optional<NodeTask> restore =
-        task(turn)
+        TaskJobs.task(turn)
             .filter(NodeTask::isOfRestore)
             .filter(task ->
                 task.kind() != NodeTask.Kind.ARCHIVE_LAST_WAL
@@ -347,7 +311,7 @@ final class Plan {
       return Planner.isHung(turn) ? Optional.of(new Job.Kill()) : Optional.empty();
     }
     Job.Follow job = follow(turn, follow);
-    Optional<Job> task = taskOfStandby(turn, job);
+    Optional<Job> task = TaskJobs.ofStandby(turn, job);
     if (task.isPresent()) {
       return task;
     }

@@ -121,7 +121,8 @@ final class Planner {
           desired
               .filter(d -> d instanceof Desired.Serve serve && Plan.isInForce(turn, serve))
               .isPresent();
-      case Job.CopyAnew copy -> isStillWanted(turn, copy.follow());
+      case Job.CopyAnew copy ->
+          isStillWanted(turn, copy.follow()) && !TaskJobs.isSuperseded(turn, copy);
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
       case Job.FetchWal _ -> isFetchWanted(turn);
       case Job.Bootstrap _, Job.Restart _, Job.RestoreStep _, Job.Reload _, Job.Start _ -> true;

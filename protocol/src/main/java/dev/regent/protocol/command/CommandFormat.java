@@ -14,7 +14,8 @@ final class CommandFormat {
       case Command.OfSettings change when change.isLarge() -> Format.LARGE_SETTINGS;
       case Command.Signed signed when signed.change().isLarge() || signed.after().isLarge() ->
           Format.LARGE_SETTINGS;
-      case Command.SetNode _, Command.RunTask _, Command.OfSettings _ -> Format.SETTINGS;
+      case Command.RunTask task -> task.kind().format();
+      case Command.SetNode _, Command.OfSettings _ -> Format.SETTINGS;
       case Command.Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
       case Command.Cancel _, Command.RecordHook _, Command.Signed _, Command.RecordSite _ ->
           Format.SCHEDULE;

@@ -110,7 +110,7 @@ final class MemberChange {
     requirePrimary(state);
     DatabaseState next = state;
     for (NodeId node : ordered.nodes()) {
-      if (ordered.kind() == NodeTask.Kind.COPY) {
+      if (ordered.kind().isCopy()) {
         requireStandby(state, node);
       }
       var task = Optional.of(new NodeTask(ordered.kind(), revision, ordered.source()));

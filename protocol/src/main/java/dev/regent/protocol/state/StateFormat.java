@@ -1,7 +1,9 @@
 package dev.regent.protocol.state;
 
 import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.pooler.PoolerPlan;
 import java.util.List;
@@ -9,6 +11,9 @@ import java.util.List;
 /** Finds the lowest {@link Format} in which a state can be stored (M17). */
 record StateFormat(DatabaseState state) {
   int format() {
+    if (ordersCopyInPlace()) {
+      return Format.COPY_IN_PLACE;
+    }
     if (state.signatures().isPresent()
         || state.scheduled().stream().anyMatch(one -> one.command() instanceof OrderCommand)) {
       return Format.SIGNED_ORDERS;
@@ -25,6 +30,17 @@ record StateFormat(DatabaseState state) {
     return Math.max(
         formatWithoutProfile(),
         state.profile().map(order -> order.name().format()).orElse(Format.FIRST));
+  }
+
+  private boolean ordersCopyInPlace() {
+    return state.members().stream()
+            .flatMap(List::stream)
+            .flatMap(member -> member.task().stream())
+            .anyMatch(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE)
+        || state.scheduled().stream()
+            .anyMatch(one ->
+                one.command() instanceof Command.RunTask task
+                    && task.kind() == NodeTask.Kind.COPY_IN_PLACE);
   }
 
   private int formatWithoutProfile() {

@@ -16,13 +16,16 @@ import java.util.TreeMap;
 /**
  * S2: a candidate's report is a promise. From its sending until a newer Instruction is obeyed, its
  * node receives nothing, over every restart. D1: no directory is deleted before its replacement
- * streams.
+ * streams, unless it is overwritten outside the synchronous set.
  */
 public final class ReceiverStaysCutCheck implements Inspector {
   private final World world;
+  private final LinearLedgerCheck ledger;
   private final SortedMap<NodeId, Revision> promised = new TreeMap<>();
+  private final SortedMap<NodeId, Revision> lastObeyed = new TreeMap<>();
 
-  public ReceiverStaysCutCheck(World world) {
+  public ReceiverStaysCutCheck(World world, LinearLedgerCheck ledger) {
+    this.ledger = ledger;
     this.world = world;
   }
 
@@ -40,6 +43,7 @@ public final class ReceiverStaysCutCheck implements Inspector {
 
   @Override
   public void obeyed(Session session, Revision revision) {
+    lastObeyed.put(session.node(), revision);
     if (Optional.ofNullable(promised.get(session.node())).filter(revision::isAbove).isPresent()) {
       promised.remove(session.node());
     }
@@ -65,6 +69,16 @@ public final class ReceiverStaysCutCheck implements Inspector {
             .anyMatch((Postgres other) -> follows(world.server(node), other));
     if (!streams) {
       throw new Violation("D1: %s deletes a directory, and nothing streams".formatted(node));
+    }
+  }
+
+  @Override
+  public void overwritten(NodeId node) {
+    if (Optional.ofNullable(lastObeyed.get(node))
+        .flatMap(ledger::entry)
+        .filter(entry -> entry.state().countsOn(node))
+        .isPresent()) {
+      throw new Violation("D1: %s overwrites a directory that commits count on".formatted(node));
     }
   }
 

@@ -20,7 +20,7 @@ public record WorldChecks(LinearLedgerCheck ledger, NothingLost rows) {
     world.watch(new PaxosPromiseCheck(world));
     world.watch(new TokenUseCheck(world));
     world.watch(new SynchronousCommitCheck(world, ledger));
-    world.watch(new ReceiverStaysCutCheck(world));
+    world.watch(new ReceiverStaysCutCheck(world, ledger));
     world.watch(new AdviceCheck(world));
     return new WorldChecks(ledger, rows);
   }

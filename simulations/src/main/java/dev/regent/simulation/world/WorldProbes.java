@@ -105,6 +105,13 @@ final class WorldProbes implements Inspector {
   }
 
   @Override
+  public void overwritten(NodeId node) {
+    for (WorldProbe probe : all) {
+      probe.overwritten(node);
+    }
+  }
+
+  @Override
   public void read(NodeId node, BitSet rows) {
     for (WorldProbe probe : all) {
       probe.read(node, rows);

@@ -182,7 +182,7 @@ public final class CommandBody {
   private static Command reinit(BodyFields fields) {
     return new Command.RunTask(
         Optional.of(fields.node("node")),
-        NodeTask.Kind.COPY,
+        fields.flag("inPlace") ? NodeTask.Kind.COPY_IN_PLACE : NodeTask.Kind.COPY,
         fields.optionalNode("from"),
         fields.by());
   }

@@ -63,6 +63,7 @@ public record ActivityView(String kind, Optional<String> node, String text) {
     return switch (kind) {
       case RESTART -> "restarted";
       case COPY -> "reinitialized";
+      case COPY_IN_PLACE -> "reinitialized in place";
       case RELOAD -> "reloaded";
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> "restored";
     };

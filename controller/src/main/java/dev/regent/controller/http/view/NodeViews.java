@@ -14,6 +14,7 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
@@ -159,7 +160,7 @@ public final class NodeViews {
         .state()
         .flatMap(state -> state.member(node))
         .flatMap(Member::task)
-        .map(task -> Words.of(task.kind()));
+        .map(task -> Words.of(task.kind().isCopy() ? NodeTask.Kind.COPY : task.kind()));
   }
 
   private String role(NodeId node) {

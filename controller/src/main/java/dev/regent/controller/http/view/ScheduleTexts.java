@@ -2,7 +2,6 @@ package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
@@ -54,8 +53,7 @@ public final class ScheduleTexts {
     return switch (command) {
       case OrderCommand.Signed signed -> verb(signed.change());
       case Command.SetVote vote -> vote.votes() ? "give-vote" : "take-vote";
-      case Command.RunTask task ->
-          task.kind() == NodeTask.Kind.COPY ? "reinit" : Words.of(task.kind());
+      case Command.RunTask task -> task.kind().isCopy() ? "reinit" : Words.of(task.kind());
       case Command _ -> MessageText.kind(command);
     };
   }

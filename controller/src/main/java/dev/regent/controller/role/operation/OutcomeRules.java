@@ -181,7 +181,7 @@ final class OutcomeRules {
       return doneOrRunning(pending.isEmpty(), "reload");
     }
     if (pending.contains(begun.revision())) {
-      return new Running(word(order.kind()));
+      return new Running(word(order.kind().isCopy() ? NodeTask.Kind.COPY : order.kind()));
     }
     NodeId node = order.nodes().getFirst();
     if (latest instanceof LedgerEvent.Promoted) {

@@ -94,6 +94,8 @@ record Overlaps(
       case Command.SetVote _ -> VOTE;
       // This needs no primary, because a standby that was excluded may be the only node left.
       case Command.SetNode set -> set.delay().orElse(Duration.ZERO).isZero() ? ANY_TIME : DELAY;
+      // This replaces a reinitialization that waits for room.
+      case Command.RunTask task when task.kind() == NodeTask.Kind.COPY_IN_PLACE -> SERVING;
       case Command.RunTask task -> task.kind() == NodeTask.Kind.COPY ? REINIT : TASK;
       case Command.StartBackup _ -> BACKUP;
       case Command.ConfigureBackups _, Command.ScheduleRestoreTests _ -> SETTLED;
@@ -123,7 +125,7 @@ record Overlaps(
           switch (work.task().kind()) {
             case RESTART -> restart;
             case RELOAD -> reload;
-            case COPY, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> reinit;
+            case COPY, COPY_IN_PLACE, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> reinit;
           };
       case Activity.Removing _ -> removal;
       case Activity.BackingUp _ -> backup;

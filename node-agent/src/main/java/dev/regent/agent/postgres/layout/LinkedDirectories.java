@@ -97,7 +97,18 @@ public record LinkedDirectories(Layout layout) {
     files().deleteTree(directory);
   }
 
-  private void deleteTarget(Path directory, Path link) throws IOException {
+  /** Returns the tablespace and WAL files outside a data directory that no other one uses. */
+  public List<Path> ownEntries(Path directory) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    for (Path link : RelocatedDirectories.linksIn(files(), directory)) {
+      if (!isShared(directory, link)) {
+        entries.addAll(entriesOf(link, Versions.in(files(), directory)));
+      }
+    }
+    return entries;
+  }
+
+  private boolean isShared(Path directory, Path link) throws IOException {
     Path location = RelocatedDirectories.end(files(), link);
     Optional<Integer> major = Versions.in(files(), directory);
     for (Path user : users(target -> files().isSameFile(target, location))) {
@@ -105,9 +116,18 @@ public record LinkedDirectories(Layout layout) {
       Optional<Integer> theirs = Versions.in(files(), user);
       if (!user.equals(directory)
           && (link.endsWith("pg_wal") || theirs.isEmpty() || theirs.equals(major))) {
-        return;
+        return true;
       }
     }
+    return false;
+  }
+
+  private void deleteTarget(Path directory, Path link) throws IOException {
+    if (isShared(directory, link)) {
+      return;
+    }
+    Path location = RelocatedDirectories.end(files(), link);
+    Optional<Integer> major = Versions.in(files(), directory);
     for (Path entry : entriesOf(link, major)) {
       files().deleteTree(entry);
     }

@@ -61,7 +61,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     if (!directory.isWhole()) {
       throw JobFailed.retry(
           ProblemCode.NOT_INTACT,
-          "a rewind of "
+          "a rewind or a replacement of "
               + server.layout().data()
               + " was interrupted; the node will be reinitialized");
     }

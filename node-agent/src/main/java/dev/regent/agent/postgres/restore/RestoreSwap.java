@@ -78,7 +78,7 @@ public record RestoreSwap(ServerContext server) {
           undo();
         }
       }
-      case ARCHIVE_LAST_WAL, RESTART, COPY, RELOAD -> {
+      case ARCHIVE_LAST_WAL, RESTART, COPY, COPY_IN_PLACE, RELOAD -> {
         stop();
         archiveWaiting(server.layout().data());
       }

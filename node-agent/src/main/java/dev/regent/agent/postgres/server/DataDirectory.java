@@ -13,6 +13,7 @@ import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** What the data directory is, and the durable notes about it. */
@@ -81,6 +82,16 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Deletes the older of the two directories that base backups have replaced. */
   public void deleteKeptBefore() throws IOException {
     new ReplacedDirectories(layout, this).deleteNow(layout.sibling(KEPT_BEFORE));
+  }
+
+  /** Returns the replaced data directories that are kept, the oldest first. */
+  public List<Path> kept() throws IOException {
+    return new ReplacedDirectories(layout, this).oldestFirst();
+  }
+
+  /** Deletes one of the {@link #kept} directories, except for its unarchived WAL (D3). */
+  public void deleteKept(Path kept) throws IOException {
+    new ReplacedDirectories(layout, this).deleteEarly(kept);
   }
 
   /** Refuses a place whose volume is not mounted, or that no directory can be renamed to. */

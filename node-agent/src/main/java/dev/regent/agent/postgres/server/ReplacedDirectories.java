@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * How long replaced data directories are kept (D1): {@code aside-retention} from the moment when
- * they were moved aside, and in any case until the directory in place is whole.
+ * they were moved aside, and in any case until the directory in place is whole. Only a new copy
+ * that lacks room ends that sooner.
  *
  * <p>An old one is renamed first, in no time, and then deleted, which may take long: a copy that
  * begins meanwhile may put another one in its place. A deletion that was interrupted is ended by
@@ -55,6 +58,27 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     layout
         .files()
         .rename(kept, Path.of(kept.toString().replaceFirst("(.*\\.regent_).*", "$1" + EXPIRED)));
+  }
+
+  List<Path> oldestFirst() throws IOException {
+    Map<Path, Instant> all = new LinkedHashMap<>();
+    for (Path place : layout.places()) {
+      for (Path kept : keptBeside(place)) {
+        if (layout.files().isDirectory(kept)) {
+          all.put(kept, movedAside(kept));
+        }
+      }
+    }
+    return all.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  void deleteEarly(Path kept) throws IOException {
+    unlinkReused(kept);
+    new SetAsideWal(layout).takeFrom(kept);
+    new LinkedDirectories(layout).deleteWith(kept);
   }
 
   private List<Path> keptBeside(Path place) throws IOException {

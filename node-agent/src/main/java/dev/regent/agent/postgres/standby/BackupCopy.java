@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -33,8 +34,11 @@ record BackupCopy(ServerContext server) {
   /**
    * Lets the program fill {@code side}, an empty directory; returns whether a standby of the
    * upstream can begin with it.
+   *
+   * @param isShort whether the program must be ended for lack of room (F9)
    */
-  boolean isMade(UpstreamServer upstream, Path side, UpstreamServer.Sizes sizes)
+  boolean isMade(
+      UpstreamServer upstream, Path side, UpstreamServer.Sizes sizes, BooleanSupplier isShort)
       throws JobFailed, IOException {
     Optional<Path> program = server.settings().copyProgram();
     if (program.isEmpty()) {
@@ -46,7 +50,7 @@ record BackupCopy(ServerContext server) {
       return false;
     }
     try (var _ = server.copying().of(List.of(side), sizes.all())) {
-      Optional<String> problem = run(program.get(), upstream, side);
+      Optional<String> problem = run(program.get(), upstream, side, isShort);
       problem.ifPresent(why -> giveUp(upstream, why));
       return problem.isEmpty();
     }
@@ -76,17 +80,19 @@ record BackupCopy(ServerContext server) {
     server.files().delete(Layout.restoredMarker(server.layout().data()));
   }
 
-  private Optional<String> run(Path program, UpstreamServer upstream, Path side)
+  private Optional<String> run(
+      Path program, UpstreamServer upstream, Path side, BooleanSupplier isShort)
       throws JobFailed, IOException {
     try {
       server
           .helpers()
-          .run(
+          .runWhileRoomLasts(
               Tool.other("copy-program"),
               List.of(program.toString(), side.toString()),
-              BaseBackup.LIMIT);
+              BaseBackup.LIMIT,
+              isShort);
     } catch (JobFailed failed) {
-      if (Thread.currentThread().isInterrupted()) {
+      if (Thread.currentThread().isInterrupted() || failed.code() == ProblemCode.NO_SPACE) {
         throw failed;
       }
       return Optional.of(String.valueOf(failed.getMessage()));

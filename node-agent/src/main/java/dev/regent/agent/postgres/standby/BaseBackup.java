@@ -1,8 +1,8 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.ReplicationClient;
 import dev.regent.agent.os.Room;
-import dev.regent.agent.os.Volumes;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.LinkedDirectories;
@@ -21,14 +21,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A new copy of the upstream, taken into a side directory while the old directory stays as it is,
- * and swapped in when it is complete (D1).
+ * and swapped in when it is complete (D1). After an {@link Overwrite}, the old one is not kept.
  *
  * <p>Names beside the data directory: {@code new} while it is copied, {@code ready} when it is
  * whole, {@code kept} for the replaced one. <b>Failure modes.</b> Interrupted while copying: the
@@ -36,19 +35,21 @@ import java.util.Optional;
  * taken again. Interrupted between the two renames: the data directory is missing and {@code ready}
  * is there, so it is renamed.
  */
-record BaseBackup(ServerContext server, DataDirectory directory) {
+record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job) {
   static final Duration LIMIT = Duration.ofDays(2);
-  private static final String FRESH = "copied";
-  private static final String NEW = "new";
+  static final String NEW = "new";
+  static final String FRESH = "copied";
 
   /** Goes on with a swap that was interrupted. */
-  void resume() throws IOException {
+  void resume() throws JobFailed, IOException {
     Path ready = server.layout().sibling("ready");
     if (!server.files().isDirectory(ready)) {
       return;
     }
     if (directory.isAbsent()) {
       moveIn(ready);
+    } else if (overwrite().isUnderWay()) {
+      swap(ready);
     } else {
       new LinkedDirectories(server.layout()).deleteWith(ready);
     }
@@ -84,20 +85,19 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
 
   private void take(UpstreamServer upstream, List<String> slot, boolean fromBackup)
       throws JobFailed, IOException {
-    directory.requirePlace();
-    // Before the space is looked at: what an interrupted copy left would be in the way for ever.
-    removeInterrupted();
-    UpstreamServer.Sizes sizes = upstream.sizes();
-    requireSpace(sizes);
+    CopyVolumes volumes = volumes(upstream);
+    if (overwrite().isUnderWay() || isBackupInTheWay(volumes)) {
+      overwrite().empty();
+    }
+    volumes.makeRoom(keepsOld(), job);
     Path side = server.layout().sibling(NEW);
-    server.files().makeDirectory(side);
-    if (fromBackup && new BackupCopy(server).isMade(upstream, side, sizes)) {
-      server.files().write(Layout.restoredMarker(side), "");
-    } else {
-      server.files().deleteTree(side);
-      server.files().makeDirectory(side);
-      copy(upstream, side, slot, sizes);
-      server.files().deleteUnsynced(Layout.restoredMarker(side));
+    try {
+      fill(upstream, slot, volumes, fromBackup);
+    } catch (JobFailed failed) {
+      if (failed.code() == ProblemCode.NO_SPACE) {
+        removeInterrupted();
+      }
+      throw failed;
     }
     requireSame(upstream, side);
     NodeFiles own = new NodeFiles(directory);
@@ -110,18 +110,63 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     swap(ready);
   }
 
-  private void copy(
-      UpstreamServer upstream, Path side, List<String> slot, UpstreamServer.Sizes sizes)
+  /** Deletes the database here, unless a copy of the source would not fit even then. */
+  void giveUpOld(UpstreamServer source) throws JobFailed, IOException {
+    volumes(source).requireRoomInPlace();
+    overwrite().empty();
+  }
+
+  /** Measures the source. What an interrupted copy has left must not count as used. */
+  CopyVolumes volumes(UpstreamServer source) throws JobFailed, IOException {
+    directory.requirePlace();
+    removeInterrupted();
+    return new CopyVolumes(server, directory, source.sizes());
+  }
+
+  private boolean isBackupInTheWay(CopyVolumes volumes) throws IOException {
+    return isUnprovenBackup()
+        && job.remedy().allowsRewind()
+        && !volumes.fits(false)
+        && volumes.fitsInPlace();
+  }
+
+  /** What a backup has replaced is kept already, and is worth more than the backup. */
+  private boolean keepsOld() throws IOException {
+    return !directory.isAbsent() && !isUnprovenBackup() && !overwrite().isUnderWay();
+  }
+
+  private Overwrite overwrite() {
+    return new Overwrite(server, directory);
+  }
+
+  private void fill(
+      UpstreamServer upstream, List<String> slot, CopyVolumes volumes, boolean fromBackup)
       throws JobFailed, IOException {
+    Path side = server.layout().sibling(NEW);
+    server.files().makeDirectory(side);
+    if (fromBackup
+        && new BackupCopy(server).isMade(upstream, side, volumes.sizes(), isShort(List.of(side)))) {
+      server.files().write(Layout.restoredMarker(side), "");
+      return;
+    }
+    server.files().deleteTree(side);
+    server.files().makeDirectory(side);
     // pg_basebackup needs one WAL sender for the files and one for the WAL.
     WalSenderLimit.makeRoom(upstream.session(), 2);
-    List<String> command = command(upstream, side, sizes);
+    List<String> command = command(upstream, side, volumes);
     command.addAll(slot);
     List<Path> places = new ArrayList<>(outside().list());
     places.add(side);
-    try (var _ = server.copying().of(places, sizes.all())) {
-      server.helpers().run(Tool.PG_BASEBACKUP, command, LIMIT);
+    try (var _ = server.copying().of(places, volumes.sizes().all())) {
+      server.helpers().runWhileRoomLasts(Tool.PG_BASEBACKUP, command, LIMIT, isShort(places));
     }
+    server.files().deleteUnsynced(Layout.restoredMarker(side));
+  }
+
+  /** A copy beside a directory that is kept ends before it takes that server's last room (F9). */
+  private BooleanSupplier isShort(List<Path> places) throws IOException {
+    boolean yields = keepsOld();
+    return () -> yields && places.stream().anyMatch(place -> Room.beforeStop(place) == 0);
   }
 
   private void removeInterrupted() throws IOException {
@@ -142,9 +187,10 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
 
   private void swap(Path ready) throws JobFailed, IOException {
     if (!directory.isAbsent()) {
-      // What a backup replaced is kept already, and worth more than the backup.
-      boolean keep = !isUnprovenBackup();
-      directory.markNotIntact("swap");
+      boolean keep = keepsOld();
+      if (!overwrite().isUnderWay()) {
+        directory.markNotIntact("swap");
+      }
       server.kill();
       if (keep) {
         directory.putAside();
@@ -157,7 +203,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
       }
     }
     moveIn(ready);
-    server.files().deleteTree(server.layout().sibling(NEW));
+    new LinkedDirectories(server.layout()).deleteWith(server.layout().sibling(NEW));
   }
 
   private void moveIn(Path ready) throws IOException {
@@ -166,7 +212,7 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     new NodeFiles(directory).discard();
   }
 
-  private List<String> command(UpstreamServer upstream, Path side, UpstreamServer.Sizes sizes)
+  private List<String> command(UpstreamServer upstream, Path side, CopyVolumes volumes)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(server.settings().program("pg_basebackup"));
@@ -174,66 +220,19 @@ record BaseBackup(ServerContext server, DataDirectory directory) {
     command.add(
         "--dbname=" + server.config().conninfo(upstream.upstream(), ReplicationClient.BASE_BACKUP));
     command.addAll(List.of("--checkpoint=fast", "--wal-method=stream", "--no-password"));
-    for (UpstreamServer.Tablespace tablespace : sizes.tablespaces()) {
-      Path origin = origin(tablespace);
-      if (origin.startsWith(unmapped())) {
-        server.files().makeDirectory(unmapped());
+    for (UpstreamServer.Tablespace tablespace : volumes.sizes().tablespaces()) {
+      Path origin = volumes.origin(tablespace);
+      if (origin.startsWith(volumes.unmapped())) {
+        server.files().makeDirectory(volumes.unmapped());
       }
       command.add(
           RelocatedDirectories.mappingOption(tablespace.location(), outside().create(origin, "")));
     }
-    Optional<Path> wal = walOrigin();
+    Optional<Path> wal = volumes.walOrigin();
     if (wal.isPresent()) {
       command.add("--waldir=" + outside().create(wal.get(), ""));
     }
     return command;
-  }
-
-  private Optional<Path> walOrigin() throws IOException {
-    Path wal = server.layout().wal();
-    return server.files().isSymbolicLink(wal)
-        ? Optional.of(RelocatedDirectories.origin(server.files(), wal))
-        : Optional.empty();
-  }
-
-  /** A tablespace stays on the volume where this node has it, and otherwise follows the source. */
-  private Path origin(UpstreamServer.Tablespace tablespace) throws IOException {
-    Path own = server.layout().data().resolve("pg_tblspc").resolve(tablespace.oid());
-    if (server.files().isSymbolicLink(own) && server.files().isDirectory(own)) {
-      return RelocatedDirectories.origin(server.files(), own);
-    }
-    return tablespace.location().toString().contains(".regent_" + Layout.TABLESPACES)
-        ? unmapped().resolve(tablespace.oid())
-        : RelocatedDirectories.origin(server.files(), tablespace.location());
-  }
-
-  private Path unmapped() throws IOException {
-    return server.layout().sibling(Layout.TABLESPACES);
-  }
-
-  /** Each tablespace, and a pg_wal that is a link, needs its space on its own volume. */
-  private void requireSpace(UpstreamServer.Sizes sizes) throws JobFailed, IOException {
-    Path side = server.layout().sibling(NEW);
-    Map<Path, Long> needs = new LinkedHashMap<>(Map.of(side, sizes.data()));
-    needs.merge(
-        walOrigin().map(wal -> Layout.beside(wal, NEW)).orElse(side), sizes.wal(), Long::sum);
-    for (UpstreamServer.Tablespace tablespace : sizes.tablespaces()) {
-      needs.merge(Layout.beside(origin(tablespace), NEW), tablespace.bytes(), Long::sum);
-    }
-    // A node that keeps no old directory is of more use with little room than with no data.
-    Optional<Volumes.Need> tooSmall =
-        directory.isAbsent() || isUnprovenBackup() ? Volumes.tooSmall(needs) : Room.lacking(needs);
-    if (tooSmall.isPresent()) {
-      throw noSpace(tooSmall.get());
-    }
-  }
-
-  private JobFailed noSpace(Volumes.Need need) throws IOException {
-    return JobFailed.retry(
-        ProblemCode.NO_SPACE,
-        "a base backup needs %d bytes in %s, but only %d are free; free some space"
-                .formatted(need.bytes(), need.place(), need.usable())
-            + " of %s*".formatted(server.layout().sibling(DataDirectory.KEPT)));
   }
 
   private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {

@@ -173,10 +173,15 @@ public record NodeFiles(DataDirectory directory) {
     return values.values().stream().map(name -> layout.data().resolve(name).normalize()).toList();
   }
 
+  /** Returns whether an entry of a data directory holds a part of the database. */
+  static boolean isOfDatabase(Path entry) {
+    return DATABASE.matcher(String.valueOf(entry.getFileName())).matches();
+  }
+
   /** Visits the files and links in a data directory that are not part of the database. */
   private void walk(Path root, FileReads.Visitor visitor) throws IOException {
     for (Path entry : files().list(root)) {
-      if (!DATABASE.matcher(root.relativize(entry).toString()).matches()) {
+      if (!isOfDatabase(entry)) {
         walk(entry, MAX_DEPTH, visitor);
       }
     }

@@ -42,7 +42,7 @@ public record Rejoin(
   private static final Set<String> ARCHIVING = Set.of("on", "always");
 
   public void follow(Job.Follow job, StallWatch stalls) throws JobFailed, IOException {
-    BaseBackup copy = new BaseBackup(server, directory);
+    BaseBackup copy = new BaseBackup(server, directory, job);
     copy.resume();
     if (directory.isAbsent()) {
       clone(job, copy);
@@ -81,7 +81,7 @@ public record Rejoin(
       }
       case COPY -> {
         releaseSlot();
-        replace(upstream, new BaseBackup(server, directory));
+        replace(upstream, new BaseBackup(server, directory, job));
         stalls.copied();
       }
     }
@@ -98,12 +98,19 @@ public record Rejoin(
 
   /** A new copy, whatever is here. */
   public void reinitialize(Job.CopyAnew job) throws JobFailed, IOException {
-    BaseBackup copy = new BaseBackup(server, directory);
+    BaseBackup copy = new BaseBackup(server, directory, job.follow());
     copy.resume();
+    if (job.inPlace() && new Overwrite(server, directory).hasReplacedFor(job.ordered())) {
+      follow(job.follow(), new StallWatch(server));
+      return;
+    }
     if (!directory.isAbsent()) {
       directory.requireOurs();
       directory.requirePlace();
       releaseSlot();
+      if (job.inPlace()) {
+        giveUpOld(job, copy);
+      }
     }
     if (job.source().isEmpty()) {
       clone(job.follow(), copy);
@@ -119,6 +126,20 @@ public record Rejoin(
       copy.takeFromStandby(source);
       startFollowing(job.follow(), upstream);
       copy.removeOldKept();
+    }
+  }
+
+  /** Deletes nothing until the primary and the source of the copy have both answered (D1). */
+  private void giveUpOld(Job.CopyAnew job, BaseBackup copy) throws JobFailed, IOException {
+    Upstream primary = job.follow().upstream();
+    try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), primary);
+        UpstreamServer source =
+            UpstreamServer.connect(server.sessions(), job.source().orElse(primary))) {
+      upstream.require(primary.systemId());
+      keepUnarchived(upstream, ARCHIVING);
+      new CheckpointWal(server).discard();
+      copy.giveUpOld(source);
+      new Overwrite(server, directory).noteOrder(job.ordered());
     }
   }
 
@@ -146,7 +167,7 @@ public record Rejoin(
     } else if (rewind.isDone()) {
       followRewound(job, upstream, copy);
     } else if (!directory.isWhole()) {
-      requirePermission(job, ProblemCode.NOT_INTACT, "a rewind on this node did not finish");
+      requirePermission(job, ProblemCode.NOT_INTACT, "a rewind or a copy here did not finish");
       rebuild(job, upstream, copy);
     } else if (new RecoveryWalCheck(server).lacksBeginning()) {
       requirePermission(
@@ -343,9 +364,11 @@ public record Rejoin(
     }
   }
 
-  /** An unfinished rewind may have emptied pg_control; such a directory is only ever replaced. */
+  /** An unfinished rewind or overwrite may leave no pg_control. That directory is replaced. */
   private SystemId systemId(Upstream upstream) throws JobFailed, IOException {
-    boolean broken = new Rewind(server, directory).isUnfinished();
+    boolean broken =
+        new Rewind(server, directory).isUnfinished()
+            || new Overwrite(server, directory).isUnderWay();
     return ControlFile.systemIdOf(server.files(), server.layout().data())
         .or(() -> Optional.of(upstream.systemId()).filter(_ -> broken))
         .orElseThrow(() ->

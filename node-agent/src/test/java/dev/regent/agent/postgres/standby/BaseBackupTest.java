@@ -42,7 +42,7 @@ class BaseBackupTest {
       makeLargerThan(large, cluster.root);
 
       assertThat(noSpace(b.run(new Job.Follow(a.upstream(), Remedy.NONE, true))))
-          .contains("data.regent_kept*");
+          .contains("enlarge the volume");
       assertThat(left).doesNotExist();
 
       Files.delete(large);

@@ -108,6 +108,20 @@ class StandbyVolumesTest {
   }
 
   @Test
+  @DisplayName("D1: a copy in place frees every volume, and deletes only the server's files")
+  void aCopyInPlaceStaysOnTheNodesVolumes() throws Exception {
+    Files.createDirectory(b.root.resolve("cold/lost+found"));
+    var follow = new Job.Follow(a.upstream(), Remedy.REWIND, true);
+
+    b.must(new Job.CopyAnew(b.next(), follow, Optional.empty(), true));
+    b.must(new Job.CopyAnew(b.next(), follow, Optional.empty(), true));
+
+    assertThat(names("wal")).containsOnly("wal.regent_2");
+    assertThat(names("cold")).containsOnly("cold.regent_2", "lost+found");
+    assertEqualContents();
+  }
+
+  @Test
   void aVolumeInsideTheDataDirectoryIsRefusedBeforeAnythingChanges() throws Exception {
     Path inside = volumes.mount(data(b).toRealPath().resolve("log"));
 

@@ -55,6 +55,9 @@ public interface WorldProbe {
   /** A data directory is deleted for good (D1). */
   default void deleted(NodeId node) {}
 
+  /** A job begins that gives up a data directory before its replacement exists (D1). */
+  default void overwritten(NodeId node) {}
+
   /** A client of a primary read these rows. */
   default void read(NodeId node, BitSet rows) {}
 }

@@ -120,8 +120,33 @@ final class FollowJob {
         });
   }
 
+  void reinitialize(Job.CopyAnew job, JobRun run) {
+    Runnable copy = () -> copy(job.follow(), run);
+    if (job.inPlace()) {
+      sim.probe().overwritten(postgres.node());
+      withUpstream(job.follow(), run, () -> overwrite(run, copy));
+    } else {
+      copy.run();
+    }
+  }
+
+  /** Writes the marker, stops the server, and deletes the data (D1). */
+  private void overwrite(JobRun run, Runnable then) {
+    Optional<SimDirectory> old = postgres.directory();
+    old.ifPresent(own -> {
+      own.intact = false;
+      own.fresh = false;
+    });
+    engine.kill(
+        run,
+        () -> {
+          old.ifPresent(own -> own.rewindTo(new Wal()));
+          then.run();
+        });
+  }
+
   /** Takes a base backup into a side directory, which replaces the old one when it is complete. */
-  void copy(Job.Follow job, JobRun run) {
+  private void copy(Job.Follow job, JobRun run) {
     Runnable swap = () -> engine.kill(run, () -> withUpstream(job, run, () -> put(job, run)));
     withUpstream(
         job,

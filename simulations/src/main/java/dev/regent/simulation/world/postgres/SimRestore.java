@@ -57,7 +57,7 @@ public final class SimRestore {
     switch (job.kind()) {
       case USE_RESTORE -> use(isCurrent, run, engine);
       case UNDO_RESTORE -> undo(isCurrent, run, engine);
-      case ARCHIVE_LAST_WAL, RESTART, COPY, RELOAD -> stop(run, engine, run::done);
+      case ARCHIVE_LAST_WAL, RESTART, COPY, COPY_IN_PLACE, RELOAD -> stop(run, engine, run::done);
     }
   }
 

@@ -84,6 +84,9 @@ final class MemberTexts {
       case COPY ->
           "is reinitialized from %s; the old data directory is kept"
               .formatted(source.map(NodeId::name).orElse("the primary"));
+      case COPY_IN_PLACE ->
+          "is reinitialized from %s in place; the old data directory is deleted first"
+              .formatted(source.map(NodeId::name).orElse("the primary"));
       case RELOAD -> "reloads its configuration files";
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> "takes part in a restore";
     };

@@ -82,6 +82,11 @@ public final class ChangeCommands {
           "Delay the replay of WAL, for example by 30min or 1h. The value 0 removes the delay.");
   private static final Field FROM =
       optional("--from", "NODE", "from", "Copy from this node. The default is the primary.");
+  private static final Field IN_PLACE =
+      flag(
+          "--in-place",
+          "inPlace",
+          "Delete the old data directory first, so that the volume needs no room for two.");
   private static final Field ONE_NODE =
       optional("--node", "NODE", "node", "Reload only this node. The default is all data nodes.");
 
@@ -255,10 +260,13 @@ public final class ChangeCommands {
           """
           Replace a standby's data with a new copy. The old data directory is kept beside
           the new one until the standby is streaming again.
+
+          With --in-place, the old directory is deleted first. You give up any commits that
+          only this standby has, and it cannot take over until its new copy is streaming.
           """,
           "regent reinit --node b",
           CompletionCondition.TASK,
-          List.of(node("Reinitialize this standby."), FROM));
+          List.of(node("Reinitialize this standby."), FROM, IN_PLACE));
 
   public static final ChangeDefinition RELOAD =
       new ChangeDefinition(

@@ -1,0 +1,60 @@
+package dev.regent.agent.holder;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.report.PostgresStatus;
+import java.util.Optional;
+
+/** Chooses the job for an operator's one-time task. */
+final class TaskJobs {
+  private TaskJobs() {}
+
+  /** Returns the Instruction's one-time task, unless this daemon has already completed it. */
+  static Optional<NodeTask> task(AgentTurn turn) {
+    return turn.order()
+        .flatMap(Instruction::task)
+        .filter(task -> !turn.taskDone().equals(Optional.of(task.ordered())));
+  }
+
+  /** Returns whether an order to copy in place has replaced the one that this job carries out. */
+  static boolean isSuperseded(AgentTurn turn, Job.CopyAnew copy) {
+    return !copy.inPlace()
+        && task(turn).filter(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE).isPresent();
+  }
+
+  static Optional<Job> ofPrimary(AgentTurn turn) {
+    return task(turn)
+        .flatMap(task ->
+            switch (task.kind()) {
+              case RESTART -> Optional.of(new Job.Restart(task.ordered()));
+              case RELOAD -> Optional.of(new Job.Reload(task.ordered()));
+              case COPY, COPY_IN_PLACE, ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
+                  Optional.empty();
+            });
+  }
+
+  static Optional<Job> ofStandby(AgentTurn turn, Job.Follow follow) {
+    boolean runs = turn.status() == PostgresStatus.STANDBY;
+    return task(turn)
+        .flatMap(task ->
+            switch (task.kind()) {
+              case RESTART ->
+                  runs ? Optional.of(new Job.Restart(task.ordered())) : Optional.empty();
+              case RELOAD -> runs ? Optional.of(new Job.Reload(task.ordered())) : Optional.empty();
+              case COPY, COPY_IN_PLACE ->
+                  Optional.of(
+                      new Job.CopyAnew(
+                          task.ordered(),
+                          follow,
+                          source(turn, task, follow),
+                          task.kind() == NodeTask.Kind.COPY_IN_PLACE));
+              case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE -> Optional.empty();
+            });
+  }
+
+  /** Returns the standby to copy from, if the task names one. */
+  private static Optional<Job.Upstream> source(AgentTurn turn, NodeTask task, Job.Follow follow) {
+    return task.source().flatMap(node -> Plan.standby(turn, node, follow.upstream()));
+  }
+}
