@@ -26,12 +26,12 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The hooks of one database on this node. Without programs it runs nothing. */
+/** The hooks of one database cluster on this node. Only the configured programs are run. */
 public final class DatabaseHooks {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHooks.class);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Nobody serves meanwhile. */
+  /** A shorter limit, because the cluster has no primary while {@code pre-promote} runs. */
   private static final Duration GATE_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -47,7 +47,9 @@ public final class DatabaseHooks {
     this.cell = cell;
   }
 
-  /** Starts what every node has, a witness too; it ends with the process. */
+  /**
+   * Starts the hooks that every node has, including a witness. They run until the process exits.
+   */
   public static DatabaseHooks start(
       LocalSettings local,
       DatabaseName database,
@@ -69,7 +71,10 @@ public final class DatabaseHooks {
         });
   }
 
-  /** Starts {@code on-role-change}; what comes back takes the agent's reports and never blocks. */
+  /**
+   * Starts {@code on-role-change}. The returned consumer accepts the agent's reports, and never
+   * blocks.
+   */
   public Consumer<NodeReport> onRoleChange(Warnings warnings) {
     Optional<RoleHook> hook =
         local
@@ -80,7 +85,10 @@ public final class DatabaseHooks {
     return report -> hook.ifPresent(one -> one.report(report));
   }
 
-  /** Says why a promotion may not begin; blocks while {@code pre-promote} runs. */
+  /**
+   * Returns a function that tells why a promotion may not begin. It blocks while {@code
+   * pre-promote} runs.
+   */
   public Function<Job.Promote, Optional<JobResult>> gate() {
     Optional<PromotionGate> gate =
         local

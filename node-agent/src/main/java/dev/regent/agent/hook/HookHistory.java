@@ -21,12 +21,12 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
   private final BlockingQueue<HookResult> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
   private final Function<Command, Optional<CommandResult>> leader;
 
-  /** {@code leader} answers with nothing when the outcome is not known. */
+  /** Creates a history. {@code leader} returns empty if the outcome of a command is unknown. */
   HookHistory(Function<Command, Optional<CommandResult>> leader) {
     this.leader = leader;
   }
 
-  /** Returns at once. */
+  /** Queues a result. Never blocks. */
   @Override
   public void accept(HookResult result) {
     if (!waiting.offer(result)) {
@@ -40,7 +40,7 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
       while (true) {
         HookResult next = waiting.take();
         do {
-          // Also before the first try: a new primary has the ledger's attention first.
+          // Wait before the first attempt too, so that a new primary's ledger entries come first.
           Thread.sleep(PAUSE);
         } while (isTooEarly(next));
       }

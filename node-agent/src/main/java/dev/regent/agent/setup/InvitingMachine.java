@@ -46,10 +46,10 @@ import java.util.stream.Stream;
  */
 public record InvitingMachine(
     Path node, LoadResult.Loaded settings, DatabaseName database, Consumer<String> say) {
-  /** Where one machine joins a cell that runs, whose nodes have {@link FirstMachine#PORT}. */
+  /** The port for joining a running cluster, whose daemons occupy {@link FirstMachine#PORT}. */
   public static final int PORT = 7482;
 
-  /** How long a token is good, and a machine waits to be known. */
+  /** How long a join token is valid, and how long a machine waits for the nodes to admit it. */
   static final Duration LIFETIME = Duration.ofHours(1);
 
   /**
@@ -130,7 +130,7 @@ public record InvitingMachine(
     return name;
   }
 
-  /** Where the new machine finds this one. */
+  /** Returns the address at which the new machine reaches this one. */
   public String address() {
     return self().host();
   }
@@ -156,7 +156,9 @@ public record InvitingMachine(
     }
   }
 
-  /** This machine first, as the others are compared with it. */
+  /**
+   * Describes the present cluster. This machine comes first, because a new one is compared with it.
+   */
   private ClusterDraft cell(Vacancy vacancy) {
     ClusterSettings cell = settings.cell();
     Optional<VipSettings> vip = cell.database(database).flatMap(DatabaseSettings::vip);

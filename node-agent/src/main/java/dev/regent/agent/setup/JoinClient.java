@@ -17,20 +17,20 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The other end of a {@link JoinServer}.
+ * The client of a {@link JoinServer}.
  *
- * <p><b>Guarantees.</b> It tells its token only to the machine that made it. What it wrote is taken
- * back unless all machines are ready.
+ * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. It removes the
+ * files that it wrote unless all machines are ready.
  */
 record JoinClient(Part part, Consumer<String> say) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration SHORT_PATIENCE = Duration.ofSeconds(2);
 
-  /** What this machine does. */
+  /** The steps that the joining machine performs. */
   interface Part {
     ClusterMachine describe(InetAddress own) throws SetupRefused, IOException;
 
-    /** Writes its files; gives what is in the way, or {@link JoinConnection#READY}. */
+    /** Writes the machine's files, and returns a problem or {@link JoinConnection#READY}. */
     String prepare(Offer offer);
 
     /** Does the same for a machine that a running cluster has invited. */
@@ -41,7 +41,7 @@ record JoinClient(Part part, Consumer<String> say) {
     void undo() throws IOException;
   }
 
-  /** Returns when all are ready. */
+  /** Joins, and returns once all machines are ready. */
   void run(String first, JoinToken token, Optional<InetAddress> from)
       throws SetupRefused, IOException {
     try (Socket plain = reach(first, from);
@@ -75,7 +75,10 @@ record JoinClient(Part part, Consumer<String> say) {
     }
   }
 
-  /** A cell that runs has its own port for this, which is closed while there is none. */
+  /**
+   * Connects to the inviting machine. The port of a running cluster is tried first, and is closed
+   * if there is no such cluster.
+   */
   private static Socket reach(String first, Optional<InetAddress> from) throws SetupRefused {
     if (from.filter(own -> IpAddresses.differInVersion(IpAddresses.text(own), first)).isPresent()) {
       throw new SetupRefused(

@@ -11,37 +11,38 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * A machine that asks to join, at its end of a connection. It is told things, and answers each.
+ * The server's connection to a machine that asks to join. The server sends requests, and the
+ * machine answers them.
  *
- * @param secret that of its token
+ * @param secret the secret of the machine's join token
  */
 record JoinConnection(
     Socket socket, DataInputStream in, DataOutputStream out, String secret, ClusterMachine machine)
     implements AutoCloseable {
-  /** The first word of both sides: another form gets another one. */
+  /** The first word that a joining machine sends. An incompatible protocol must use another. */
   static final String GREETING = "regent-join-1";
 
   static final String READY = "";
 
   static final int MAX_WORD_BYTES = 128;
 
-  /** How long a machine may take to say who it is, or that it is there. */
+  /** How long a machine may take to identify itself, or to answer a ping. */
   private static final Duration SOON = Duration.ofSeconds(10);
 
-  /** How long it may take to write its files and to examine itself. */
+  /** How long a machine may take to write its files and run its checks. */
   private static final Duration WORK = Duration.ofMinutes(2);
 
-  /** What it is told. */
+  /** The messages that the server sends. */
   enum Told {
-    /** Answer, if you are there. */
+    /** Asks the machine to confirm that it is still connected. */
     PING,
     /** The terms of a running cluster follow. They get no answer. */
     TERMS,
-    /** An {@link Offer} follows: write it, and answer what keeps you from starting. */
+    /** An {@link Offer} follows. The machine writes its files, and answers with any problem. */
     PREPARE,
-    /** All are ready: start. */
+    /** All machines are ready, and may start. */
     START,
-    /** A sentence follows: it comes to nothing, undo what you wrote. */
+    /** The setup has failed, and a reason follows. The machine removes the files that it wrote. */
     END
   }
 
@@ -85,7 +86,7 @@ record JoinConnection(
     return new String(word, StandardCharsets.US_ASCII);
   }
 
-  /** Answers its greeting: with nothing when it may wait, or with a sentence. */
+  /** Answers the greeting with {@link #READY}, or with the reason for a refusal. */
   void answer(String objection) throws IOException {
     out.writeUTF(objection);
     out.flush();
@@ -100,7 +101,7 @@ record JoinConnection(
     }
   }
 
-  /** Gives what keeps the machine from starting, or {@link #READY}. */
+  /** Sends an offer, and returns what keeps the machine from starting, or {@link #READY}. */
   String prepare(Offer offer) throws IOException {
     socket.setSoTimeout(
         (int) (offer.running() ? InvitingMachine.LIFETIME.plus(WORK) : WORK).toMillis());
@@ -129,7 +130,7 @@ record JoinConnection(
     socket.close();
   }
 
-  /** Without the secret. */
+  /** Omits the secret. */
   @Override
   public String toString() {
     return "guest " + machine.name();

@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Where machines come to join: each shows a token, and waits until all are there.
+ * The server at which machines join. Each presents a join token, and waits until all have arrived.
  *
- * <p><b>Guarantees.</b> Nobody learns anything without a token that this machine made, and each
- * token is worth one machine. A machine that went away may come again with the same one.
+ * <p><b>Guarantees.</b> A caller learns nothing without a token that this machine issued, and each
+ * token admits one machine. A machine that has disconnected may return with the same token.
  */
 final class JoinServer implements AutoCloseable {
   /** The most connections that have not shown a token yet. The oldest one makes room. */
@@ -42,7 +42,7 @@ final class JoinServer implements AutoCloseable {
     this.say = say;
   }
 
-  /** Who may come, and for how long. */
+  /** The join tokens that are accepted, and how long they are valid. */
   record Invitation(List<JoinToken> tokens, Duration lifetime) {
     Invitation {
       Invariants.require(
@@ -57,10 +57,10 @@ final class JoinServer implements AutoCloseable {
   }
 
   /**
-   * Begins to listen.
+   * Starts listening.
    *
-   * @param say takes a line for people when somebody came or went
-   * @throws SetupRefused when nobody can listen there
+   * @param say receives a message for the operator when a machine arrives or leaves
+   * @throws SetupRefused if the address cannot be bound
    */
   static JoinServer at(
       InetSocketAddress address, MemberKey own, Invitation invitation, Consumer<String> say)
@@ -114,15 +114,15 @@ final class JoinServer implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException closed) {
-      // Nobody is there any more.
+      // The connection is being discarded anyway.
     }
   }
 
   /**
-   * Waits until all are there.
+   * Waits until all invited machines have connected.
    *
-   * @param alone the cell of the first machine
-   * @throws SetupRefused when the tokens have had their time
+   * @param alone the cluster without the invited machines
+   * @throws SetupRefused if the join tokens expire first
    */
   ClusterDraft await(ClusterDraft alone) throws SetupRefused, InterruptedException, IOException {
     long end = System.nanoTime() + invitation.lifetime().toNanos();

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param state a directory that survives a reboot, and that PostgreSQL's user cannot write
  * @param names the node's host and the VIPs, which its certificate lists besides the client names
- * @param isDataNode decides without relying on the ledger alone, because a compromised witness
- *     could have written to the ledger
+ * @param isDataNode decides by this node's configuration and not the ledger, because a compromised
+ *     witness could have written to the ledger
  */
 public record ServerSecurity(
     PostgresTls tls,

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a rewind would destroy is kept (D1): the WAL past the fork, and a list of the transactions
- * in it. The newest three are kept.
+ * Saves what a rewind would destroy (D1): the WAL past the fork, and a list of the transactions in
+ * it. The three newest backups are kept.
  */
 record DivergedWalBackup(ServerContext server) {
   private static final int KEPT_MAX = 3;
@@ -48,7 +48,10 @@ record DivergedWalBackup(ServerContext server) {
     removeOldest();
   }
 
-  /** pg_waldump ends with an error at the end of WAL: what it printed until then counts. */
+  /**
+   * Lists the transactions. pg_waldump fails at the end of WAL, and the failure's message then
+   * holds the end of its output.
+   */
   private String transactions(WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
     List<String> command =

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * a standby, waits for that file forever, and accepts no session that could find out why.
  */
 record RecoveryWalCheck(ServerContext server) {
-  /** A file of pg_wal is named by 8 digits for its timeline and 16 for its place. */
+  /** A segment's name has 8 digits for its timeline, followed by 16 for its position. */
   private static final int TIMELINE_DIGITS = 8;
 
   private static final String FIRST = "Latest checkpoint's REDO WAL file";
@@ -47,8 +47,9 @@ record RecoveryWalCheck(ServerContext server) {
   }
 
   /**
-   * Whether that is gone. No where it does not matter: a server runs, an archive may have it, or
-   * recovery begins where a backup says.
+   * Returns whether the first segment that recovery needs is missing. Returns false where that does
+   * not matter: if the server is running, an archive may have the segment, or a backup label sets
+   * the start.
    */
   boolean lacksBeginning() throws JobFailed, IOException {
     boolean needed =
@@ -59,7 +60,7 @@ record RecoveryWalCheck(ServerContext server) {
     return !first.isEmpty() && !isHere(first);
   }
 
-  /** Any timeline will do: recovery takes the newest of the same place. */
+  /** Accepts any timeline, because recovery takes the newest segment for a position. */
   private boolean isHere(String name) throws IOException {
     String place = name.substring(TIMELINE_DIGITS);
     return server.files().list(server.layout().wal()).stream()

@@ -51,7 +51,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
   /** How long pg_rewind may do nothing. It may work for any length of time. */
   private static final Duration PATIENCE = Duration.ofHours(1);
 
-  /** Returns whether the directory was rewound; if not, it has to be rebuilt. */
+  /** Returns whether the directory was rewound. If not, it must be reinitialized. */
   boolean run(UpstreamServer upstream, WalPosition end) throws JobFailed, IOException {
     WalPosition fork =
         upstream
@@ -185,7 +185,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     return directory.isNotIntactFor(BEGUN);
   }
 
-  /** A rewind ended well, and what it left never became consistent, as far as is known. */
+  /** Returns whether a rewind has succeeded, and its result is not yet known to be consistent. */
   boolean isDone() throws IOException {
     return directory.isNotIntactFor(DONE);
   }

@@ -1,22 +1,22 @@
 package dev.regent.agent.postgres.standby;
 
 /**
- * Whether a standby takes its WAL from the other standby that it was ordered to follow, or from the
- * primary. It changes only after some looks in a row that speak for that: soon away from a standby
- * that is of no use, and slowly back to one that may be restarting.
+ * Whether a cascading standby streams from its assigned upstream standby or from the primary. The
+ * choice changes only after several consecutive checks agree. It leaves an unusable standby
+ * quickly, and returns more slowly, because that standby may be restarting.
  *
- * @param isThrough from the other standby
- * @param against looks in a row that speak against where it is now
+ * @param isThrough whether it streams from the upstream standby
+ * @param against the number of consecutive checks that favored the other source
  */
 record SourceChoice(boolean isThrough, int against) {
   static final SourceChoice PRIMARY = new SourceChoice(false, 0);
 
-  /** Looks, of which there is about one a second. */
+  /** A number of consecutive checks, which run about once a second. */
   static final int TO_LEAVE = 2;
 
   static final int TO_RETURN = 4;
 
-  /** The choice after a look at the other standby. */
+  /** Returns the choice after one more check of the upstream standby. */
   SourceChoice seen(boolean isOfUse) {
     if (isOfUse == isThrough) {
       return new SourceChoice(isThrough, 0);

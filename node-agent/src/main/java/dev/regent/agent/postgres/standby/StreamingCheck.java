@@ -18,22 +18,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a standby really follows (D1, "redundant"): its receiver streams from the upstream on the
- * upstream's timeline, received past an LSN read there after the start, and replayed a record of
- * that timeline, which a server with a lost row past the fork never can. {@code streaming} alone is
- * a known false positive.
+ * Verifies that a standby really follows its upstream (D1, "redundant"). The state {@code
+ * streaming} alone can be a false positive. The WAL receiver must stream on the upstream's
+ * timeline, and must have reached an LSN that was read on the upstream after the start. The standby
+ * must also have replayed a record of that timeline, which a server with diverged WAL never can.
  *
- * <p>One that was ordered to apply late proves less: it replays that record much later, and may
- * begin to receive as late.
+ * <p>The check is weaker for a delayed standby, which replays that record much later, and may begin
+ * to receive just as late.
  *
- * @param through whom it may stream from in place of the upstream
+ * @param through another standby from which this one may stream instead of the upstream
  */
 record StreamingCheck(ServerContext server, Optional<Upstream> through) {
 
   private static final Waits.Pace FOLLOWING =
       new Waits.Pace(Duration.ofMillis(20), Duration.ofSeconds(20));
 
-  /** Waits as long as there is progress, in what is received or in what is replayed. */
+  /** Waits until the standby follows, for as long as receipt or replay makes progress. */
   void await(UpstreamServer upstream) throws JobFailed, IOException {
     if (through.isEmpty()) {
       WalSenderLimit.makeRoomFor(upstream.session(), server.settings().node());
@@ -55,7 +55,9 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
     return server.lsn("pg_last_wal_receive_lsn()").value() + new Replay(server).done();
   }
 
-  /** From the upstream, or through the other standby. */
+  /**
+   * Returns whether the standby streams from the upstream, directly or through the other standby.
+   */
   boolean isReceiving(Upstream upstream) throws JobFailed {
     return isReceivingFrom(upstream) || (through.isPresent() && isReceivingFrom(through.get()));
   }

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A session of the primary that is to be followed, and what it says about itself. */
+/** A session on the primary that this node is to follow, with the queries about that primary. */
 record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
     implements AutoCloseable {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(10);
@@ -33,7 +33,10 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
     }
   }
 
-  /** It is the primary that the job names, and of the same database as {@code own} (D2). */
+  /**
+   * Checks that the server is a primary on the job's timeline, with the system identifier {@code
+   * own} (D2).
+   */
   void require(SystemId own) throws JobFailed {
     FlushPosition.Identity identity = FlushPosition.identify(session);
     if (!identity.systemId().equals(own.digits())) {
@@ -111,8 +114,8 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
   }
 
   /**
-   * Its control file shows its timeline: before its first checkpoint pg_rewind compares the old
-   * timelines and says "no rewind required" (up to 15).
+   * Ensures that the primary's control file shows its timeline. Before its first checkpoint,
+   * pg_rewind up to version 15 compares the old timelines and reports "no rewind required".
    */
   void requireCheckpointed() throws JobFailed {
     final String shown = "SELECT timeline_id FROM pg_control_checkpoint()";
@@ -131,9 +134,9 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
   record Tablespace(String oid, Path location, long bytes) {}
 
   /**
-   * The bytes that a copy takes.
+   * The space that a copy needs, in bytes.
    *
-   * @param data the data directory without pg_wal
+   * @param data the size of the data directory without pg_wal
    */
   record Sizes(long data, long wal, List<Tablespace> tablespaces) {
     /** Returns what pg_basebackup writes, which includes little of the WAL. */
