@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The pg_hba.conf that the server reads, in the run directory. Jobs open and close it; {@link
- * HbaReloader} brings changes of the users' rules in. Neither waits for more than a write of the
- * other.
+ * The pg_hba.conf in the run directory, which the server reads. Jobs open and close it to clients,
+ * and {@link HbaReloader} applies changes of the operator's rules. Neither waits for the other for
+ * longer than one write.
  */
 public final class HbaFile {
   private final Layout layout;
@@ -23,7 +23,7 @@ public final class HbaFile {
     this.addresses = addresses;
   }
 
-  /** Returns whether it was not closed, or not in the same way. */
+  /** Writes the rules of a closed server, and returns whether the file changed. */
   public synchronized boolean close() throws IOException {
     return files.replaceIfDifferent(layout.hba(), HbaText.closed(addresses.all()));
   }
@@ -48,7 +48,7 @@ public final class HbaFile {
         : text.startsWith(HbaText.closed(addresses.all()));
   }
 
-  /** Admits clients by the best rules that there are. */
+  /** Admits clients by the rules of {@link #toOpenWith}, and returns whether the file changed. */
   public boolean open() throws IOException {
     return open(toOpenWith());
   }
@@ -98,12 +98,13 @@ public final class HbaFile {
     }
   }
 
-  /** A text that lies there to be judged, and what it took the place of. */
+  /** A temporary text of the file, and the text that it replaced. */
   public record Offer(String text, String before) {}
 
   /**
-   * A closed server stays closed, whoever reloads it meanwhile; an open one takes all of these
-   * rules or none.
+   * Writes rules temporarily, so that the server can validate them. A reload in the meantime is
+   * harmless: a closed server stays closed, and an open one accepts either all of the rules or
+   * none.
    */
   public synchronized Offer offer(HbaRules users) throws IOException {
     String before = text();
@@ -114,8 +115,7 @@ public final class HbaFile {
   }
 
   /**
-   * Lets a user of this machine in by the unix socket, under the role of the same name, until it is
-   * taken back.
+   * Temporarily admits an operating system user over the Unix socket, as the role of the same name.
    */
   public synchronized Offer admitOwner(String osUser) throws IOException {
     String before = text();
@@ -124,14 +124,14 @@ public final class HbaFile {
     return new Offer(text, before);
   }
 
-  /** Unless a job has written another one. */
+  /** Restores the earlier text, unless a job has rewritten the file since. */
   public synchronized void takeBack(Offer offer) throws IOException {
     if (text().equals(offer.text())) {
       files.replaceIfDifferent(layout.hba(), offer.before());
     }
   }
 
-  /** Brings in new rules and addresses; returns whether there were any. */
+  /** Rewrites the file with the current rules and addresses, and returns whether it changed. */
   public synchronized boolean refresh() throws IOException {
     if (!isOpen()) {
       return close();

@@ -91,7 +91,7 @@ public final class HbaText {
     return closed(peers) + users.text();
   }
 
-  /** The same with one more, who is that user of the operating system. */
+  /** Adds a rule that admits an operating system user over the Unix socket. */
   static String admitting(String osUser, String text) {
     return prepend(
         "local %s \"%s\" peer\n".formatted(String.join(",", MaintenanceDatabase.ALL), osUser),
@@ -116,10 +116,10 @@ public final class HbaText {
   }
 
   /**
-   * Regent's own lines.
+   * Returns the rules for Regent's own roles.
    *
-   * @param peers addresses of the data nodes; never names, which the server would look up at each
-   *     login, forth and back
+   * @param peers the data nodes' IP addresses. Host names would cost a reverse and a forward lookup
+   *     at each login.
    */
   public static String own(Set<String> peers) {
     Set<String> addresses = new TreeSet<>(List.of("127.0.0.1", "::1"));
@@ -134,7 +134,7 @@ public final class HbaText {
     return String.join("", lines);
   }
 
-  /** Lets standbys go on when Regent is gone. */
+  /** Returns the rules that let standbys keep streaming without Regent. */
   public static String replication(Set<String> peers) {
     return own(peers)
         .lines()

@@ -25,16 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses of the data nodes, for access rules: PostgreSQL would look a name up at each login,
- * and take it only where the address leads back to just that name.
+ * Resolves the data nodes' host names for {@code pg_hba.conf} rules. Given a name, PostgreSQL would
+ * look it up at each login, and accept it only if the address resolved back to exactly that name.
  *
- * <p>The last answer stays where a name server gives none. It is in a file too, for the next
- * daemon.
+ * <p>If a lookup fails, the last result is kept. The results are also saved for the next daemon.
  */
 public final class HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(HostAddresses.class);
 
-  /** What a start waits for a name server; what comes later comes into the rules by a check. */
+  /** How long a start waits for the name server. A periodic check applies later answers. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final PostgresSettings settings;
@@ -42,13 +41,13 @@ public final class HostAddresses {
   private final PostgresFiles files;
   private final Names names;
 
-  /** By host, separated by blanks. */
+  /** The addresses of each host, separated by spaces. */
   private final Map<String, String> known = new ConcurrentSkipListMap<>();
 
   private String saved = "";
   private Optional<Thread> asking = Optional.empty();
 
-  /** Where names are looked up. */
+  /** Resolves host names. */
   public interface Names {
     InetAddress[] addresses(String host) throws UnknownHostException;
   }
@@ -61,7 +60,7 @@ public final class HostAddresses {
     this.names = names;
   }
 
-  /** What the daemon before knew, and what can be learnt at once. */
+  /** Loads the previous daemon's results, and waits briefly for a new lookup. */
   public synchronized void begin() throws IOException {
     files
         .read(Layout.of(settings).addresses())
@@ -101,7 +100,7 @@ public final class HostAddresses {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** There are other nodes: the next check brings their addresses into the rules. */
+  /** Starts a lookup because the data nodes have changed. A later check updates the rules. */
   public synchronized void renew() {
     ask();
   }
@@ -126,7 +125,7 @@ public final class HostAddresses {
     }
   }
 
-  /** On a thread of its own: a name server that is down takes its time. */
+  /** Starts a lookup on a separate thread, because an unreachable name server blocks it. */
   private Thread ask() {
     Thread thread = Thread.ofPlatform().daemon().name("host-names").start(this::lookUp);
     asking = Optional.of(thread);
@@ -154,7 +153,7 @@ public final class HostAddresses {
     }
   }
 
-  /** Names that cannot lead to the machine that is meant. */
+  /** Reports peers whose names do not resolve, or wrongly resolve to a loopback address. */
   private Optional<String> problem() {
     Map<String, String> wrong = new TreeMap<>();
     boolean elsewhere = known.values().stream().anyMatch(found -> !isLoopback(found));

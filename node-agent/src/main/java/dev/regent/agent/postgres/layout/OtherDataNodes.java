@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The other data nodes, which come and go while the server runs (M8). Thread-safe. */
+/** The other data nodes, which can change while the server runs (M8). This class is thread-safe. */
 public final class OtherDataNodes {
   private final NodeId self;
   private volatile Known known;
@@ -19,10 +19,10 @@ public final class OtherDataNodes {
   private volatile Predicate<NodeId> isExcluded = _ -> false;
 
   /**
-   * Who they are.
+   * The current list.
    *
-   * @param isCertain the ledger says so, and not this node's file: what is kept for anybody else is
-   *     kept for nobody
+   * @param isCertain whether it comes from the ledger and not from this node's file. Only then may
+   *     resources that are kept for unlisted nodes be dropped.
    */
   record Known(List<Peer> peers, boolean isCertain) {}
 
@@ -49,7 +49,7 @@ public final class OtherDataNodes {
     return excluded().stream().anyMatch(peer -> peer.endpoint().equals(server));
   }
 
-  /** Whom this standby belongs to, which may stream from another standby. */
+  /** Returns this standby's primary, even if the standby streams from another standby. */
   public Optional<Peer> primary() {
     return now().stream().filter(peer -> primary.equals(Optional.of(peer.node()))).findFirst();
   }
@@ -66,7 +66,7 @@ public final class OtherDataNodes {
     return now().size() + 1;
   }
 
-  /** Returns whether they are others than before. */
+  /** Stores the ledger's data nodes, and returns whether the peers have changed. */
   public boolean learn(List<DataNodeSettings> dataNodes) {
     List<Peer> peers =
         dataNodes.stream()

@@ -6,8 +6,8 @@ import dev.regent.protocol.Endpoint;
 import java.util.Optional;
 
 /**
- * An ordinary session that is kept from one use to the next, so that the server neither forks nor
- * logs each time. For one thread at a time.
+ * An ordinary session that is kept open between uses, so that the server need not fork and log a
+ * connection each time. This class is not thread-safe.
  */
 public final class HeldSession implements AutoCloseable {
   private final Sessions sessions;
@@ -18,7 +18,7 @@ public final class HeldSession implements AutoCloseable {
     this.sessions = sessions;
   }
 
-  /** To that server, which may have restarted in the meantime. */
+  /** Returns a session to this server, and reconnects if necessary, as after its restart. */
   public SqlSession to(Endpoint endpoint) throws JobFailed {
     if (!to.equals(Optional.of(endpoint))
         || sessions.isExcluded(endpoint)

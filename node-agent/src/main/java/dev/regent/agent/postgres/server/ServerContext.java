@@ -31,13 +31,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * What the jobs on one server share.
+ * The state and helpers that the jobs on one server share.
  *
- * @param deaths how often the guard said that its PostgreSQL was gone
- * @param warnings what checks found, for {@code status}
+ * @param deaths how often the guard has reported that its PostgreSQL exited
+ * @param warnings the findings of checks, for {@code regent status}
  * @param checks which checks keep failing
  * @param needsRoom whether a copy beside this server must give up its room (F9)
- * @param copying how a copy gets on, for {@code status}
+ * @param copying the progress of a running copy, for {@code regent status}
  */
 public record ServerContext(
     PostgresSettings settings,
@@ -145,12 +145,12 @@ public record ServerContext(
     return sessions.working();
   }
 
-  /** What a server would have that starts now. */
+  /** Returns the value that a setting would have if the server started now. */
   public String startValue(String setting) throws JobFailed, IOException {
     return startValues.of(this, setting);
   }
 
-  /** Returns when every process of this PostgreSQL is gone; there may have been none. */
+  /** Kills any processes of this PostgreSQL, and returns once all are gone. */
   public void kill() throws JobFailed {
     if (guard.kill(true) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(
@@ -168,7 +168,10 @@ public record ServerContext(
     return sql().value("SELECT now() FROM pg_reload_conf()");
   }
 
-  /** Reloads a server that may not answer yet: a copy before its consistent point does not. */
+  /**
+   * Reloads with a signal, which works even if the server does not answer, like a copy that is not
+   * yet consistent.
+   */
   public void reloadUnanswered() throws IOException {
     processes.signalPostmaster(Libc.SIGHUP);
   }
@@ -214,7 +217,10 @@ public record ServerContext(
     }
   }
 
-  /** Refuses new clients, which new backends obey when this returns, and ends the others. */
+  /**
+   * Closes the server to clients. On return, new connections are refused, and the existing sessions
+   * have been told to terminate.
+   */
   public void close() throws JobFailed, IOException {
     config.writeHba(false);
     if (config.needsReload()) {
@@ -237,7 +243,7 @@ public record ServerContext(
     return sql().isTrue("SELECT pg_is_in_recovery()");
   }
 
-  /** The server is there and would not commit; whatever else is a job that does not fit. */
+  /** Fails the job unless the server answers and is in recovery. */
   public void requireRecovery() throws JobFailed {
     if (!isInRecovery()) {
       throw JobFailed.stop(
@@ -258,7 +264,7 @@ public record ServerContext(
     return text.isEmpty() ? Lsn.ZERO : Lsn.parse(text);
   }
 
-  /** The exact end of WAL of a server in recovery that replayed all it has. */
+  /** Returns the end of the last complete WAL record of a server in recovery. */
   public WalPosition end() throws JobFailed, IOException {
     return new FlushPosition(layout).look(sql());
   }

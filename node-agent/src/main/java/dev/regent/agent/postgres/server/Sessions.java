@@ -25,14 +25,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The agent's sessions. Two are held: one for observing, one for jobs.
+ * Opens the agent's sessions. Two are kept open: one for probes, and one for jobs.
  *
- * <p>Held sessions are walsender sessions on a database ({@code replication=database}): they answer
- * SQL and IDENTIFY_SYSTEM, and they count against max_wal_senders instead of max_connections, so a
- * server whose clients took every connection is still seen and can still be promoted.
+ * <p>These two are WAL sender sessions on a database ({@code replication=database}). They accept
+ * both SQL and IDENTIFY_SYSTEM, and count against max_wal_senders instead of max_connections. A
+ * server whose clients have taken every connection can therefore still be monitored and promoted.
  *
- * <p>Thread use: each held session serves one thread at a time; {@link Observer} and the job that
- * runs have one each.
+ * <p>Each of the two serves one thread at a time: {@link Observer} uses one, and the running job
+ * the other.
  */
 public final class Sessions implements AutoCloseable {
 
@@ -77,7 +77,7 @@ public final class Sessions implements AutoCloseable {
     return isExcluded.test(server);
   }
 
-  /** The session for looking; opened again when lost. */
+  /** Returns the session for probes, and reopens it if it was lost. */
   public SqlSession observing() throws JobFailed {
     if (observing.filter(this::isElsewhere).isPresent()) {
       dropObserving();
@@ -122,12 +122,15 @@ public final class Sessions implements AutoCloseable {
     return observing.isPresent();
   }
 
-  /** Between two jobs nobody notices that their session was ended. Never waits. */
+  /**
+   * Has the working session tested before its next use, since it may have ended unnoticed between
+   * jobs. Never blocks.
+   */
   public void beginJob() {
     wasIdle = true;
   }
 
-  /** The session of the job that runs; opened again when lost. */
+  /** Returns the session of the running job, and reopens it if it was lost. */
   public synchronized SqlSession working() throws JobFailed {
     if (wasIdle) {
       wasIdle = false;
@@ -139,17 +142,17 @@ public final class Sessions implements AutoCloseable {
     return working.get();
   }
 
-  /** A new backend of the own server: it has read whatever settings the postmaster has read. */
+  /** Opens a new local session, which has all settings that the postmaster has read. */
   public SqlSession fresh() throws JobFailed {
     return on(own());
   }
 
-  /** For a question beside the job that runs, also when clients took every connection. */
+  /** Opens a local session beside the running job's, even if clients have taken all connections. */
   public SqlSession beside() throws JobFailed {
     return fresh();
   }
 
-  /** A session of a peer's server. */
+  /** Opens a WAL sender session on a peer's server. */
   public SqlSession remote(Endpoint endpoint) throws JobFailed {
     return replication(endpoint);
   }
@@ -186,7 +189,7 @@ public final class Sessions implements AutoCloseable {
     return held.isPresent() && !held.get().isBroken() ? held.get() : replication(own());
   }
 
-  /** Where this agent reaches its own server. */
+  /** Returns the address at which this agent reaches its own server. */
   public Endpoint own() {
     String listens = settings.extraSettings().getOrDefault("listen_addresses", "*");
     boolean onLoopback =
@@ -196,7 +199,7 @@ public final class Sessions implements AutoCloseable {
     return onLoopback ? new Endpoint("127.0.0.1", settings.endpoint().port()) : settings.endpoint();
   }
 
-  /** The peers' servers are of the same version. */
+  /** The local version determines the options, because the peers' servers have the same one. */
   private String options() {
     int major = Versions.of(Layout.of(settings));
     return SessionOptions.forSuperuser(major)

@@ -23,19 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves this standby's receiver to the standby that it was ordered to follow, and to the primary
- * while that one is away, gets no WAL itself, or lacks what is needed here. Whatever joins, rewinds
- * or copies goes by the primary, so that only a standby that fits is ever moved.
+ * Points a cascading standby's WAL receiver at its assigned upstream standby. It falls back to the
+ * primary while that standby is down, receives no WAL itself, or lacks WAL that is needed here.
+ * Joining, rewinding and copying always use the primary, so only a standby with a matching history
+ * is ever moved.
  *
- * <p>PostgreSQL changes the connection by itself when it has read another one. A cut (S2) is never
- * undone by this: who follows nobody is left alone, and no job runs meanwhile.
+ * <p>PostgreSQL reconnects by itself once it has read a new connection string. A move never undoes
+ * a cut (S2), because a standby without an upstream is left alone, and no job runs during a move.
  */
 public final class Cascading {
   private static final Logger LOG = LoggerFactory.getLogger(Cascading.class);
 
   private static final Duration STEP = Duration.ofMillis(10);
 
-  /** A receiver that changes over is away for less than that. */
+  /** A WAL receiver reconnects to another source within this time. */
   private static final Duration CHANGE_OVER = Duration.ofSeconds(1);
 
   /**
@@ -57,7 +58,7 @@ public final class Cascading {
     this.toStandby = new HeldSession(server.sessions());
   }
 
-  /** What was done last; the receiver streams from its upstream, or through the other standby. */
+  /** Records the last completed job to follow, which names the primary and any upstream standby. */
   public void followed(Job.Follow job) {
     followed = Optional.of(job);
   }
@@ -89,7 +90,7 @@ public final class Cascading {
     Upstream standby = job.get().through().orElseThrow();
     boolean isThrough = now.equals(conninfo(standby));
     if (choice.isThrough() != isThrough) {
-      // A job has moved the receiver since.
+      // A job has moved the receiver since the last check.
       choice = new SourceChoice(isThrough, 0);
     }
     choice = choice.seen(isOfUse(standby, session));
@@ -100,16 +101,17 @@ public final class Cascading {
   }
 
   /**
-   * From one connection to another server.
+   * A change of the WAL receiver's source.
    *
-   * @param from the connection that the receiver had when this was decided
+   * @param from the receiver's connection string when the change was decided
    * @param to empty if the receiver only has to leave an excluded node
    */
   private record Move(String from, Optional<Upstream> to) {}
 
   /**
-   * To be called while no job runs. Returns when the receiver streams again, or else the next look
-   * might find none, and have the standby joined anew, by the primary.
+   * Moves the receiver, which may happen only while no job runs. It waits briefly for streaming to
+   * resume. Otherwise the next probe might find no receiver, and make the standby rejoin through
+   * the primary.
    */
   private void carryOut(Move move) throws JobFailed, IOException {
     if (directory.cut().isPresent()
@@ -133,7 +135,9 @@ public final class Cascading {
     return server.config().following(Optional.of(upstream)).conninfo();
   }
 
-  /** It streams, is on the primary's timeline, and has the WAL that is needed here next. */
+  /**
+   * Returns whether a standby streams on the primary's timeline and has the next WAL needed here.
+   */
   private boolean isOfUse(Upstream standby, SqlSession own) throws JobFailed {
     String received = own.value("SELECT pg_last_wal_receive_lsn()");
     if (received.isEmpty()) {
