@@ -4,10 +4,10 @@ import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.text.MessageText;
 
 /**
- * How a program of the operator's ended.
+ * The result of running one of the operator's hooks.
  *
- * @param node where it ran
- * @param hook its key in the configuration, as {@code pre-promote}
+ * @param node the node on which the hook ran
+ * @param hook the hook's key in the configuration, such as {@code pre-promote}
  * @param outcome one sentence, without the program's output, which may hold secrets
  */
 public record HookResult(
@@ -18,7 +18,7 @@ public record HookResult(
   public static final String PROTECTIVE_ACTION = "protective-action";
   public static final String ACCESS_CHANGED = "access-changed";
 
-  /** Every reader sees the outcome in the history. */
+  /** Hides secrets and limits the length, because every reader of the history sees the outcome. */
   public HookResult {
     outcome = MessageText.forReaders(outcome);
   }

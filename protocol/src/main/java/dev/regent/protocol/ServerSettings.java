@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param since the entry that changed them last, which also identifies their content
  * @param parameters by name, as they are written in postgresql.conf but without quotes
  * @param accessRules lines as in pg_hba.conf; without them each node uses its own file
- * @param signature of a data node, in a cluster with a certificate authority
+ * @param signature a data node's signature, in a cluster with a certificate authority
  * @param base present only in the abridged form, which has no parameters and no rules: the {@code
  *     since} of the settings from which they can be restored
  */

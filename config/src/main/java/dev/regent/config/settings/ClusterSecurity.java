@@ -42,7 +42,7 @@ public record ClusterSecurity(
     this(keys, tokens, clients, postgresTls, new TreeMap<>());
   }
 
-  /** Without an authority and client certificates. */
+  /** Creates settings without a certificate authority and without client certificates. */
   public ClusterSecurity(SortedMap<NodeId, KeyDigest> keys, SortedMap<String, AccessToken> tokens) {
     this(keys, tokens, new TreeMap<>(), PostgresTls.OFF);
   }
@@ -52,7 +52,7 @@ public record ClusterSecurity(
     return postgresTls != PostgresTls.OFF;
   }
 
-  /** The key of that node. */
+  /** Returns the key of a node. */
   public Optional<KeyDigest> key(NodeId node) {
     return Optional.ofNullable(keys.get(node));
   }

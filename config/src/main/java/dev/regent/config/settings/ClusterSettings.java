@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The shared part of the settings: equal on all nodes, and so is its {@link SettingsHash}.
+ * The settings that are the same on all nodes, which compare them by their {@link SettingsHash}.
  *
- * <p><b>Invariants.</b> Those of {@link ClusterRules}. Lists are sorted by name.
+ * <p>The constructor enforces {@link ClusterRules}, and sorts the lists by name.
  *
- * @param name also the name of the Akka cluster
- * @param security empty in an open cell, which whoever reaches its ports commands
+ * @param name the cluster's name, which the Akka cluster also uses
+ * @param security empty in an open cluster, which accepts commands from any client that reaches its
+ *     ports
  */
 public record ClusterSettings(
     String name,

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Whom {@link ClusterHealth} deals with.
+ * The settings and callbacks with which {@link ClusterHealth} takes part in Akka Cluster.
  *
- * @param mayBegin whether this node may begin a cluster when it finds none
+ * @param mayBegin whether this node may form a cluster when it finds none
  * @param listener receives the state of each member, including this node
  */
 record Peers(
@@ -23,7 +23,7 @@ record Peers(
     NodeId self,
     BooleanSupplier mayBegin,
     Consumer<Map<NodeId, Membership.State>> listener) {
-  /** The name of the ActorSystem that is a member. */
+  /** Returns the name of the actor system that joins Akka Cluster. */
   static String systemName(ClusterSettings cell) {
     return cell.name() + "-members";
   }

@@ -24,7 +24,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code GET /api/v1/cells}: asks the configured nodes, all at once, and once for all viewers. */
+/**
+ * Serves {@code GET /api/v1/cells}. It asks all configured nodes in parallel, and all viewers share
+ * the result.
+ */
 final class ClustersRoute {
   static final List<String> PATH = List.of("api", "v1", "cells");
 
@@ -75,7 +78,9 @@ final class ClustersRoute {
                     .toList()));
   }
 
-  /** No virtual thread: a name server that hangs would hold the carriers of the agent's jobs. */
+  /**
+   * Avoids virtual threads, because a hanging name server would block the agent's carrier threads.
+   */
   private static void start(Runnable question) {
     Thread.ofPlatform().daemon().name("other-cell").start(question);
   }

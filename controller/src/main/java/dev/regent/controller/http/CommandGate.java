@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** Takes the body of a command from whoever may give one. */
+/** Checks the origin and the size of a command's request, and reads its body. */
 final class CommandGate {
   private static final long BODY_TIMEOUT_MILLIS = 5_000;
   private static final int DEPTH_MAX = 16;
@@ -56,7 +56,7 @@ final class CommandGate {
     this.sites = new OriginCheck(options.names());
   }
 
-  /** Hands the body to {@code command}, or answers why it is not taken. */
+  /** Passes the body to {@code command}, or answers with the reason for refusing it. */
   CompletionStage<HttpResponse> open(
       HttpRequest request, Limit limit, Function<byte[], CompletionStage<HttpResponse>> command) {
     return sites
@@ -129,7 +129,7 @@ final class CommandGate {
     }
   }
 
-  /** A stream that breaks off fails in the same way, but then nobody is there to be answered. */
+  /** A broken connection fails like an oversized body, but then no client receives the answer. */
   private static HttpResponse unreadable(Throwable failure, Limit limit) {
     return failure instanceof EntityStreamException
         ? Reply.error(413, "invalid", limit.refusal)

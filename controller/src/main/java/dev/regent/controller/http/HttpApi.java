@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Every request of a node. A plain function instead of Akka HTTP's routing DSL: the paths are few,
- * hardly any answer is not JSON, and the DSL's classes would cost start time and memory on each
- * node.
+ * Routes all HTTP requests of a node. It is a plain function and does not use Akka HTTP's routing
+ * DSL. There are few paths, nearly every response is JSON, and the DSL's classes would cost startup
+ * time and memory on each node.
  */
 final class HttpApi implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private static final long serialVersionUID = 1L;
@@ -72,7 +72,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     }
     CompletionStage<HttpResponse> answer =
         CompletableFuture.completedFuture(request).thenCompose(this::route);
-    // A body that nobody reads would block its connection.
+    // An unread body would block its connection.
     return answer
         .exceptionally(failure -> failed(request, failure))
         .whenComplete((response, failure) -> discardBody(request));

@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * How a node answers HTTP.
+ * The settings of one of a node's HTTP ports.
  *
- * @param listen where
- * @param commandTimeout how long a command waits for its commit before the outcome is called
- *     unknown; longer than an election, so that a command given during one still gets through
- * @param version of this build
- * @param door who is let in, to what
- * @param names where the cell's nodes are, and under which names they are asked
- * @param cells for the page of all cells, this one first
+ * @param listen the address to listen on
+ * @param commandTimeout how long a command waits for its commit before its outcome is reported as
+ *     unknown. It is longer than an election, so that a command given during one still succeeds.
+ * @param version the version of this build
+ * @param door identifies the callers, and decides what they may do
+ * @param names the addresses of the cluster's nodes, and the host names under which they answer
+ * @param cells the clusters on the overview page, beginning with this one
  */
 public record HttpOptions(
     Endpoint listen,
@@ -30,7 +30,7 @@ public record HttpOptions(
     HttpAuthenticator door,
     ServedNames names,
     List<OtherCluster> cells) {
-  /** Below the 20 s after which {@link HttpServer} answers without saying anything. */
+  /** Stays below the 20 s after which {@link HttpServer} answers only that time has run out. */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
   public HttpOptions {
@@ -39,7 +39,7 @@ public record HttpOptions(
         "command timeout in 0..15 s, got: " + commandTimeout);
   }
 
-  /** Of the port for plain HTTP. */
+  /** Returns the options of the plain HTTP port. */
   public static HttpOptions of(ClusterSettings cell, LocalSettings local) {
     NodeSettings self = cell.node(local.self()).orElseThrow();
     HttpAuthenticator door =
@@ -50,9 +50,9 @@ public record HttpOptions(
   }
 
   /**
-   * Of a secured cell's port for TLS.
+   * Returns the options of a secured cluster's HTTPS port.
    *
-   * @param latest the cell of the moment, asked for each request
+   * @param latest supplies the current settings, and is called for each request
    */
   public static HttpOptions of(
       ClusterSettings cell, LocalSettings local, MemberTls tls, Supplier<ClusterSettings> latest) {

@@ -94,7 +94,7 @@ public final class HttpServer {
 
   private HttpServer() {}
 
-  /** The address could not be listened on. */
+  /** Thrown when the server cannot listen on its address. */
   public static final class CannotListen extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -302,8 +302,9 @@ public final class HttpServer {
   }
 
   /**
-   * Load balancers ask in HTTP/1.0 and name no host, and monitoring writes queries as they come.
-   * What stands for the missing name is never looked at: the header itself stays missing.
+   * Accepts HTTP/1.0 without a Host header, as load balancers send it, and unescaped queries, as
+   * monitoring systems send them. The default host is never used, because the header itself stays
+   * absent.
    */
   private static ServerSettings forEveryClient(ServerSettings usual) {
     return usual

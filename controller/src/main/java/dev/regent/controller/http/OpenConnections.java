@@ -8,13 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The connections of one port, so that clients who hold many, or are slow, keep nobody out.
+ * Tracks the connections of one port, so that slow clients, or clients with many connections,
+ * cannot keep others out.
  *
- * <p><b>Guarantees.</b> A new connection is always taken. Above a limit the oldest one of the
- * address that has most is closed instead.
+ * <p>A new connection is always accepted. Above a limit, the oldest connection of the address that
+ * has the most is closed instead.
  */
 final class OpenConnections {
-  /** Each takes its buffers from a small heap. */
+  /** The limit is low because each connection takes its buffers from a small heap. */
   static final int MOST = 128;
 
   static final int MOST_OF_AN_ADDRESS = 64;

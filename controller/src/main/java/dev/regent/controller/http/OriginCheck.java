@@ -11,15 +11,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps web pages from giving commands: a browser carries what a page asks for to every address
- * that its user can reach.
+ * Keeps other web pages from giving commands. A browser sends a page's requests to any address that
+ * its user can reach.
  *
  * <ol>
- *   <li>A browser says from which site a command comes ({@code Origin}): another one's is refused.
- *   <li>A page whose own name leads here by now (DNS rebinding) is of the same site, so the name
- *       itself has to be one that no stranger can have: an address, a name without a dot, or one
- *       that the configuration knows.
- *   <li>A program that is no browser may use every name by which this machine knows itself.
+ *   <li>A browser names the site that a command comes from in {@code Origin}. A command from
+ *       another site is refused.
+ *   <li>With DNS rebinding, a foreign page's name leads to this node, so the page appears to be of
+ *       the same site. The host name must therefore be one that no stranger can own: an IP address,
+ *       a name without a dot, or a name in the configuration.
+ *   <li>A program other than a browser may also use any name that resolves to this machine.
  * </ol>
  */
 final class OriginCheck {
@@ -31,7 +32,7 @@ final class OriginCheck {
     this.names = names;
   }
 
-  /** Why a command is not taken from there; empty when it is. */
+  /** Returns why a command from this origin is refused, or nothing if it is accepted. */
   CompletionStage<Optional<String>> refusal(HttpRequest request) {
     Optional<String> origin = request.getHeader("Origin").map(HttpHeader::value);
     Optional<Host> host = request.getHeader(Host.class).filter(one -> !one.host().isEmpty());
@@ -49,7 +50,7 @@ final class OriginCheck {
         : leadsHere(name).thenApply(own -> own ? Optional.empty() : Optional.of(foreign(name)));
   }
 
-  /** Also when a proxy that the configuration names has put its own name into the request. */
+  /** The origin may also be a configured name, because a proxy can replace the Host header. */
   private boolean isOfThisSite(String origin, Optional<Host> host) {
     String site = origin.replaceFirst("^https?://", "").toLowerCase(Locale.ROOT);
     return host.map(HttpHeader::value).filter(own -> own.equalsIgnoreCase(site)).isPresent()
@@ -65,12 +66,12 @@ final class OriginCheck {
         || names.others().contains(name);
   }
 
-  /** In small letters, without the dot that may end a full name. */
+  /** Returns the name in lowercase, without a trailing dot. */
   private static String name(akka.http.javadsl.model.Host host) {
     return host.address().toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
   }
 
-  /** A name server that does not answer says nothing in its favour. */
+  /** Returns whether the name resolves to this machine. A lookup that times out counts as no. */
   private CompletionStage<Boolean> leadsHere(String name) {
     return CompletableFuture.supplyAsync(
             () -> names.resolved().test(name), task -> Thread.ofPlatform().daemon().start(task))

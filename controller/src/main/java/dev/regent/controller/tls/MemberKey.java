@@ -22,21 +22,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A machine's own key and the certificate that it signed itself.
+ * A machine's own key, and its self-signed certificate.
  *
- * @param certificate carries the public key to the other side; nothing else in it counts
+ * @param certificate carries the public key to a peer; its other fields are ignored
  */
 public record MemberKey(PrivateKey secret, X509Certificate certificate) {
-  /** In a node's state directory: both in PEM, as other programs take them, too. */
+  /**
+   * The file in a node's state directory. It holds both in PEM, which other programs accept too.
+   */
   public static final String FILE = "node-key.pem";
 
   static final String ALGORITHM = "EC";
   private static final String SIGNATURE = "SHA256withECDSA";
 
   /**
-   * Reads what {@link KeyMaker} made.
+   * Reads a file that {@link KeyMaker} created.
    *
-   * @throws IOException with a sentence for people
+   * @throws IOException with a message for the operator
    */
   public static MemberKey read(Path file) throws IOException {
     try {
@@ -68,17 +70,17 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
     return certificate.getNotBefore().toInstant().isBefore(Instant.EPOCH);
   }
 
-  /** The content of its file, the secret included. */
+  /** Returns the content of the key's file, including the private key. */
   public String text() {
     return Pem.text(secret) + Pem.text(certificate);
   }
 
-  /** The name by which the other nodes know it. */
+  /** Returns the digest by which the other nodes know this key. */
   public KeyDigest digest() {
     return digest(certificate.getPublicKey());
   }
 
-  /** The name by which a configuration knows that key. */
+  /** Returns the digest by which a configuration names a key. */
   public static KeyDigest digest(PublicKey key) {
     return digest(key.getEncoded());
   }
@@ -101,7 +103,7 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
     }
   }
 
-  /** Without the secret. */
+  /** Leaves out the private key. */
   @Override
   public String toString() {
     return "MemberKey[" + digest() + "]";

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class RefusedKeyLog implements MemberTls.Refusals {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedKeyLog.class);
 
-  /** Whoever makes a new key for each try fills no log. */
+  /** This limit keeps a peer that uses a new key for each attempt from filling the log. */
   private static final int MOST = 100;
 
   private final Set<String> said = ConcurrentHashMap.newKeySet();

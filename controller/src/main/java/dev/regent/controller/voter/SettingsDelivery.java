@@ -54,7 +54,10 @@ final class SettingsDelivery {
     return entry.event() instanceof LedgerEvent.OfSettings && entry.settings().isLarge();
   }
 
-  /** The answer to a later beat shows that the last transfer has arrived or is lost. */
+  /**
+   * Sends the whole entry, but again only after the voter has answered a later heartbeat. The last
+   * transfer has then arrived or been lost.
+   */
   private static void sendWhole(Turn turn, Leadership.Leading leading, NodeId node) {
     MonotonicTime last = transfers(turn).voters().get(node);
     if (last == null

@@ -9,21 +9,21 @@ import java.util.TreeMap;
 /** When the leader last sent large settings to each voter and to each agent (M18). */
 public record SettingsTransfers(
     SortedMap<NodeId, MonotonicTime> voters, SortedMap<NodeId, MonotonicTime> agents) {
-  /** Nothing was sent yet. */
+  /** The state before any settings have been sent. */
   public static final SettingsTransfers NONE =
       new SettingsTransfers(Collections.emptySortedMap(), Collections.emptySortedMap());
 
-  /** After they were sent to the voter of that node. */
+  /** Records that the settings were sent to this node's voter. */
   public SettingsTransfers toVoter(NodeId node, MonotonicTime now) {
     return new SettingsTransfers(with(voters, node, now), agents);
   }
 
-  /** After they were sent to the agent of that node. */
+  /** Records that the settings were sent to this node's agent. */
   public SettingsTransfers toAgent(NodeId node, MonotonicTime now) {
     return new SettingsTransfers(voters, with(agents, node, now));
   }
 
-  /** After a change was committed, which every agent needs at once. */
+  /** Forgets the transfers to agents, because each needs a committed change at once. */
   SettingsTransfers changed() {
     return new SettingsTransfers(voters, Collections.emptySortedMap());
   }
