@@ -15,8 +15,8 @@ import java.util.concurrent.locks.LockSupport;
  * <p>It takes 200 ms for any number of addresses. {@link AdvanceProbe} overlaps that time with the
  * promotion.
  *
- * @param free what may be added
- * @param objection why the others must not
+ * @param free the addresses that may be added
+ * @param objection the first reason why another address must not be added
  */
 public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> objection) {
   private static final Duration LISTEN = Duration.ofMillis(100);
@@ -27,7 +27,7 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
     free = List.copyOf(free);
   }
 
-  /** Nobody is asked for one that is here already. */
+  /** Probes the network for those addresses that this machine does not already have. */
   public static DuplicateAddressProbe about(List<VirtualAddress> addresses) {
     Map<VirtualAddress, String> objections = new LinkedHashMap<>();
     List<Question> open = new ArrayList<>();
@@ -94,7 +94,7 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
       neighbours.ask(socket);
     }
 
-    /** From whatever was heard since. */
+    /** Returns the address's owner, if a packet that arrived since the last call reveals one. */
     Optional<String> owner() {
       byte[] heard = new byte[MOST_BYTES];
       Optional<String> owner = Optional.empty();

@@ -58,11 +58,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node's daemon.
+ * The daemon of one node.
  *
- * <p><b>Guarantees.</b> When it dies, the guard and PostgreSQL keep running: the next daemon takes
- * them over, or the guard ends the lease in time (H3). {@link NodeShutdown} says what it does when
- * it is told to stop.
+ * <p>If it dies, the guard and PostgreSQL keep running. Either the next daemon takes them over, or
+ * the guard fences the server before the lease ends (H3). {@link NodeShutdown} describes what the
+ * daemon does when it is told to stop.
  */
 public final class Daemon implements AutoCloseable {
   /** The exit code that asks a supervisor to start the daemon again. */
@@ -120,14 +120,14 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * Runs a node until it is told to stop; gives the exit code.
+   * Runs a node until it is told to stop, and returns the exit code.
    *
-   * @param services more sockets for root, by their names: who takes their callers, without
-   *     blocking
+   * @param services additional sockets for root, by name, each with a non-blocking handler for its
+   *     connections
    */
   public static int run(Path file, Map<String, Consumer<SocketChannel>> services) {
-    // pgjdbc tells a server the JVM's time zone, and one that does not know that zone, as IST,
-    // refuses the session. Every server knows GMT. The log has taken its own zone before this.
+    // pgjdbc sends the JVM's time zone, and a server refuses the session if it does not know that
+    // zone, as with IST. Every server knows GMT. The log has already read the local zone.
     TimeZone.setDefault(TimeZone.getTimeZone("GMT"));
 
     switch (ConfigLoader.load(file.toAbsolutePath())) {
@@ -190,7 +190,10 @@ public final class Daemon implements AutoCloseable {
         .forEach(DataNode::stopGuard);
   }
 
-  /** Nothing may be created where a volume is still to be mounted. A guard shows that it is. */
+  /**
+   * Waits for the volumes, because nothing may be created where one is still to be mounted. An
+   * existing guard shows that its volume is mounted.
+   */
   private void awaitVolumes() throws Refused {
     var local = settings.local();
     List<Path> directories = new ArrayList<>();
@@ -290,7 +293,7 @@ public final class Daemon implements AutoCloseable {
             keepers::link));
   }
 
-  /** Tells this machine from another (L6); the state directory counts where there is no id. */
+  /** Returns the machine's identity (L6): its machine-id, or else the state directory's path. */
   public static String machine(LocalSettings local) throws Refused {
     try {
       Path id = Path.of("/etc/machine-id");
@@ -327,7 +330,7 @@ public final class Daemon implements AutoCloseable {
     new TaskWatch(disk).start(found -> access.warn(WarningCode.CHECK_FAILING, found));
   }
 
-  /** H3: a daemon without its guard may not act; its supervisor starts the next one. */
+  /** Exits, because a daemon without its guard must not act (H3). The supervisor restarts it. */
   private void lost(String why) {
     if (exiting) {
       return;
@@ -338,8 +341,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   /**
-   * HTTP follows the voters' ActorSystem. A port that is taken refuses a node that has nothing to
-   * lose yet; one whose PostgreSQL runs goes on without, and tries again.
+   * Serves HTTP on the voters' ActorSystem. If a port is in use, the daemon refuses to start,
+   * unless PostgreSQL is already running. In that case it continues without HTTP and retries.
    */
   private void serveHttp() throws Refused {
     HttpOptions plain = HttpOptions.of(settings.cell(), settings.local());

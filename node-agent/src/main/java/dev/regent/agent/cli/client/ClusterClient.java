@@ -12,15 +12,15 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Asks all nodes at once and takes the leader's answer, or, where that does not come soon, another
- * one that has a majority. Remembers who gave it: the next question goes there first, and to the
- * others when it is not answered soon.
+ * Sends a read to all nodes at once and takes the leader's answer. If that does not arrive soon, it
+ * takes the answer of another node that is part of a majority. The next read goes to the same node
+ * first, and to the others only if that node does not soon give a final answer.
  */
 public final class ClusterClient {
   public static final String BASE = "/api/v1/databases";
   private static final Duration HEAD_START = Duration.ofMillis(300);
 
-  /** A node that can be reached answers in a few milliseconds. */
+  /** How long to wait for further answers. A reachable node answers in a few milliseconds. */
   private static final Duration AT_ONCE = Duration.ofMillis(500);
 
   private static final Comparator<Read> KNOWS_MORE =
@@ -34,7 +34,7 @@ public final class ClusterClient {
   private final List<String> failures = new ArrayList<>();
   private Optional<URI> preferred = Optional.empty();
 
-  /** Who gave no answer to the last question before it was answered. */
+  /** The nodes that had not answered when the last read returned. */
   private List<URI> late = List.of();
 
   public ClusterClient(HttpTransport http, List<URI> named) {
@@ -43,10 +43,11 @@ public final class ClusterClient {
     this.order = new ArrayList<>(named);
   }
 
-  /** What was read, and whether the node that said it is part of a majority. */
+  /** A node's answer, and whether that node is part of a majority. */
   public record Read(URI node, String body, JsonObject json, boolean quorum) {
     /**
-     * Nobody knows more: it has a majority, and is the leader or says nothing that only he knows.
+     * Returns whether no other node can know more, because this node has a majority and its answer
+     * names no other node as the leader.
      */
     boolean isFinal() {
       List<JsonObject> databases = json.objects("databases");
@@ -60,8 +61,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Prefers the leader, who knows most, then any node with a majority, then the one whose ledger is
-   * newest; empty when none answered: see {@link #failures}.
+   * Returns the leader's answer, or else that of a node with a majority, or else the one with the
+   * newest ledger. If no node answers, the result is empty and {@link #failures} has the reasons.
    */
   public Optional<Read> read(String path) {
     failures.clear();
@@ -88,7 +89,7 @@ public final class ClusterClient {
     return best;
   }
 
-  /** Whether the others are worth no more than a moment. */
+  /** Returns whether the best answer so far makes a long wait for the other nodes pointless. */
   private boolean isEnough(Optional<Read> best, List<URI> open) {
     return best.isPresent() && (best.get().quorum() || late.containsAll(open));
   }
@@ -100,13 +101,14 @@ public final class ClusterClient {
   }
 
   /**
-   * What each node says for itself, as they were named; who gave no answer is in {@link #failures}.
+   * Returns each node's own answer, in the order in which the nodes were given. Nodes without an
+   * answer are listed in {@link #failures}.
    */
   public List<Read> readAll(String path) {
     return readAll(path, ParallelRequest::next);
   }
 
-  /** The same of those that answer at once. */
+  /** Works like {@link #readAll(String)}, but waits only briefly for each answer. */
   public List<Read> readSoon(String path) {
     return readAll(path, race -> race.next(AT_ONCE));
   }
@@ -146,7 +148,7 @@ public final class ClusterClient {
     return Optional.empty();
   }
 
-  /** The list of databases has a quorum for each of them. */
+  /** A list of database clusters counts as having a quorum only if each of them has one. */
   private static boolean hasQuorum(JsonObject json) {
     List<JsonObject> databases = json.objects("databases");
     return json.is("quorum")
@@ -154,8 +156,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Gives a command to the first node that can take it. Goes on to the next one only when nothing
-   * was done: the node was not reached, or it knows no majority.
+   * Sends a command to the first node that can take it. The next node is tried only if nothing can
+   * have been done, because the node was unreachable or has no majority.
    */
   public NodeReply command(String path, String json) {
     failures.clear();
@@ -206,7 +208,7 @@ public final class ClusterClient {
     return new ClusterClient(http, List.of(node));
   }
 
-  /** Why each node gave no good answer the last time. */
+  /** Returns why each failing node gave no usable answer to the last request. */
   public List<String> failures() {
     return List.copyOf(failures);
   }

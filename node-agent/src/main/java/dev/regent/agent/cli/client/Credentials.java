@@ -16,17 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * With what somebody commands a secured cell: the key of this machine, which root alone can read, a
+ * The credentials for a secured cluster: this machine's key, which only root can read, an API
  * token, or both.
  */
 record Credentials(Optional<MemberTls> key, Optional<String> token) {
-  /** Names the file that holds the token. */
+  /** The environment variable that names the API token's file. */
   static final String ENVIRONMENT = "REGENT_TOKEN_FILE";
 
   /**
-   * What there is.
+   * Finds the credentials that this user has.
    *
-   * @throws IOException with a sentence for people, when there is nothing that can be used
+   * @throws IOException with a message for the operator, if there are no usable ones
    */
   static Credentials find(LoadResult.Loaded settings, Terminal terminal) throws IOException {
     Optional<String> token = token(terminal);
@@ -38,7 +38,7 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
               + ENVIRONMENT
               + " names (an administrator creates one with regent token)");
     }
-    // A data node's key may do everything.
+    // A data node's key has every permission.
     boolean needsToken = !isRoots || settings.local().postgres().isEmpty();
     return new Credentials(
         isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(),

@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the passwords of Regent's roles; equal on all data nodes, so never invented here. */
+/** Reads the node's secrets. Passwords must match on all data nodes, so none is generated here. */
 public final class SecretStore {
   private SecretStore() {}
 
   /**
-   * Reads all three.
+   * Reads the passwords of Regent's three roles.
    *
-   * @throws Refused naming every file that is missing or empty, and how to make them
+   * @throws Refused naming every file that is missing or empty, and how to create it
    */
   public static RolePasswords read(SecretFiles files) throws Refused {
     List<String> missing = new ArrayList<>();
@@ -62,9 +62,10 @@ public final class SecretStore {
   }
 
   /**
-   * The cell's authority; empty on a witness, and in a cell without one.
+   * Reads the cluster's certificate authority. Returns nothing on a witness, or if the cluster has
+   * none.
    *
-   * @throws Refused when a data node lacks it
+   * @throws Refused if a data node lacks it
    */
   public static Optional<Authority> authority(LoadResult.Loaded settings) throws Refused {
     if (settings.local().postgres().isEmpty()

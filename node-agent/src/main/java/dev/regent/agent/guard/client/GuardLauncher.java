@@ -65,7 +65,7 @@ public final class GuardLauncher {
    *
    * @param log receives messages for the operator
    * @param replacement called on this thread
-   * @throws IOException with the cause. Nothing is left open, and the caller may try again.
+   * @throws IOException with the cause; the caller may try again
    */
   public static GuardClient attach(
       GuardSettings settings, Consumer<String> log, Replacement replacement) throws IOException {

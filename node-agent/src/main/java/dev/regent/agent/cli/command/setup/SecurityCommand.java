@@ -141,7 +141,7 @@ public final class SecurityCommand extends ParsedCommand {
             "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
   }
 
-  /** The machine's service is the node of the usual file only. */
+  /** Restarts the service, unless a configuration file was named. It runs only the default one. */
   private static void restart(Arguments arguments, Terminal terminal) throws IOException {
     boolean isDone =
         !arguments.has(NodeCommand.CONFIG.name()) && new MachineService(Path.of("/")).restart();
