@@ -69,6 +69,7 @@ class PrivilegeArchitectureTest {
           "SingleGuard",
           "FenceWarmUp",
           "ServerSecurity",
+          "SignedOrders",
           "SignedSettings",
           // Regent's own installation:
           "ShippedLibrary",
