@@ -17,14 +17,21 @@ import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Generates the table of ports in docs/requirements.md from a configuration that sets no port. */
+/**
+ * Generates the table of ports in docs/requirements.md and the firewall command in
+ * docs/platforms.md from a configuration that sets no port.
+ */
 class PortsTableTest {
   private static final Path MANUAL = Path.of("../docs/requirements.md");
+  private static final Path PLATFORMS = Path.of("../docs/platforms.md");
   private static final String HEADER =
       "| Default port | Setting | Must be reachable from | Purpose |\n|---|---|---|---|\n";
 
@@ -41,12 +48,46 @@ class PortsTableTest {
             .lines()
             .takeWhile(line -> !line.isEmpty())
             .collect(Collectors.joining("\n", "", "\n"));
+    assertGenerated(MANUAL, written, table());
+  }
+
+  @Test
+  void theFirewallCommandOpensEveryPortOfTheTable() throws IOException {
+    String written =
+        Files.readAllLines(PLATFORMS).stream()
+            .map(String::strip)
+            .filter(line -> line.startsWith("# firewall-cmd"))
+            .findFirst()
+            .orElseThrow();
+
+    assertGenerated(
+        PLATFORMS,
+        written,
+        "# firewall-cmd --permanent %s %s && firewall-cmd --reload"
+            .formatted(addPorts("tcp"), addPorts("udp")));
+  }
+
+  private String addPorts(String protocol) {
+    List<String> ports =
+        Pattern.compile("\\| (\\d+)/" + protocol)
+            .matcher(table())
+            .results()
+            .map(row -> row.group(1))
+            .sorted(Comparator.comparingInt(Integer::parseInt))
+            .toList();
+    // The shell does not expand braces around a single word.
+    String list = ports.size() == 1 ? ports.getFirst() : "{" + String.join(",", ports) + "}";
+    return "--add-port=" + list + "/" + protocol;
+  }
+
+  private static void assertGenerated(Path page, String written, String generated)
+      throws IOException {
     if (Boolean.getBoolean("regent.update-docs")) {
-      Files.writeString(MANUAL, page.replace(written, table()));
+      Files.writeString(page, Files.readString(page).replace(written, generated));
     } else {
       assertThat(written)
-          .as("to regenerate the table, run this test with -Dregent.update-docs=true")
-          .isEqualTo(table());
+          .as("to regenerate %s, run this test with -Dregent.update-docs=true", page)
+          .isEqualTo(generated);
     }
   }
 

@@ -11,8 +11,8 @@ public enum Figure {
   RESTART("All three machines restart", "%.1f"),
   CPU("CPU, in percent of one core", "%.1f"),
   CROWDED_CPU("CPU with 400 idle sessions", "%.1f"),
-  ANONYMOUS_MEMORY("Anonymous memory in MiB", "%.0f"),
-  RESIDENT_MEMORY("Resident memory in MiB", "%.0f");
+  RESIDENT_MEMORY("Resident memory in MiB", "%.0f"),
+  ANONYMOUS_MEMORY("Anonymous memory in MiB", "%.0f");
 
   private final String title;
   private final String format;

@@ -32,7 +32,7 @@ public record SpeedPage(
             EnumSet.range(Figure.SWITCHOVER, Figure.RESTART),
             List.of(Column.PLAIN, Column.PATRONI)));
     values.put(
-        "usage", rows(EnumSet.range(Figure.CPU, Figure.RESIDENT_MEMORY), List.of(Column.PATRONI)));
+        "usage", rows(EnumSet.range(Figure.CPU, Figure.ANONYMOUS_MEMORY), List.of(Column.PATRONI)));
     return PageTemplate.fill("speed.md", values);
   }
 
