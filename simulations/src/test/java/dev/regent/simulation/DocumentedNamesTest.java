@@ -32,7 +32,8 @@ class DocumentedNamesTest {
 
   private static final List<String> SMALL_FILES =
       List.of(
-          "binaries", "overwritten_for",
+          "binaries",
+          "overwritten_for",
           "restore_accepted",
           "role",
           "stall_copies",
