@@ -29,7 +29,7 @@ final class BackupChecks {
     }
     try {
       String version = PostgresPrograms.version(PostgresPrograms.find(postgres), postgres.osUser());
-      boolean isUsed = isUsed(Path.of(local.stateDirectory(), postgres.database().name()));
+      boolean isUsed = isUsed(local, postgres);
       return PostgresPrograms.major(version).map(it -> judge(installed(postgres), it, isUsed));
     } catch (Refused | IOException reportedByServerChecks) {
       return Optional.empty();
@@ -59,7 +59,9 @@ final class BackupChecks {
     }
   }
 
-  private static boolean isUsed(Path stateDirectory) {
+  /** Returns whether this server has managed backups. */
+  static boolean isUsed(LocalSettings local, LocalPostgres postgres) {
+    Path stateDirectory = Path.of(local.stateDirectory(), postgres.database().name());
     try {
       return new RepositoryStore(stateDirectory).current().isPresent();
     } catch (BackupFailed unreadable) {

@@ -1,8 +1,10 @@
 package dev.regent.agent.doctor;
 
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.os.Room;
 import dev.regent.agent.os.Volumes;
-import java.io.File;
+import dev.regent.protocol.text.ByteFormat;
+import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** How quick a disk is, and how much room it has. */
@@ -23,7 +24,10 @@ final class DiskChecks {
   /** Some ten of these one after the other are part of each failover. */
   private static final Duration SLOW = Duration.ofMillis(20);
 
-  private static final double GIGABYTE = 1e9;
+  private static final String ROOM = "room for a copy";
+
+  /** About what a network of 1 Gbit/s carries. */
+  private static final long COPY_BYTES_PER_SECOND = 100L << 20;
 
   private DiskChecks() {}
 
@@ -71,26 +75,36 @@ final class DiskChecks {
     }
   }
 
-  /** A lost standby is copied anew beside its old directory, which stays until that is done. */
-  static Diagnosis room(PostgresFiles files, Path data) {
-    String about = "room for a copy";
-    File place = Volumes.of(data);
-    double free = place.getUsableSpace() / GIGABYTE;
+  /** Says which way a new copy would take on this volume, and about how long (D1). */
+  static Diagnosis room(PostgresFiles files, Path data, boolean hasBackups) {
     try {
-      double used = files.sizeOfTree(data) / GIGABYTE;
-      String text =
-          String.format(
-              Locale.ROOT, "%s: %.1f GB are free, the database has %.1f GB", place, free, used);
-      return free >= used
-          ? Diagnosis.ok(about, text)
-          : Diagnosis.look(
-              about,
-              text
-                  + ". A base backup is taken beside the old data directory, so this"
-                  + " node could not be reinitialized; free some space, or enlarge the volume");
+      return room(data, files.sizeOfTree(data), Room.spare(data), hasBackups);
     } catch (IOException unreadable) {
-      return Diagnosis.look(about, data + " cannot be read: " + unreadable.getMessage());
+      return Diagnosis.look(ROOM, data + " cannot be read: " + unreadable.getMessage());
     }
+  }
+
+  static Diagnosis room(Path data, long used, long spare, boolean hasBackups) {
+    String facts =
+        "%s holds %s, which takes about %s to copy at 100 MB/s. Its volume can spare %s, so "
+            .formatted(
+                data,
+                ByteFormat.of(used),
+                DurationFormat.of(Duration.ofMinutes(1 + used / COPY_BYTES_PER_SECOND / 60)),
+                ByteFormat.of(spare));
+    if (spare >= used) {
+      return Diagnosis.ok(ROOM, facts + "a new copy would be made beside it");
+    }
+    String order = "regent reinit --in-place, which deletes the data directory first";
+    return Diagnosis.look(
+        ROOM,
+        facts
+            + (hasBackups
+                ? "a standby that has fallen behind would be repaired in place from the backups."
+                    + " Any other new copy would need "
+                : "a new copy would need ")
+            + order
+            + "; to avoid that, enlarge the volume");
   }
 
   /** Warns of a file system on which an allocated file guarantees no room (F3). */

@@ -105,7 +105,9 @@ public final class Doctor {
         .ifPresent(findings::add);
     findings.add(
         DiskChecks.speed("disk of the data directory", () -> DataLocation.account(postgres), data));
-    findings.add(DiskChecks.room(DataLocation.files(postgres), data));
+    findings.add(
+        DiskChecks.room(
+            DataLocation.files(postgres), data, BackupChecks.isUsed(settings.local(), postgres)));
     DiskChecks.reserve(data).ifPresent(findings::add);
     SharedMemoryCheck.of(postgres, root).ifPresent(findings::add);
     database

@@ -41,8 +41,9 @@ public final class PgBackRest {
   private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
 
   /** pgBackRest has time limits of its own for each read and write. */
-  private static final Duration COPY_LIMIT = Duration.ofDays(30);
+  static final Duration COPY_LIMIT = Duration.ofDays(30);
 
+  private static final String CONFIG = "pgbackrest.conf";
   private static final int FIRST_TO_CHECK_HOST_KEYS = 48;
 
   private final PostgresSettings settings;
@@ -73,7 +74,7 @@ public final class PgBackRest {
   public static PgBackRest inForce(PostgresSettings settings, Repository repository)
       throws BackupFailed {
     Layout layout = Layout.of(settings);
-    PgBackRest tool = configured(settings, repository, layout.run().resolve("pgbackrest.conf"));
+    PgBackRest tool = configured(settings, repository, layout.run().resolve(CONFIG));
     // Up to version 15, PostgreSQL silently cuts a command off after 1023 bytes.
     Path script = layout.run().resolve("pgbackrest-archive.sh");
     tool.write(script, ShellCommands.archive(tool, layout));
@@ -81,6 +82,11 @@ public final class PgBackRest {
     tool.write(layout.archiveSettings(), "archive_command = " + Quote.setting(command) + "\n");
     tool.write(layout.repository(), repository.stored());
     return tool;
+  }
+
+  /** Uses the configuration that {@link #inForce} has written for this repository. */
+  public static PgBackRest current(PostgresSettings settings, Repository repository) {
+    return new PgBackRest(settings, repository, settings.runDirectory().resolve(CONFIG));
   }
 
   /** Configures a repository under another name, without archiving into it. */
@@ -239,20 +245,23 @@ public final class PgBackRest {
   public void restore(
       String label, Path directory, List<String> moreOptions, DoubleConsumer progress)
       throws BackupFailed {
-    // Newer releases allow one restore for each lock directory.
-    Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
-    List<String> command =
-        command(
-            "restore",
-            // Otherwise newer releases refuse a backup that the latest timeline does not continue.
-            "--type=default",
-            "--target-timeline=current",
-            "--set=" + label,
-            "--pg1-path=" + directory,
-            "--lock-path=" + lock);
+    List<String> command = restoring(label, directory);
     command.addAll(moreOptions);
     copy(command, progress);
     removeRecoverySettings(directory);
+  }
+
+  List<String> restoring(String label, Path directory) {
+    // Newer releases allow one restore for each lock directory.
+    Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
+    return command(
+        "restore",
+        // Otherwise newer releases refuse a backup that the latest timeline does not continue.
+        "--type=default",
+        "--target-timeline=current",
+        "--set=" + label,
+        "--pg1-path=" + directory,
+        "--lock-path=" + lock);
   }
 
   private void removeRecoverySettings(Path directory) throws BackupFailed {
@@ -274,7 +283,8 @@ public final class PgBackRest {
   private void copy(List<String> command, DoubleConsumer progress) throws BackupFailed {
     List<String> words = new ArrayList<>(command);
     words.add("--log-level-console=detail");
-    run(new PgBackRestProcess(settings, words, COPY_LIMIT), PgBackRestProcess.progress(progress));
+    var process = new PgBackRestProcess(settings, words, COPY_LIMIT);
+    outputOf(process.run(PgBackRestProcess.progress(progress)));
   }
 
   /** The {@code restore_command} for a server in {@code dataDirectory}. */
@@ -337,7 +347,7 @@ public final class PgBackRest {
 
   ArchiveListing listArchive(String directory, long segmentBytes) throws BackupFailed {
     List<String> command = command("repo-ls", "--recurse", "--output=json", directory);
-    return run(process(command), json -> ArchiveListing.read(json, segmentBytes));
+    return outputOf(process(command).run(json -> ArchiveListing.read(json, segmentBytes)));
   }
 
   /** The words of a command on this repository, for a caller that runs it itself. */
@@ -367,12 +377,10 @@ public final class PgBackRest {
   }
 
   String text(List<String> command) throws BackupFailed {
-    return run(process(command), PgBackRestProcess::text);
+    return outputOf(process(command).run(PgBackRestProcess::text));
   }
 
-  private <T> T run(PgBackRestProcess process, PgBackRestProcess.Output<T> reader)
-      throws BackupFailed {
-    PgBackRestProcess.Ended<T> ended = process.run(reader);
+  <T> T outputOf(PgBackRestProcess.Ended<T> ended) throws BackupFailed {
     String errors =
         ended.errors().isBlank() ? "it ended with status " + ended.status() : ended.errors();
     return ended

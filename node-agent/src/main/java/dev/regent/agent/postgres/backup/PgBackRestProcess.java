@@ -82,11 +82,21 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
     return variables;
   }
 
+  /** Is told of the program as soon as it runs. */
+  interface Started {
+    void accept(Process process) throws IOException;
+  }
+
   <T> Ended<T> run(Output<T> reader) throws BackupFailed {
+    return run(reader, _ -> {});
+  }
+
+  <T> Ended<T> run(Output<T> reader, Started started) throws BackupFailed {
     try {
       Account account = settings.account();
       Process process = builder().start();
       try {
+        started.accept(process);
         process.getOutputStream().close();
         return await(process, reader);
       } finally {

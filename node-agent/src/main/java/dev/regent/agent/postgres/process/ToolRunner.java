@@ -120,14 +120,24 @@ public final class ToolRunner {
       throws JobFailed, IOException {
     Path output = output(tool);
     Process process = start(command, output);
-    // No process survives a power loss, so the note need not either.
-    files.replaceIfDifferent(
-        layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
+    note(process);
     try {
       return finish(tool, process, input, ending);
     } finally {
-      files.deleteUnsynced(layout.helperPid());
+      forgetNoted();
     }
+  }
+
+  /** Records the program of a job, so that the next daemon can end it. */
+  public void note(Process process) throws IOException {
+    // No process survives a power loss, so the note need not either.
+    files.replaceIfDifferent(
+        layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
+  }
+
+  /** Removes the record of {@link #note} after the program has ended. */
+  public void forgetNoted() throws IOException {
+    files.deleteUnsynced(layout.helperPid());
   }
 
   /**

@@ -1,19 +1,17 @@
 package dev.regent.agent.postgres.restore;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.agent.postgres.backup.Backup;
+import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.postgres.backup.BackupTablespaces;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
-import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.restore.TablespaceMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -55,14 +53,10 @@ record MappedTablespaces(ServerContext live, PgBackRest tool) {
   }
 
   private Map<String, String> oids(Backup backup) throws JobFailed, IOException {
-    List<String> command = tool.command("info", "--output=json", "--set=" + backup.label());
-    String output = live.helpers().runBeside(Tool.other("pgbackrest"), command, "", LIMIT);
-    // Warnings can precede the JSON.
-    String json = output.lines().filter(line -> line.startsWith("[")).findFirst().orElse(output);
-    Map<String, String> oids = new TreeMap<>();
-    for (JsonNode tablespace : new ObjectMapper().readTree(json).findPath("tablespace")) {
-      oids.put(tablespace.path("name").asText(), tablespace.path("oid").asText());
+    try {
+      return BackupTablespaces.of(tool.within(LIMIT), backup);
+    } catch (BackupFailed failed) {
+      throw RestoredCopy.failed(failed.reason());
     }
-    return oids;
   }
 }

@@ -31,6 +31,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Why a directory is not intact in which nothing was changed yet. */
   public static final String TO_BE_REWOUND = "to-be-rewound";
 
+  /** Why a directory is not intact that pgBackRest is overwriting with a backup. */
+  public static final String BEING_REPAIRED = "repaired";
+
   private static final Path SIGNAL_TARGET = Path.of("/dev/null");
 
   public static DataDirectory of(ServerContext server) {
@@ -145,7 +148,12 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     Optional<String> owner = files.read(layout.owner()).map(String::strip);
     // pg_rewind empties every file that it is going to fetch, and fills it later.
     boolean emptiedByRewind = owner.filter(name -> name.trim().isEmpty()).isPresent() && !isWhole();
-    if (!emptiedByRewind && !owner.equals(Optional.of(settings.database().name()))) {
+    // Until its restore has ended, pgBackRest keeps a manifest here. The backup may name no owner.
+    boolean isHalfRepaired =
+        isNotIntactFor(BEING_REPAIRED) && files.exists(layout.data().resolve("backup.manifest"));
+    if (!emptiedByRewind
+        && !isHalfRepaired
+        && !owner.equals(Optional.of(settings.database().name()))) {
       throw JobFailed.stop(
           ProblemCode.NOT_OURS,
           "data directory %s is not empty and belongs to %s, not to database %s; empty it or name"

@@ -64,6 +64,10 @@ record BackupCopy(ServerContext server) {
 
   /** Says in {@code status} why the upstream is copied after all. */
   void giveUp(UpstreamServer upstream, String why) {
+    if (server.settings().copyProgram().isEmpty()) {
+      LOG.warn("Copying the primary, because the repaired standby cannot follow it: {}", why);
+      return;
+    }
     String text =
         "copy-program gave no usable backup, so the base backup comes from "
             + upstream.upstream().node();

@@ -42,6 +42,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
 
   /** Goes on with a swap that was interrupted. */
   void resume() throws JobFailed, IOException {
+    overwrite().relinkWal();
     Path ready = server.layout().sibling("ready");
     if (!server.files().isDirectory(ready)) {
       return;

@@ -51,6 +51,15 @@ public record NodeFiles(DataDirectory directory) {
 
   /** Saves the files, unless an unfinished rewind may have changed them since they were saved. */
   void save() throws IOException {
+    save(false);
+  }
+
+  /** Also saves the configuration files, of which a backup has outdated ones. */
+  void saveWithConfiguration() throws IOException {
+    save(true);
+  }
+
+  private void save(boolean withConfiguration) throws IOException {
     if (directory.isAbsent() || (!directory.isWhole() && files().isDirectory(saved()))) {
       return;
     }
@@ -62,7 +71,7 @@ public record NodeFiles(DataDirectory directory) {
     walk(
         data,
         file -> {
-          if (isOwn(file, named)) {
+          if (isOwn(file, named) || (withConfiguration && isReadableConfiguration(file))) {
             transfer(file, draft.resolve(data.relativize(file)));
           }
         });
@@ -76,19 +85,12 @@ public record NodeFiles(DataDirectory directory) {
       return;
     }
     Path data = directory.layout().data();
-    walk(
-        target,
-        old -> {
-          if (CONFIGURATION.matcher(old.toString()).matches()) {
-            files().deleteUnsynced(old);
-          }
-        });
+    deleteConfiguration(target);
     List<Path> named = namedBySettings();
     walk(
         data,
         file -> {
-          boolean isConfiguration = CONFIGURATION.matcher(file.toString()).matches();
-          if (isOwn(file, named) || (isConfiguration && files().isReadable(file))) {
+          if (isOwn(file, named) || isReadableConfiguration(file)) {
             transfer(file, target.resolve(data.relativize(file)));
           }
         });
@@ -109,6 +111,28 @@ public record NodeFiles(DataDirectory directory) {
             transfer(file, target.resolve(data.relativize(file)));
           }
         });
+  }
+
+  /** Puts back what {@link #saveWithConfiguration} has saved, in place of a backup's files. */
+  void restoreWithConfiguration() throws IOException {
+    if (files().isDirectory(saved())) {
+      deleteConfiguration(directory.layout().data());
+      restoreInto(directory.layout().data());
+    }
+  }
+
+  private void deleteConfiguration(Path target) throws IOException {
+    walk(
+        target,
+        old -> {
+          if (CONFIGURATION.matcher(old.toString()).matches()) {
+            files().deleteUnsynced(old);
+          }
+        });
+  }
+
+  private boolean isReadableConfiguration(Path file) {
+    return CONFIGURATION.matcher(file.toString()).matches() && files().isReadable(file);
   }
 
   private boolean isOwn(Path file, List<Path> named) throws IOException {

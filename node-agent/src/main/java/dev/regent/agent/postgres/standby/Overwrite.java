@@ -1,7 +1,9 @@
 package dev.regent.agent.postgres.standby;
 
+import dev.regent.agent.os.FileTrees;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.LinkedDirectories;
+import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.Revision;
@@ -25,15 +27,18 @@ record Overwrite(ServerContext server, DataDirectory directory) {
 
   /** Returns whether the directory has been given up, and no copy has replaced it yet. */
   boolean isUnderWay() throws IOException {
-    return directory.isNotIntactFor(EMPTIED);
+    return directory.isNotIntactFor(EMPTIED)
+        || directory.isNotIntactFor(DataDirectory.BEING_REPAIRED);
   }
 
   /** Deletes the database's files. A repetition completes an interrupted deletion. */
   void empty() throws JobFailed, IOException {
     Path place = server.layout().place();
-    if (!isUnderWay()) {
+    if (!directory.isNotIntactFor(EMPTIED)) {
       LOG.warn("Deleting the database in {}, to replace it in place", place);
     }
+    // An unfinished repair may have removed the owner's name.
+    directory.mark(place);
     begin(EMPTIED);
     for (Path entry : new LinkedDirectories(server.layout()).ownEntries(place)) {
       server.files().deleteTree(entry);
@@ -43,6 +48,51 @@ record Overwrite(ServerContext server, DataDirectory directory) {
         server.files().deleteTree(entry);
       }
     }
+  }
+
+  /** Removes only what pgBackRest cannot handle, because it reuses the files that are equal. */
+  void prepareRepair() throws JobFailed, IOException {
+    begin(DataDirectory.BEING_REPAIRED);
+    server.files().deleteUnsynced(server.layout().postmasterPid());
+    new NodeFiles(directory).prepareForRewind();
+    for (Path link : RelocatedDirectories.linksIn(server.files(), server.layout().data())) {
+      // pgBackRest fails on a link that root has made, because it cannot change the owner.
+      Path draft = server.layout().data().resolve("pgsql_tmp.regent_link");
+      server.files().link(draft, server.files().readLink(link));
+      new FileTrees(server.files()).move(draft, link);
+    }
+  }
+
+  /**
+   * Empties a linked pg_wal, and hides it from pgBackRest. That would delete everything else at the
+   * top of the volume, such as unarchived WAL (D3).
+   */
+  void unlinkWal() throws IOException {
+    Path wal = server.layout().wal();
+    if (server.files().isSymbolicLink(wal)) {
+      for (Path entry : new LinkedDirectories(server.layout()).entriesOf(wal, Optional.empty())) {
+        server.files().deleteTree(entry);
+      }
+      server.files().write(walNote(), server.files().readLink(wal).toString());
+      server.files().delete(wal);
+    }
+  }
+
+  /** Puts back the link that {@link #unlinkWal} has removed, if there is one. */
+  void relinkWal() throws IOException {
+    Optional<String> target = server.files().read(walNote());
+    if (target.isEmpty()) {
+      return;
+    }
+    if (isUnderWay() && !directory.isAbsent()) {
+      server.files().deleteTree(server.layout().wal());
+      server.files().link(server.layout().wal(), Path.of(target.get()));
+    }
+    server.files().delete(walNote());
+  }
+
+  private Path walNote() throws IOException {
+    return server.layout().sibling("wal_link");
   }
 
   /** Without its control file, the directory cannot be started by hand either. */

@@ -4,6 +4,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.postgres.archive.UnarchivedWal;
 import dev.regent.agent.postgres.auth.ClientAccess;
+import dev.regent.agent.postgres.backup.DeltaRestore;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.Versions;
@@ -88,7 +89,7 @@ public record Rejoin(
   }
 
   /** Frees the slot on the primary for a copy. A server that has readers keeps running. */
-  private void releaseSlot() throws JobFailed, IOException {
+  void releaseSlot() throws JobFailed, IOException {
     if (isConsistent()) {
       new WalReceiverStop(server, directory).stop();
     } else {
@@ -96,54 +97,12 @@ public record Rejoin(
     }
   }
 
-  /** A new copy, whatever is here. */
+  /** Takes a new copy on an operator's order. */
   public void reinitialize(Job.CopyAnew job) throws JobFailed, IOException {
-    BaseBackup copy = new BaseBackup(server, directory, job.follow());
-    copy.resume();
-    if (job.inPlace() && new Overwrite(server, directory).hasReplacedFor(job.ordered())) {
-      follow(job.follow(), new StallWatch(server));
-      return;
-    }
-    if (!directory.isAbsent()) {
-      directory.requireOurs();
-      directory.requirePlace();
-      releaseSlot();
-      if (job.inPlace()) {
-        giveUpOld(job, copy);
-      }
-    }
-    if (job.source().isEmpty()) {
-      clone(job.follow(), copy);
-      return;
-    }
-    Upstream primary = job.follow().upstream();
-    try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), primary);
-        UpstreamServer source = UpstreamServer.connect(server.sessions(), job.source().get())) {
-      upstream.require(primary.systemId());
-      // The primary keeps the WAL that follows the copy.
-      upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
-      keepUnarchived(upstream, ARCHIVING);
-      copy.takeFromStandby(source);
-      startFollowing(job.follow(), upstream);
-      copy.removeOldKept();
-    }
+    new Reinitialization(this, job).run();
   }
 
-  /** Deletes nothing until the primary and the source of the copy have both answered (D1). */
-  private void giveUpOld(Job.CopyAnew job, BaseBackup copy) throws JobFailed, IOException {
-    Upstream primary = job.follow().upstream();
-    try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), primary);
-        UpstreamServer source =
-            UpstreamServer.connect(server.sessions(), job.source().orElse(primary))) {
-      upstream.require(primary.systemId());
-      keepUnarchived(upstream, ARCHIVING);
-      new CheckpointWal(server).discard();
-      copy.giveUpOld(source);
-      new Overwrite(server, directory).noteOrder(job.ordered());
-    }
-  }
-
-  private void clone(Job.Follow job, BaseBackup copy) throws JobFailed, IOException {
+  void clone(Job.Follow job, BaseBackup copy) throws JobFailed, IOException {
     try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
       upstream.require(job.upstream().systemId());
       keepUnarchived(upstream, ARCHIVING);
@@ -166,6 +125,8 @@ public record Rejoin(
       followCopied(job, upstream, copy);
     } else if (rewind.isDone()) {
       followRewound(job, upstream, copy);
+    } else if (new BackupRepair(copy, upstream).isUnderWay()) {
+      repairOrRebuild(job, upstream, copy);
     } else if (!directory.isWhole()) {
       requirePermission(job, ProblemCode.NOT_INTACT, "a rewind or a copy here did not finish");
       rebuild(job, upstream, copy);
@@ -236,7 +197,7 @@ public record Rejoin(
     } else if (!new WalSupply(server, upstream, history, theirs).ensureFrom(end.lsn())) {
       requirePermission(
           job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
-      rebuild(job, upstream, copy);
+      repairOrRebuild(job, upstream, copy);
     } else if (Versions.reloadsUpstream(server.layout())) {
       attach(job, upstream);
     } else {
@@ -297,9 +258,30 @@ public record Rejoin(
       // What runs here serves nobody, and might keep the slot that the copy needs.
       server.kill();
     }
+    prepareReplacement(upstream);
+    copy.take(upstream);
+  }
+
+  /** Keeps the WAL that must outlast the data directory (D3), and drops what a rewind has kept. */
+  void prepareReplacement(UpstreamServer upstream) throws JobFailed, IOException {
     keepUnarchived(upstream, ARCHIVING);
     new CheckpointWal(server).discard();
-    copy.take(upstream);
+  }
+
+  /** The primary has every commit of this directory, so it may be repaired in place (D1). */
+  private void repairOrRebuild(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    BackupRepair repair = new BackupRepair(copy, upstream);
+    Optional<DeltaRestore> found = repair.find();
+    if (found.isPresent()) {
+      prepareReplacement(upstream);
+      repair.begin();
+    }
+    if (repair.isUnderWay() && repair.finish(found)) {
+      followCopied(job, upstream, copy);
+    } else {
+      rebuild(job, upstream, copy);
+    }
   }
 
   /** A backup that does not get as far as the upstream gives way to a copy of the upstream. */
@@ -324,8 +306,7 @@ public record Rejoin(
   }
 
   /** A directory that becomes consistent only with the upstream's WAL. */
-  private void startFollowing(Job.Follow job, UpstreamServer upstream)
-      throws JobFailed, IOException {
+  void startFollowing(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     directory.removeCut();
     if (!Versions.reloadsUpstream(server.layout())) {

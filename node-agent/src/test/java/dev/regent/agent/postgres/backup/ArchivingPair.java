@@ -63,12 +63,16 @@ final class ArchivingPair implements BeforeEachCallback, AfterEachCallback {
   }
 
   void start(Object place, String options) throws Exception {
+    startEmpty(place, options);
+    RealisticDatabase.on(a).build();
+  }
+
+  void startEmpty(Object place, String options) throws Exception {
     Repository repository = Repository.of("" + place, "orders", "repo1-bundle=y\n" + options);
     tool = PgBackRest.inForce(a.settings, repository);
     PgBackRest.inForce(b.settings, repository);
     bootstrap(a, tool, "stanza-create");
     live = ServerContext.withoutGuard(a.settings);
-    RealisticDatabase.on(a).build();
   }
 
   static void bootstrap(TestNode node, PgBackRest tool, String stanzaCommand) throws Exception {
