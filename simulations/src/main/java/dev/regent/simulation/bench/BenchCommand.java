@@ -41,7 +41,8 @@ public final class BenchCommand implements SubCommand {
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
-    // One address is another server in another lab: no connection may be kept for later.
+    // The same address belongs to another server in the next lab, so connections must not be
+    // reused.
     System.setProperty("http.keepAlive", "false");
     try {
       return run(arguments.isEmpty() ? "" : arguments.getFirst(), arguments, terminal);

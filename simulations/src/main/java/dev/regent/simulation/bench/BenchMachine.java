@@ -9,13 +9,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a benchmark ran on. */
+/** Describes the machine that a benchmark runs on. */
 final class BenchMachine {
   private static final long MEBI = 1 << 20;
 
   private BenchMachine() {}
 
-  /** Its facts by name; says how busy it was when it began. */
+  /** Returns the machine's properties by name, including its current load. */
   static SortedMap<String, String> facts() throws IOException {
     SortedMap<String, String> facts = new TreeMap<>();
     facts.put("cores", String.valueOf(Runtime.getRuntime().availableProcessors()));

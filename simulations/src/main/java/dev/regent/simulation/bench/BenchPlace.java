@@ -15,17 +15,17 @@ import java.nio.file.Path;
 /**
  * Where a benchmark runs, and where its results go.
  *
- * @param name of the results' files
+ * @param name the base name of the result files
  */
 record BenchPlace(LabSetup site, Screen screen, Path out, Path json, String name) {
 
-  /** A name is part of a path, and of links. */
+  /** The name is restricted because it becomes part of paths and links. */
   private static final String NAMES = "[a-z][a-z0-9-]{0,39}";
 
   /**
-   * As the command line says.
+   * Reads the command line's options.
    *
-   * @param otherwise the name when it has none
+   * @param otherwise the default name
    */
   static BenchPlace of(CommandWords words, Terminal terminal, String otherwise)
       throws CommandWords.Wrong {
@@ -40,7 +40,7 @@ record BenchPlace(LabSetup site, Screen screen, Path out, Path json, String name
     return new BenchPlace(LabSetup.of(words, terminal, screen, "bench"), screen, out, json, name);
   }
 
-  /** Writes a comparison of failovers, its tables and its picture, anew each time. */
+  /** Writes a failover report with its tables and its picture, replacing the earlier files. */
   void keep(Report report) {
     keep(report.json(), MarkdownReport.of(report, name));
     try {
@@ -50,7 +50,7 @@ record BenchPlace(LabSetup site, Screen screen, Path out, Path json, String name
     }
   }
 
-  /** Writes the results and their tables, anew each time. */
+  /** Writes the results and their tables, replacing the earlier files. */
   void keep(String results, String tables) {
     try {
       Files.createDirectories(out);

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What a command line asks to be measured.
+ * The failover measurements that a command line requests.
  *
- * @param strikes in their order
+ * @param strikes the faults with their loads, in order
  */
 record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> strikes) {
   private static final int RUNS = 5;
@@ -32,8 +32,8 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   }
 
   /**
-   * Reads a command line; without options: all faults under no load, against both, defaults,
-   * synchronous.
+   * Reads a command line. The default is all faults without load, against both other products, with
+   * default settings and synchronous replication.
    */
   static BenchPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", RUNS, 1, RUNS_MAX);
@@ -78,14 +78,14 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
     return entries;
   }
 
-  /** The others are left for another call, whose results are joined with these. */
+  /** Applies {@code --systems}. Other systems can be measured separately and joined later. */
   private static List<Product> chosen(CommandWords words, List<Product> takingPart)
       throws CommandWords.Wrong {
     List<Product> chosen = list(words, "--systems", "", new Known<>(takingPart, Product::id));
     return chosen.isEmpty() ? takingPart : chosen;
   }
 
-  /** What an option may name. */
+  /** The values that an option accepts. */
   private record Known<T>(List<T> all, Function<T, String> name) {
     private Known {
       all = List.copyOf(all);
@@ -101,8 +101,8 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   }
 
   /**
-   * The things that an option names, separated by commas; no text is an empty list, and so is
-   * "none" where nothing is called so.
+   * Parses an option's comma-separated values. Empty text yields an empty list, and so does "none"
+   * unless it is a known value.
    */
   private static <T> List<T> list(
       CommandWords words, String option, String otherwise, Known<T> known)
@@ -121,7 +121,7 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
     return List.copyOf(found);
   }
 
-  /** The products that take part. */
+  /** Returns the products that take part. */
   List<Product> products() {
     return entries.stream().map(ComparedSystem::product).distinct().toList();
   }

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a command line asks to be measured of costs.
+ * The measurements of resource usage that a command line requests.
  *
- * @param cell whether one cell is measured
- * @param peers whether Patroni and what belongs to it is measured too
- * @param rest how long is watched at rest
- * @param databases on one witness, in order; empty: not measured
+ * @param cell whether to measure a single cluster
+ * @param peers whether to measure Patroni and its companion programs too
+ * @param rest how long to observe each idle system
+ * @param databases the numbers of database clusters on one witness, in order; empty to skip them
  */
 record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integer> databases) {
   private static final int RUNS_MAX = 100;
@@ -24,7 +24,7 @@ record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integ
     databases = List.copyOf(databases);
   }
 
-  /** Reads a command line; without options: once, everything. */
+  /** Reads a command line. The default is to measure everything once. */
   static CostPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", 1, 1, RUNS_MAX);
     long rest = words.between("--rest", REST_SECONDS, REST_SECONDS_MIN, REST_SECONDS_MAX);

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code regent bench cost}, with what it has found so far. */
+/** One invocation of {@code regent bench cost}, with its results so far. */
 final class CostSession {
   private static final ComparedSystem REGENT =
       new ComparedSystem(Product.REGENT, Level.DEFAULT, Replicated.SYNC);
@@ -37,7 +37,7 @@ final class CostSession {
   private static final String REGENT_NAME = "regent";
   private static final String PATRONI_NAME = "patroni + etcd + haproxy + keepalived";
 
-  /** Room for objects of a witness: a daemon's own, and more for many databases. */
+  /** The witness gets a daemon's usual heap, plus more for many database clusters. */
   private static final int HEAP_MIB = 64;
 
   private static final int DATABASES_A_MIB = 5;

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** One comparison of failovers, with what it has found so far. */
+/** One invocation of {@code regent bench failover}, with its results so far. */
 final class FailoverSession {
   private final BenchPlan plan;
   private final BenchPlace desk;

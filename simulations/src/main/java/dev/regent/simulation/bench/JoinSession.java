@@ -7,7 +7,7 @@ import dev.regent.simulation.command.CommandWords;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Makes one report of what several calls of {@code bench failover} measured. */
+/** Joins the results of several invocations of {@code bench failover} into one report. */
 final class JoinSession {
   private final BenchPlace desk;
   private final List<Path> files;

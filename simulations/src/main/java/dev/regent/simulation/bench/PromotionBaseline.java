@@ -8,14 +8,14 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 
-/** What PostgreSQL itself takes to promote a standby. */
+/** Measures how long PostgreSQL itself takes to promote a standby. */
 final class PromotionBaseline {
-  /** Nobody else is on the host of this thread. */
+  /** These ports are free, because nothing else runs on this thread's host. */
   private static final List<Integer> PORTS = List.of(5432, 5433);
 
   private PromotionBaseline() {}
 
-  /** On a pair of bare servers, which exists for this only; in milliseconds. */
+  /** Measures a promotion on a temporary pair of unmanaged servers, in milliseconds. */
   static long millis(LabHosts stage) {
     try {
       ClusterFiles.claim(stage.place());

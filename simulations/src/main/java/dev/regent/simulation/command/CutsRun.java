@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Prints what becomes of every cut of a network of three nodes. */
+/** Prints the outcome of every possible network partition of three nodes. */
 final class CutsRun {
   private CutsRun() {}
 

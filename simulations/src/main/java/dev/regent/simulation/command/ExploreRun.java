@@ -39,7 +39,7 @@ final class ExploreRun {
     return outcome.trace().isEmpty() && outcome.complete();
   }
 
-  /** How many states there are is known only at the end. */
+  /** Shows the queue's length, because the total number of states is known only at the end. */
   private static String unit(long waiting) {
     return "states visited (%d waiting)".formatted(waiting);
   }

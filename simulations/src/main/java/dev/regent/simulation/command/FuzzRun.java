@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
-/** Runs many seeds, several at once; what a seed does never depends on the others. */
+/** Runs many seeds in parallel. The result of a seed never depends on the others. */
 final class FuzzRun {
   private final Terminal terminal;
   private final long first;
@@ -110,7 +110,7 @@ final class FuzzRun {
         .limit(count);
   }
 
-  /** A seed that ran. */
+  /** A seed and its outcome. */
   private record Done(long seed, Trial.Outcome outcome) {}
 
   private Callable<Done> trial(long seed) {
@@ -139,7 +139,7 @@ final class FuzzRun {
     }
   }
 
-  /** Says what broke, and writes the shortest schedule that breaks it too. */
+  /** Prints the failure, and writes a shrunken scenario that reproduces it. */
   private void report(Done done, String text) {
     bar.clear();
     terminal.out().println(text.lines().findFirst().orElse(""));

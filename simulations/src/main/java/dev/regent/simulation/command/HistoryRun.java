@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Replays what a real cluster recorded, and says how the replay differs. */
+/** Replays the recorded history of a real cluster, and prints how the replay differs. */
 final class HistoryRun {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final double MILLI = 1e6;

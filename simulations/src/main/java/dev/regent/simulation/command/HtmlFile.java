@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Gathers the runs of one scenario and writes them as a page. */
+/** Collects the runs of one scenario and writes them as an HTML page. */
 final class HtmlFile {
   private final List<Panel> panels = new ArrayList<>();
 
-  /** A run under a documented scheme. */
+  /** Adds a run on the model of another deployment. */
   void scheme(String model, boolean shown, Recording recording, List<Judge.Finding> findings) {
     panels.add(
         new Panel(
@@ -29,7 +29,7 @@ final class HtmlFile {
             List.of()));
   }
 
-  /** A run under Regent. */
+  /** Adds a run with Regent. */
   void regent(Play.Outcome outcome) {
     List<String> troubles =
         Stream.concat(

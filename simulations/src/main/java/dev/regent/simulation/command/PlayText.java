@@ -5,11 +5,11 @@ import dev.regent.simulation.play.TimelineText;
 import dev.regent.simulation.scenario.Times;
 import java.time.Duration;
 
-/** A played scenario for people. */
+/** Formats the outcome of a scenario as readable text. */
 final class PlayText {
   private PlayText() {}
 
-  /** Title, timeline and verdict. */
+  /** Returns the title, the timeline and the verdict. */
   static String of(Play.Outcome outcome) {
     StringBuilder text = new StringBuilder();
     text.append("%s: %s%n".formatted(outcome.scenario().id(), outcome.scenario().title()));

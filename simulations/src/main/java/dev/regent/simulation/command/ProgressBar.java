@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
- * A line at the bottom of a terminal that is written again in place, at most five times a second.
- * Where standard error is no terminal there is none. This is a shell: what runs knows no clock.
+ * A progress line at the bottom of a terminal, redrawn at most five times a second. It is not shown
+ * if standard error is not a terminal. This class reads the clock, so that the simulation need not.
  */
 final class ProgressBar {
   private static final long PAUSE = 200_000_000L;
@@ -31,15 +31,15 @@ final class ProgressBar {
   }
 
   /**
-   * For a run in this terminal.
+   * Creates a progress bar for a run in this terminal.
    *
-   * @param quiet because the output is for programs
+   * @param quiet whether to hide the bar because the output is meant for programs
    */
   static ProgressBar on(Terminal terminal, boolean quiet) {
     return new ProgressBar(terminal.err(), terminal.nanoTime(), !quiet && isWatched(terminal));
   }
 
-  /** Somebody sees this process's standard error, and it moves its cursor. */
+  /** Returns whether this process's standard error is a terminal that can move its cursor. */
   private static boolean isWatched(Terminal terminal) {
     boolean isOwn = terminal.err().equals(System.err);
     boolean isDumb = terminal.environment().getOrDefault("TERM", "dumb").equals("dumb");
@@ -56,9 +56,9 @@ final class ProgressBar {
   }
 
   /**
-   * The run is here now.
+   * Reports the current progress.
    *
-   * @param unit what is counted
+   * @param unit the name of what is counted
    */
   void stands(String unit, Count count) {
     long now = clock.getAsLong();
@@ -81,13 +81,13 @@ final class ProgressBar {
   }
 
   /**
-   * How far a run is.
+   * The progress of a run.
    *
-   * @param total 0 when nobody knows
+   * @param total the total amount of work, or 0 if it is unknown
    */
   record Count(long done, long total, long virtual, long violations) {}
 
-  /** Takes the line away: something else is about to be printed, or the run is over. */
+  /** Erases the line, before other output or at the end of the run. */
   void clear() {
     if (visible) {
       err.print(BACK);

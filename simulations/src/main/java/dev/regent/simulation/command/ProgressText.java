@@ -2,7 +2,7 @@ package dev.regent.simulation.command;
 
 import java.util.Locale;
 
-/** How far a long run is, in one line that fits a terminal of 80 columns. */
+/** Formats the progress of a long run as one line that fits in 80 columns. */
 final class ProgressText {
   private static final int BAR = 14;
   private static final double SECOND = 1e9;
@@ -11,11 +11,11 @@ final class ProgressText {
   private ProgressText() {}
 
   /**
-   * Where a run stands.
+   * The progress of a run.
    *
-   * @param total 0 when nobody knows
-   * @param elapsed nanoseconds of the wall clock
-   * @param virtual nanoseconds that were simulated; 0 for what has no time
+   * @param total the total amount of work, or 0 if it is unknown
+   * @param elapsed the real time that has passed, in nanoseconds
+   * @param virtual the simulated time in nanoseconds, or 0 for a run without simulated time
    */
   record Stand(String unit, long done, long total, long elapsed, long virtual, long violations) {}
 

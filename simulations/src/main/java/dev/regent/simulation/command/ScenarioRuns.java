@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Plays scenarios and prints what came of them. */
+/** Runs scenarios and prints their outcomes. */
 final class ScenarioRuns {
   private final CommandWords words;
   private final Terminal terminal;

@@ -12,17 +12,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Scenarios with both simulated outcomes, as a table in Markdown. */
+/** Prints a Markdown table of scenarios with their outcomes on Regent and on other deployments. */
 public final class ScenarioTable {
   private ScenarioTable() {}
 
   /**
-   * What stands in the line of one scenario.
+   * The contents of one scenario's row.
    *
-   * @param scheme the outcome on the model of another deployment; empty when it has none
-   * @param regent what Regent came to
-   * @param passed whether both came as the scenario's file expects
-   * @param recording of Regent's run
+   * @param scheme the outcome on the model of another deployment; empty if it has none
+   * @param regent the outcome with Regent
+   * @param passed whether both outcomes are as the scenario's file expects
+   * @param recording the recording of Regent's run
    */
   public record Outcomes(String scheme, String regent, boolean passed, Recording recording) {
     /** Plays the scenario, also on the model of another deployment if it has one. */
@@ -39,7 +39,7 @@ public final class ScenarioTable {
     }
   }
 
-  /** True when every run came as its file expects. */
+  /** Prints the table, and returns true if every run went as its file expects. */
   static boolean print(List<Scenario> scenarios, PrintStream out) {
     out.println("| scenario | what happens | other deployment | Regent |");
     out.println("|---|---|---|---|");
@@ -54,7 +54,7 @@ public final class ScenarioTable {
     return passed;
   }
 
-  /** What stands in one place of the table. */
+  /** One cell of the table. */
   private record Cell(String text, boolean passed) {}
 
   private static Cell underScheme(Scenario scenario, SchemeSettings settings) {

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** {@code regent simulate}: scenarios and thousands of seeds under Regent's rules. */
+/** {@code regent simulate}: runs scenarios and thousands of seeds with Regent's rules. */
 public final class SimulateCommand implements SubCommand {
   @Override
   public String name() {

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * How fast one core simulates: the same seeds again and again on one thread. The first rounds show
- * what a start costs, the last ones the speed of a long run. What is counted is the processor time
- * of that thread, which other processes of the machine take little from.
+ * Measures the simulator's speed on one core, by running the same seeds repeatedly on one thread.
+ * The first rounds show the cost of warming up, and the last ones the speed of a long run. It
+ * counts that thread's CPU time, which other processes hardly affect.
  */
 final class SpeedRun {
   private final Terminal terminal;

@@ -22,7 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** {@code regent demo}: three nodes on this machine, to look at, to drill, or to measure. */
+/** {@code regent demo}: runs three nodes on this machine to explore, drill or measure them. */
 public final class DemoCommand implements SubCommand {
   /** Where the other commands look for the nodes of a demo. */
   private static final Path URLS = Path.of(".regent", "demo", "urls");
@@ -102,7 +102,7 @@ public final class DemoCommand implements SubCommand {
     try {
       Files.deleteIfExists(urls);
     } catch (IOException leftThere) {
-      // The other commands then say that no node answers there.
+      // If the file remains, other commands just report that no node answers at those URLs.
     }
   }
 

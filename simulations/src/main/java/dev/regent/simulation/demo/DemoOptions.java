@@ -11,14 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What {@code regent demo} was asked for.
+ * The options of {@code regent demo}.
  *
- * @param directory where everything is; empty: {@code .regent/demo}
- * @param json where the results of the drills go
- * @param only names of faults; none: all
- * @param load {@link dev.regent.simulation.harness.load.Load#name} of what goes on during the
- *     drills
- * @param vip an address that follows the primary, on {@code lo}
+ * @param directory the directory of all files; if empty, {@code .regent/demo}
+ * @param json the file for the results of the drills
+ * @param only the names of the faults to drill; if empty, all
+ * @param load the {@link dev.regent.simulation.harness.load.Load#name} of the drills' load
+ * @param vip an address on {@code lo} that follows the primary
  */
 public record DemoOptions(
     Mode mode,

@@ -21,7 +21,7 @@ final class DemoPlanner {
   private static final int CLUSTER = 7400;
   private static final int POSTGRES = 5432;
 
-  /** The configured one, and the next for membership. */
+  /** The configured port, and the next one for cluster membership. */
   private static final int CLUSTER_PORTS = 2;
 
   private final DemoOptions options;
@@ -34,7 +34,7 @@ final class DemoPlanner {
     this.say = say;
   }
 
-  /** The plan. Ports that are taken now are not in it, so leftovers have to be ended before. */
+  /** Returns the plan. It avoids ports that are in use, so stop leftover processes first. */
   ClusterPlan plan(ClusterDirectory place) {
     FreePorts ports = new FreePorts();
     return new ClusterPlan(
@@ -53,7 +53,7 @@ final class DemoPlanner {
         List.of());
   }
 
-  /** Small, except that a drill needs room for its 300 MB of pages. */
+  /** Returns small settings, except that a drill needs room for 300 MB of dirty pages. */
   private Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>();
     settings.put("max_connections", "50");
@@ -82,7 +82,7 @@ final class DemoPlanner {
         Optional.empty());
   }
 
-  // Daemons look after their server on 127.0.0.1, so two servers here cannot share a port.
+  // Daemons connect to their server on 127.0.0.1, so two servers here cannot share a port.
   private int postgresPort(String name, String address, FreePorts ports) {
     int wanted = name.equals("a") ? POSTGRES : POSTGRES + 1;
     return said(name, "PostgreSQL", wanted, ports.find(wanted, List.of(address, "127.0.0.1")));

@@ -31,7 +31,7 @@ final class Measurement {
   private static final Duration WATCH = Duration.ofSeconds(20);
   private static final Duration SETTLE = Duration.ofMinutes(2);
 
-  /** Before each start: the one before still warms up. */
+  /** The pause before each start, during which the previous daemon is still warming up. */
   private static final Duration CALM = Duration.ofSeconds(10);
 
   private static final Duration START_LIMIT = Duration.ofMinutes(1);
@@ -65,7 +65,7 @@ final class Measurement {
     return ExitCodes.OK;
   }
 
-  /** From the start of the process until it answers over HTTP, with PostgreSQL running already. */
+  /** Measures a daemon's restart until it answers over HTTP, with PostgreSQL already running. */
   private long readyMillis(NodeId node) {
     NodeControl control = cell.control(node);
     Await.pass(CALM);

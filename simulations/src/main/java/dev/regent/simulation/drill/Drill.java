@@ -18,12 +18,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One fault on a redundant cell, from the first row of the writers to the last.
+ * Injects one fault into a redundant cluster while writers measure its effect.
  *
  * <ol>
- *   <li>The cell is redundant, the fault is made ready, the writers write.
- *   <li>The fault strikes; it lasts as long as it must, and clients can write again.
- *   <li>It is healed; the cell becomes redundant; the writers stop.
+ *   <li>The cluster is redundant, the fault is prepared, and the writers start.
+ *   <li>The fault is injected. It lasts for its minimum time, and until clients can write again.
+ *   <li>The fault is healed, the cluster becomes redundant, and the writers stop.
  *   <li>{@link Verdict} looks for every acknowledged row and compares the servers.
  * </ol>
  */
@@ -43,16 +43,16 @@ final class Drill {
     this.scene = scene;
   }
 
-  /** A fault that strikes under some load. */
+  /** A fault, and the load under which it is injected. */
   record Strike(Fault fault, Load load) {}
 
   /**
-   * What happened.
+   * The observations of a drill.
    *
-   * @param redundantSince empty when it was not redundant again within the limit
-   * @param end when the writers were told to stop
-   * @param clientCommits of the writer that moves between the servers
-   * @param allCommits of all writers
+   * @param redundantSince empty if the cluster was not redundant again within the limit
+   * @param end the time at which the writers were told to stop
+   * @param clientCommits the commits of the writer that moves between the servers
+   * @param allCommits the commits of all writers
    */
   record Observed(
       Strike strike,
@@ -65,10 +65,11 @@ final class Drill {
       List<String> problems) {}
 
   /**
-   * Runs it to its end.
+   * Runs a drill to its end.
    *
-   * @param number used once in a database's life: the writers' names come from it
-   * @throws DrillFailed when it could not even begin: then nothing was hurt
+   * @param number a number that is used only once for each database, and determines the writers'
+   *     IDs
+   * @throws DrillFailed if the drill could not begin, in which case no fault was injected
    */
   static Observed run(Strike strike, RunningCluster cell, int number) {
     RedundancyWatch.awaitCalm(cell, REDUNDANCY_LIMIT);
@@ -115,7 +116,7 @@ final class Drill {
         cell.servers(), cell.client(), Thread::new, cell::threadsOn, LOCAL_BEAT);
   }
 
-  /** What cannot begin leaves nobody hurt. */
+  /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
   private <T> T started(Fault.Ready ready, Beginning<T> beginning) {
     try {
       return beginning.begin();

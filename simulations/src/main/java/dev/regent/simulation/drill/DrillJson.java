@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Results as a JSON array; the fields are the components of {@link DrillResult}. */
+/** Writes results as a JSON array, whose fields are the components of {@link DrillResult}. */
 public final class DrillJson {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()

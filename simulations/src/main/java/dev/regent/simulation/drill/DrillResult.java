@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one drill came to; the components are the fields of the JSON file.
+ * The result of one drill. Its components are the fields of the JSON file.
  *
- * @param fault {@link Fault#name}
- * @param variant {@link Fault#variant}
- * @param load {@link Load#name}
- * @param run counted from 1
+ * @param fault see {@link Fault#name}
+ * @param variant see {@link Fault#variant}
+ * @param load see {@link Load#name}
+ * @param run the round, counted from 1
  * @param outageMs see {@link Outage}
  * @param dualWritableMs see {@link DualWrites}
  * @param lostAckedWrites rows acknowledged in this or an earlier drill that the primary lacks now
- * @param redundantAfterMs from the fault; empty when it did not become redundant in time
+ * @param redundantAfterMs the time from the fault until redundancy; empty if that took too long
  * @param ackedWrites how many rows were acknowledged during this drill
- * @param problems what else was wrong, as sentences; none in a drill that passed
+ * @param problems other problems, as sentences; none in a drill that passed
  */
 public record DrillResult(
     String fault,
@@ -38,7 +38,7 @@ public record DrillResult(
     problems = List.copyOf(problems);
   }
 
-  /** Of a drill that could not begin. */
+  /** Returns the result of a drill that could not begin. */
   static DrillResult impossible(Drill.Strike strike, int run, String why) {
     return new DrillResult(
         strike.fault().name(),
@@ -55,7 +55,10 @@ public record DrillResult(
         List.of(why));
   }
 
-  /** Nothing lost, never two writable nodes, redundant at the end, and what should come came. */
+  /**
+   * Returns true if no row was lost, two nodes were never writable at once, the cluster became
+   * redundant again, and no other problem occurred.
+   */
   @JsonIgnore
   public boolean isPassed() {
     return lostAckedWrites == 0

@@ -9,19 +9,17 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Results as a table for people: one line for each drill, then medians when there were rounds. */
+/** Formats results as a table with a line for each drill, and medians for repeated faults. */
 public final class DrillTable {
   private static final String FORMAT = "%-32s %-10s %10s %9s %6s  %-9s %12s  %s%n";
 
   private DrillTable() {}
 
-  /** The title of the columns. */
   public static String header() {
     return FORMAT.formatted(
         "FAULT", "LOAD", "OUTAGE ms", "BOTH ms", "LOST", "PRIMARY", "REDUNDANT ms", "RESULT");
   }
 
-  /** A line. */
   public static String line(DrillResult result) {
     return FORMAT.formatted(
         label(result.fault(), result.variant()),
@@ -34,7 +32,7 @@ public final class DrillTable {
         result.isPassed() ? "ok" : "FAILED " + String.join("; ", result.problems()));
   }
 
-  /** Medians of the faults that ran more than once; empty text when none did. */
+  /** Returns the medians of the faults that ran more than once, or an empty string if none did. */
   public static String medians(List<DrillResult> results) {
     Map<String, List<DrillResult>> byFault =
         results.stream()
@@ -69,7 +67,7 @@ public final class DrillTable {
             all.size());
   }
 
-  /** The middle one; of an even number the mean of both; 0 of none. */
+  /** Returns the median, or 0 if there are no values. */
   static long median(LongStream values) {
     long[] sorted = values.sorted().toArray();
     int middle = sorted.length / 2;

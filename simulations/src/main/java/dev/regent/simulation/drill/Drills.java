@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Drills one after the other on one cell. */
+/** Runs drills one after another on one cluster. */
 public final class Drills {
   private final RunningCluster cell;
   private final Audience audience;
@@ -16,7 +16,7 @@ public final class Drills {
   private final Load load;
   private int number;
 
-  /** Under no load. */
+  /** Creates drills without a background load. */
   public Drills(RunningCluster cell, Audience audience) {
     this(cell, Load.none(), audience);
   }
@@ -27,20 +27,20 @@ public final class Drills {
     this.audience = audience;
   }
 
-  /** Who hears of each drill. */
+  /** A listener that is told about each drill. */
   public interface Audience {
-    /** It begins. */
+    /** Called when a drill begins. */
     void begins(Fault fault, int run);
 
-    /** It ended, passed or not. */
+    /** Called when a drill has ended, whether or not it passed. */
     void ended(DrillResult result);
 
-    /** Nobody listens. */
+    /** Returns a listener that does nothing. */
     static Audience none() {
       return of(result -> {});
     }
 
-    /** Hears of ends only. */
+    /** Returns a listener that receives only the results. */
     static Audience of(Consumer<DrillResult> listener) {
       return new Audience() {
         @Override
@@ -55,8 +55,8 @@ public final class Drills {
   }
 
   /**
-   * Runs all faults, as often as wanted. Ends early when a drill left the cell so that the next one
-   * cannot begin; then there are fewer results than drills, and the last one is no success.
+   * Runs all faults for the given number of rounds. Stops early if a drill does not leave the
+   * cluster redundant. The last result is then a failure, and the remaining drills have no results.
    */
   public List<DrillResult> run(List<Fault> faults, int runs) {
     List<DrillResult> results = new ArrayList<>();
@@ -73,7 +73,7 @@ public final class Drills {
     return List.copyOf(results);
   }
 
-  /** How many rows have been acknowledged in all drills so far. */
+  /** Returns how many rows have been acknowledged in all drills so far. */
   public int acknowledged() {
     return promised.count();
   }

@@ -5,20 +5,20 @@ import dev.regent.simulation.harness.control.Timings;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** One thing that goes wrong. */
+/** A fault that a drill injects. */
 public interface Fault {
-  /** Its name in tables and files; stays the same for ever. */
+  /** Returns the fault's name in tables and files. The name must never change. */
   String name();
 
-  /** Tells variants of one fault apart; empty when there is only one. */
+  /** Returns the name of this variant of the fault, or an empty string if there is only one. */
   default String variant() {
     return "";
   }
 
-  /** What should come of it. */
+  /** Returns the expected effect. */
   Effect effect();
 
-  /** How long it lasts before it is healed, however soon clients can write again. */
+  /** Returns the minimum time before the fault is healed, however soon clients can write again. */
   default Duration atLeast(Timings timings) {
     return switch (effect()) {
       case MOVES, DOWN -> Duration.ZERO;
@@ -26,27 +26,27 @@ public interface Fault {
     };
   }
 
-  /** Makes everything ready, without hurting anybody yet. */
+  /** Prepares the fault without injecting it. */
   Ready prepare(Scene scene) throws SQLException;
 
-  /** What should come of a fault. */
+  /** The expected effect of a fault. */
   enum Effect {
     /** The other data node becomes primary. */
     MOVES,
     /** The primary stays where it is. */
     STAYS,
-    /** Both are right. */
+    /** The primary may move or stay. */
     EITHER,
-    /** The cell is down until healed. */
+    /** The cluster is down until the fault is healed. */
     DOWN
   }
 
-  /** A fault that can strike now. */
+  /** A prepared fault that can be injected now. */
   interface Ready {
-    /** Strikes; returns when all of it was done. */
+    /** Injects the fault, and returns when that is complete. */
     void inject() throws SQLException;
 
-    /** Ends what still lasts. Called once after {@link #inject}, whatever happened. */
+    /** Ends whatever remains of the fault. It is called once, even if {@link #inject} failed. */
     default void heal() throws SQLException {}
   }
 }

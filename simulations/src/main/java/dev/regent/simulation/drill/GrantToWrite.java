@@ -19,11 +19,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * From the moment at which a majority had agreed to make a node primary until a client's first
- * write there was acknowledged, in a switchover. PostgreSQL's own promotion is in it.
+ * Measures the time in a switchover from a majority's decision to make a node primary until a
+ * client's first acknowledged write there. It includes PostgreSQL's own promotion.
  *
- * <p>The first moment is that of the leader's log, on the wall clock that all nodes of one machine
- * share. The client is a new one, as after a real failover: each of its attempts is a connection.
+ * <p>The time of the decision comes from the leader's log, on the wall clock that all nodes of one
+ * machine share. The client is new, as after a real failover, so each attempt opens a connection.
  */
 public final class GrantToWrite {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -33,10 +33,10 @@ public final class GrantToWrite {
   private GrantToWrite() {}
 
   /**
-   * Switches a redundant cell over.
+   * Switches a redundant cluster over, and returns the measured time.
    *
-   * @param number used once in a database's life
-   * @throws DrillFailed when that did not happen within a minute
+   * @param number a number that is used only once for each database
+   * @throws DrillFailed if the switchover does not finish within a minute
    */
   public static Duration measure(RunningCluster cell, int number) {
     Scene scene = Scene.of(cell);

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Judges a drill after its writers stopped: by the rows on the servers, not by the cell's word. */
+/** Judges a finished drill by the rows on the servers, not by what the cluster reports. */
 final class Verdict {
   private static final Duration REPLAY_LIMIT = Duration.ofMinutes(1);
 
-  /** Instead of a number of lost rows when no primary could be asked; never passes. */
+  /** Replaces the number of lost rows if no primary could be queried. Such a drill fails. */
   private static final int NOT_CHECKED = -1;
 
   private final Drill.Observed observed;
@@ -36,9 +36,9 @@ final class Verdict {
   }
 
   /**
-   * Judges, and adds what was acknowledged to what is promised for all later drills.
+   * Judges a drill, and adds its acknowledged rows to those that later drills must find.
    *
-   * @param run the round, from 1
+   * @param run the round, counted from 1
    */
   static DrillResult of(Drill.Observed observed, AcknowledgedRows promised, int run) {
     promised.add(observed.allCommits());
@@ -76,7 +76,7 @@ final class Verdict {
     return now.map(NodeId::name).orElse("none");
   }
 
-  /** Who is primary in the end; the lead may be changing hands just then. */
+  /** Returns the final primary. It waits for a status, because the leader may just be changing. */
   private Optional<NodeId> settledPrimary() {
     try {
       return Optional.of(Scene.of(observed.scene().cell()).primary().node());

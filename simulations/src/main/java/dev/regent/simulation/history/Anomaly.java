@@ -1,18 +1,18 @@
 package dev.regent.simulation.history;
 
-/** Something that no single order of appends explains; the text names key and values. */
+/** An observation that no single order of appends explains. The text names the key and values. */
 public sealed interface Anomaly {
   String text();
 
   /** An acknowledged append is missing at the end. */
   record Lost(String text) implements Anomaly {}
 
-  /** A value was seen that nobody appended, or that was refused, or that is there twice. */
+  /** A value appears twice, or appears although its append was refused or never attempted. */
   record Phantom(String text) implements Anomaly {}
 
-  /** An append or a list contradicts the order at the end. */
+  /** An append or a returned list contradicts the final order. */
   record Reordered(String text) implements Anomaly {}
 
-  /** A list lacks an append that was acknowledged before it was asked for. */
+  /** A returned list lacks an append that was acknowledged before the list was requested. */
   record Stale(String text) implements Anomaly {}
 }

@@ -15,21 +15,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Whether one order of appends explains all that clients were told.
+ * Checks whether one order of appends explains all the responses that clients received.
  *
- * <p>For each key the list at the end is that order. Then, and only then, all is well when
+ * <p>For each key, the final list is that order. The history is valid if and only if:
  *
  * <ul>
- *   <li>every acknowledged append is in it (or {@link Anomaly.Lost});
- *   <li>it has each value once, and only values that somebody tried to append and that were not
+ *   <li>every acknowledged append is in the final list (otherwise {@link Anomaly.Lost});
+ *   <li>the final list has each value once, and only values whose append was attempted and not
  *       refused ({@link Anomaly.Phantom});
- *   <li>every list that a client was given is a beginning of it, and an append that was asked for
- *       after another was acknowledged comes after it ({@link Anomaly.Reordered});
- *   <li>every list has all appends that were acknowledged before it was asked for ({@link
+ *   <li>every returned list is a prefix of it, and an append that was invoked after another was
+ *       acknowledged comes later in it ({@link Anomaly.Reordered});
+ *   <li>every returned list has all appends that were acknowledged before it was requested ({@link
  *       Anomaly.Stale}).
  * </ul>
  *
- * <p>An append of unknown result may be in it or not. Time and memory grow with n log n.
+ * <p>An append with an unknown result may be present or absent. Time and memory grow with n log n.
  */
 public final class HistoryCheck {
   private final int key;
@@ -45,10 +45,10 @@ public final class HistoryCheck {
   }
 
   /**
-   * Every violation, by key.
+   * Returns all anomalies, ordered by key.
    *
-   * @param history of all clients, in any order
-   * @param end each key's list, read when everything was over; a missing one is empty
+   * @param history the operations of all clients, in any order
+   * @param end the final list of each key; a missing list counts as empty
    */
   public static List<Anomaly> check(List<Operation> history, Map<Integer, List<Integer>> end) {
     SortedMap<Integer, List<Operation>> byKey = new TreeMap<>();
@@ -111,7 +111,7 @@ public final class HistoryCheck {
     }
   }
 
-  /** By a sweep over time: what was acknowledged before must be before. */
+  /** Sweeps over time to check that an append precedes all operations invoked after it ended. */
   private void checkOrder() {
     List<Operation> byEnd = new ArrayList<>(history);
     byEnd.sort(Comparator.comparing(Operation::ended));
@@ -129,7 +129,7 @@ public final class HistoryCheck {
     }
   }
 
-  /** Where an acknowledged append is in the end. */
+  /** Returns the position of an acknowledged append in the final list. */
   private Optional<Integer> position(Operation operation) {
     return operation.kind() instanceof Append(int value) && operation.result() instanceof Done
         ? Optional.ofNullable(positions.get(value))

@@ -4,30 +4,30 @@ import dev.regent.protocol.MonotonicTime;
 import java.util.List;
 
 /**
- * What a client asked for and what it was told. No two appends have the same value.
+ * A client's request and its result. No two appends have the same value.
  *
- * @param invoked before it was sent
- * @param ended after the answer had arrived, or when the client gave up
+ * @param invoked the time just before the request was sent
+ * @param ended the time at which the response had arrived, or the client gave up
  */
 public record Operation(
     int client, int key, Kind kind, MonotonicTime invoked, MonotonicTime ended, Result result) {
 
-  /** What was asked for. */
+  /** The kind of request. */
   public sealed interface Kind {}
 
-  /** One value to the end of the key's list. */
+  /** Appends one value to the key's list. */
   public record Append(int value) implements Kind {}
 
-  /** The whole list, as of one moment. */
+  /** Reads the whole list atomically. */
   public record Read() implements Kind {}
 
-  /** What was told. */
+  /** The result that the client received. */
   public sealed interface Result {}
 
   /**
-   * It was done.
+   * The operation succeeded.
    *
-   * @param list the key's list after it
+   * @param list the key's list after the operation
    */
   public record Done(List<Integer> list) implements Result {
     public Done {
@@ -35,9 +35,9 @@ public record Operation(
     }
   }
 
-  /** It was surely not done. */
+  /** The operation certainly did not take effect. */
   public record Refused() implements Result {}
 
-  /** Nobody knows whether it was done; it may still be. */
+  /** The result is unknown. The operation may have taken effect, or may still do so. */
   public record Unknown() implements Result {}
 }

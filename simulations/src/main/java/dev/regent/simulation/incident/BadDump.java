@@ -1,6 +1,6 @@
 package dev.regent.simulation.incident;
 
-/** A history that cannot be used: the message says the file, the place and what was expected. */
+/** A history that cannot be used. The message names the file, the place and what was expected. */
 public final class BadDump extends Exception {
   private static final long serialVersionUID = 1L;
 

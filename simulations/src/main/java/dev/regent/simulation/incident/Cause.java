@@ -4,10 +4,10 @@ import dev.regent.simulation.scenario.Step;
 import java.util.List;
 
 /**
- * What was made of one recorded transition.
+ * The translation of one recorded transition.
  *
- * @param steps what brings it about; none when it follows from others
- * @param remark why it has no exact translation; empty when it has
+ * @param steps the steps that cause it; none if it follows from other transitions
+ * @param remark why it has no exact translation; empty if it has one
  */
 record Cause(Recorded.Moment moment, List<Step> steps, String remark) {
   Cause {

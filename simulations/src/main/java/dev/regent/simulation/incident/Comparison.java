@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A record and its replay, aligned: the longest sequence of transitions that both have in the same
- * order stands side by side, what only one of them has stands alone.
+ * Aligns a recorded history with its replay. The longest common subsequence of transitions is shown
+ * side by side, and every other transition has a row of its own.
  */
 public final class Comparison {
   private final List<Row> rows;
@@ -22,9 +22,9 @@ public final class Comparison {
   }
 
   /**
-   * One transition. Times are virtual nanoseconds of the replay.
+   * One transition. The times are in virtual nanoseconds of the replay.
    *
-   * @param cause the steps that stand for it
+   * @param cause the steps that cause it in the replay
    */
   public record Row(
       OptionalLong recorded, OptionalLong replayed, String event, String why, String cause) {
@@ -48,7 +48,7 @@ public final class Comparison {
         .toList();
   }
 
-  /** As the recorder writes it: {@code event node: why}. */
+  /** Parses a mark in the recorder's format, {@code event node: why}. */
   private static Key key(Mark mark) {
     String[] parts = mark.text().split(": ", 2);
     return new Key(parts[0], parts[parts.length - 1], false);
@@ -76,7 +76,7 @@ public final class Comparison {
     return rows;
   }
 
-  /** How many transitions the rests from each place on have in common, in order. */
+  /** Computes the length of the longest common subsequence for each pair of suffixes. */
   private static int[][] common(List<Cause> recorded, List<Replayed> replayed) {
     int[][] common = new int[recorded.size() + 1][replayed.size() + 1];
     for (int i = recorded.size() - 1; i >= 0; i--) {
@@ -114,7 +114,7 @@ public final class Comparison {
     return rows;
   }
 
-  /** How many transitions both have, in the same order. */
+  /** Returns how many transitions both have in the same order. */
   public long same() {
     return rows.stream().filter(Row::isBoth).count();
   }

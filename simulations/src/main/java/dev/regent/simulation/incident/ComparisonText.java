@@ -3,11 +3,11 @@ package dev.regent.simulation.incident;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** A comparison for people: a line for each transition, with both times and the difference. */
+/** Formats a comparison with a line for each transition, both its times and their difference. */
 public final class ComparisonText {
   private ComparisonText() {}
 
-  /** Ends with a line break. */
+  /** Returns the text, which ends with a newline. */
   public static String of(Comparison comparison) {
     StringBuilder text = new StringBuilder();
     text.append("%10s %10s %11s  %s%n".formatted("recorded", "replayed", "difference", "what"));

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A history as a node gave it.
+ * A history as a node exported it.
  *
- * @param cell what it happened in, when the node said that
- * @param transitions oldest first
+ * @param cell the cluster's settings, if the export includes them
+ * @param transitions the transitions, oldest first
  */
 record Dump(String database, Optional<Cell> cell, List<Transition> transitions) {
   Dump {

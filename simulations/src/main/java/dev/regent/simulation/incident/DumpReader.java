@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads what {@code regent history --json} printed. What it does not know is refused, not skipped:
- * an event of a newer version may be just the one that matters.
+ * Reads the output of {@code regent history --json}. Unknown events are refused, not skipped,
+ * because an event from a newer version may be the one that matters.
  */
 final class DumpReader {
   private static final String WANTED = "what regent history --json --limit 1000 prints";
@@ -37,9 +37,9 @@ final class DumpReader {
   }
 
   /**
-   * The history in a file's text.
+   * Parses the history in a file's text.
    *
-   * @param file its name, for messages
+   * @param file the file's name, for messages
    */
   static Dump read(String file, String text) throws BadDump {
     return new DumpReader(file).dump(text);

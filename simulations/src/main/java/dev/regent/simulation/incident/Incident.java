@@ -18,20 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a real cluster recorded, as a scenario that would have the rules decide the same. Start
- * here.
+ * Converts the history of a real cluster into a scenario in which Regent should make the same
+ * decisions. This class is the package's entry point.
  *
- * <p>A history tells what was agreed on and why. The scenario has, for each of its transitions that
- * did not follow from another one, a fault that brings it about; what has no such fault is said.
+ * <p>A history records what was decided and why. For each transition that did not follow from
+ * another one, the scenario has a fault that causes it. Transitions without such a fault are
+ * reported.
  */
 public final class Incident {
-  /** Within it the lead of the ledger has gone to the witness, as after every founding. */
+  /** By this time the witness has become the leader, as it does in every new cluster. */
   private static final Duration LEAD = Duration.ofSeconds(15);
 
-  /** A switchover in the replay's lead is over by then. */
+  /** By this time an initial switchover has finished, too. */
   private static final Duration LEAD_WITH_SWITCHOVER = Duration.ofSeconds(35);
 
-  /** No fault is that long before the transition that it causes. */
+  /** No fault precedes the transition that it causes by this much. */
   private static final Duration CAUSING = Duration.ofSeconds(6);
 
   private static final Duration AFTER = Duration.ofSeconds(20);
@@ -52,10 +53,10 @@ public final class Incident {
   }
 
   /**
-   * The incident in a file's text.
+   * Reads an incident from a file's text.
    *
-   * @param file its name, for messages
-   * @throws BadDump when it is not a history that this version can read; says file and place
+   * @param file the file's name, for messages
+   * @throws BadDump with the file and place, if this version cannot read the history
    */
   public static Incident read(String file, String text) throws BadDump {
     Dump dump = DumpReader.read(file, text);
@@ -71,19 +72,18 @@ public final class Incident {
     return causes;
   }
 
-  /** Who the replay's first primary has to hand over to before anything else. */
+  /** Returns the initial switchover to the recorded primary, if the replay needs one. */
   private Optional<Step> lead() {
     return recorded.primary().equals(cell.first())
         ? Optional.empty()
         : Optional.of(new Step(Duration.ZERO, StepVerb.SWITCHOVER_TO, List.of(recorded.primary())));
   }
 
-  /** What the replay decides before that belongs to its lead. */
+  /** Returns the end of the replay's lead-in. Earlier decisions are not compared. */
   Duration begins() {
     return (lead().isPresent() ? LEAD_WITH_SWITCHOVER : LEAD).minus(CAUSING);
   }
 
-  /** The scenario. */
   public Scenario scenario() {
     List<Step> steps = new ArrayList<>(lead().stream().toList());
     causes.forEach(cause -> steps.addAll(cause.steps()));
@@ -111,7 +111,7 @@ public final class Incident {
             new Expectation(Claim.NOTHING_LOST, List.of()));
   }
 
-  /** Everything that an operator has to know before believing the replay, each as a sentence. */
+  /** Returns the caveats that an operator must know before trusting the replay, as sentences. */
   public List<String> remarks() {
     List<String> remarks = new ArrayList<>(cell.assumed());
     if (!recorded.formed().isEmpty()) {
@@ -132,7 +132,7 @@ public final class Incident {
     return remarks;
   }
 
-  /** The recorded transitions that nothing in the scenario stands for, with the reason. */
+  /** Returns the recorded transitions that have no exact translation, each with the reason. */
   public List<String> untranslated() {
     return causes.stream()
         .filter(cause -> !cause.remark().isEmpty())
@@ -145,7 +145,7 @@ public final class Incident {
         .toList();
   }
 
-  /** The scenario's file, with all remarks as comments, for an operator to change. */
+  /** Returns the scenario as a file that an operator can edit, with all remarks as comments. */
   public String file() {
     String comments =
         Stream.of(remarks(), untranslated())
@@ -155,7 +155,7 @@ public final class Incident {
     return comments + ScenarioWriter.text(scenario());
   }
 
-  /** Recorded and replayed transitions side by side. */
+  /** Aligns the recorded and the replayed transitions. */
   public Comparison compare(Recording replay) {
     return Comparison.of(this, replay);
   }

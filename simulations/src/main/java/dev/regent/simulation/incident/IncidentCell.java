@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The cell that an incident happened in.
+ * The cluster in which an incident happened.
  *
- * @param assumed what the history does not say, each as a sentence
+ * @param assumed the assumptions about what the history does not say, as sentences
  */
 record IncidentCell(WorldSettings settings, List<String> assumed) {
   private static final long WRITES_EACH_MILLIS = 20;
@@ -26,7 +26,7 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     assumed = List.copyOf(assumed);
   }
 
-  /** As the history says it; where it says nothing, as its transitions show it. */
+  /** Takes the settings from the history, or infers them from its transitions if it has none. */
   static IncidentCell of(String file, Dump dump) throws BadDump {
     List<String> assumed = new ArrayList<>();
     Dump.Cell cell = dump.cell().orElseGet(() -> shown(dump, assumed));
@@ -55,7 +55,7 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     return new IncidentCell(settings, assumed);
   }
 
-  /** A history of an older version does not say in what it happened. */
+  /** Infers the cluster from the transitions, because older versions do not export it. */
   private static Dump.Cell shown(Dump dump, List<String> assumed) {
     SortedSet<String> data = new TreeSet<>();
     SortedSet<String> all = new TreeSet<>();
@@ -129,12 +129,12 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     return names.isEmpty() ? "none" : String.join(", ", names);
   }
 
-  /** Who creates the database when all are empty. */
+  /** Returns the node that initializes the database cluster when all data nodes are empty. */
   String first() {
     return settings.dataNodes().getFirst().name();
   }
 
-  /** Every node, in the order in which they prefer to lead: witnesses first. */
+  /** Returns all nodes in their order of preference as leader, with the witnesses first. */
   List<String> order() {
     return Stream.concat(settings.witnesses().stream(), settings.dataNodes().stream())
         .map(NodeId::name)

@@ -1,10 +1,10 @@
 package dev.regent.simulation.incident;
 
 /**
- * What happened to whom, and why.
+ * Identifies a transition by its event, its node and its reason.
  *
- * @param event as {@code primary-revoked a}
- * @param counts whether the why has to be the same too: it names one of several reasons
+ * @param event the event and its node, such as {@code primary-revoked a}
+ * @param counts whether {@code why} must match too, because it names one of several reasons
  */
 record Key(String event, String why, boolean counts) {
   boolean isSame(Key other) {

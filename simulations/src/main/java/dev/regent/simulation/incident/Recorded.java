@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a history that is replayed: what came after the cell was first seen at rest.
+ * The part of a history that is replayed: everything after the cluster was first stable.
  *
- * @param formed what is left out: it is the way to the rest that a scenario begins with
- * @param primary who was primary at rest
- * @param moments what is replayed, with its time in the replay
- * @param shortened how often a quiet time was made shorter
+ * @param formed the omitted transitions, which lead to the stable state that a scenario begins with
+ * @param primary the primary in that stable state
+ * @param moments the replayed transitions, with their times in the replay
+ * @param shortened the number of idle periods that were shortened
  */
 record Recorded(List<Transition> formed, String primary, List<Moment> moments, int shortened) {
-  /** Quiet for longer says nothing new. */
+  /** A longer idle period would reveal nothing new, and is shortened to this. */
   static final Duration MOST_QUIET = Duration.ofMinutes(2);
 
   private static final Duration FORMING = Duration.ofSeconds(30);
@@ -28,9 +28,9 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
   record Moment(Duration at, Transition transition) {}
 
   /**
-   * The part of a dump that can be replayed.
+   * Selects the part of a history that can be replayed.
    *
-   * @param lead when the first transition is due: what caused it comes before it
+   * @param lead the time of the first transition, which leaves room for its cause
    */
   static Recorded of(Dump dump, Duration lead, IncidentCell cell) {
     List<Transition> all = dump.transitions();
@@ -50,13 +50,13 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return new Recorded(formed, primary, moments, shortened);
   }
 
-  /** Clocks of two leaders may differ; time does not go back in a replay. */
+  /** Returns the gap between two transitions, at least zero, as leaders' clocks may differ. */
   private static Duration quiet(Transition before, Transition after) {
     Duration between = Duration.between(before.at(), after.at());
     return between.isNegative() ? Duration.ZERO : between;
   }
 
-  /** The place of the first transition after the cell was at rest. */
+  /** Returns the index of the first transition after the cluster was stable. */
   private static int rest(List<Transition> all, String leader) {
     if (beginsAtRest(all.getFirst())) {
       return 0;
@@ -74,7 +74,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return rest;
   }
 
-  /** Where a history is cut off, these may be the first of something. */
+  /** Returns whether a truncated history that begins with this transition starts out stable. */
   private static boolean beginsAtRest(Transition first) {
     return switch (first.what()) {
       case PRIMARY_REVOKED, SWITCHOVER_STARTED, RESTART_PLANNED, PAUSED -> true;
@@ -97,7 +97,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     };
   }
 
-  /** Standbys join for the first time, and the lead goes to who is to have it. */
+  /** Returns whether a standby joins a new cluster, or its preferred leader takes over. */
   private static boolean isForming(Transition before, Transition next, String leader) {
     boolean joins =
         next.what() == TransitionKind.SYNC_PLANNED
@@ -106,7 +106,7 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return joins && quiet(before, next).compareTo(FORMING) < 0;
   }
 
-  /** Who was primary between these two parts. */
+  /** Returns the node that was primary between these two parts of the history. */
   private static Optional<String> holder(List<Transition> before, List<Transition> after) {
     Optional<String> last =
         before.stream()

@@ -9,12 +9,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One transition of a real cluster, as its history tells it.
+ * One transition from the history of a real cluster.
  *
- * @param revision {@code term.index}
- * @param node whom it concerns
- * @param reason for events that have several
- * @param at by the clock of the node that decided it
+ * @param revision the revision as {@code term.index}
+ * @param node the node that it concerns
+ * @param reason the reason's code, for events that can have several reasons
+ * @param at the time according to the node that decided it
  */
 record Transition(
     String revision,
@@ -26,12 +26,12 @@ record Transition(
     Instant at,
     String phase) {
 
-  /** The node, or nothing that is a name. */
+  /** Returns the node's name, or an empty string if there is none. */
   String who() {
     return node.orElse("");
   }
 
-  /** What two transitions share that are the same but for their times. */
+  /** Returns the key, which is equal for transitions that differ only in their times. */
   Key key() {
     return new Key(
         what.text() + node.map(it -> " " + it).orElse(""),

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The transitions that a history of this version can hold; the names are those of the API. */
+/** The kinds of transitions in this version's history, named as in the API. */
 enum TransitionKind {
   GENESIS,
   LEADER_ELECTED,

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What the sentences of a transition say beside its fields. */
+/** Extracts facts from a transition's text that its fields do not contain. */
 record TransitionWords(Transition transition) {
   private static final String NAME = "[A-Za-z][A-Za-z0-9_-]*";
   private static final String NAMES = NAME + "(?:, *" + NAME + ")*";
@@ -24,7 +24,7 @@ record TransitionWords(Transition transition) {
       Pattern.compile("^(?:requested replication mode:|mode) ([a-z]+)");
   private static final Pattern STOPPING = Pattern.compile("^(" + NAME + ") is to stop so that");
 
-  /** Who confirms writes from now on; empty when the transition does not say. */
+  /** Returns the new synchronous standbys, or empty if the transition does not name them. */
   Optional<List<String>> members() {
     if (transition.what() == TransitionKind.SYNC_PLANNED) {
       return Optional.empty();
@@ -41,28 +41,28 @@ record TransitionWords(Transition transition) {
     return some.find() ? Integer.parseInt(some.group(1)) : 0;
   }
 
-  /** The voters that founded the formation, when this is that. */
+  /** Returns the founding voters, if this transition records the cluster's formation. */
   List<String> founders() {
     Matcher all = FOUNDERS.matcher(transition.details());
     return all.find() ? names(all.group(1)) : List.of();
   }
 
-  /** Whose WAL was looked at for a grant. */
+  /** Returns the nodes whose WAL positions were compared to choose a primary. */
   List<String> considered() {
     return CONSIDERED.matcher(transition.details()).results().map(it -> it.group(1)).toList();
   }
 
-  /** Whom an operator wanted instead. */
+  /** Returns the successor that an operator requested. */
   Optional<String> preferred() {
     return PREFERRED.matcher(transition.details()).results().map(it -> it.group(1)).findFirst();
   }
 
-  /** The primary that a switchover asks to stop. */
+  /** Returns the primary that a switchover asks to stop. */
   Optional<String> stopping() {
     return STOPPING.matcher(transition.details()).results().map(it -> it.group(1)).findFirst();
   }
 
-  /** The mode that a person ordered. */
+  /** Returns the replication mode that an operator requested. */
   Optional<String> orderedMode() {
     return MODE.matcher(transition.details()).results().map(it -> it.group(1)).findFirst();
   }

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Says what would have caused each recorded transition. A history tells what a majority agreed on
- * and why, not what broke: of the faults that look the same to the voters the plainest is taken,
- * such as a lost machine for a silent primary.
+ * Derives a plausible cause for each recorded transition. A history records what a majority decided
+ * and why, but not what failed. Of the faults that look the same to the voters, the simplest is
+ * chosen, such as a power failure for a silent primary.
  */
 final class Translation {
   private static final Duration AT_ONCE = Duration.ofMillis(50);
@@ -37,10 +37,10 @@ final class Translation {
   private final List<Moment> moments;
   private final List<Cause> causes = new ArrayList<>();
 
-  /** Nodes that an earlier step took away, and when they may come back at the earliest. */
+  /** The nodes that an earlier step powered off, and the earliest time at which each may return. */
   private final SortedMap<String, Duration> away = new TreeMap<>();
 
-  /** Nodes whose journal an earlier step took, and which are to vote again. */
+  /** The nodes whose journal an earlier step deleted, and that have yet to rejoin as voters. */
   private final SortedSet<String> replacing = new TreeSet<>();
 
   private final SortedMap<String, Duration> returned = new TreeMap<>();
@@ -59,7 +59,7 @@ final class Translation {
     members.remove(primary);
   }
 
-  /** One for each moment of the record, in order. */
+  /** Returns one cause for each recorded moment, in order. */
   static List<Cause> of(IncidentCell cell, Recorded recorded) {
     Translation translation = new Translation(cell, recorded);
     for (int i = 0; i < recorded.moments().size(); i++) {
@@ -83,7 +83,7 @@ final class Translation {
     return Stream.concat(some.stream(), more.stream()).toList();
   }
 
-  /** Who takes part again has come back by then. */
+  /** Returns steps that power on the absent nodes that take part in this transition. */
   private List<Step> returns(Moment moment, Transition it) {
     List<String> alive =
         switch (it.what()) {
@@ -128,7 +128,7 @@ final class Translation {
     return step(moment, before, loss(index, node, StepVerb.POWER_OFF), node);
   }
 
-  /** A node that has to be replaced as a voter lost its journal, with its power. */
+  /** Chooses a node's fault. If it is soon replaced as a voter, it lost its power and journal. */
   private StepVerb loss(int index, String node, StepVerb otherwise) {
     boolean isReplaced =
         soon(index, LATER)
@@ -139,7 +139,7 @@ final class Translation {
     return isReplaced ? StepVerb.LOSE_JOURNAL : otherwise;
   }
 
-  /** What was recorded from this moment on, for so long. */
+  /** Returns the transitions that were recorded within the given time from this moment. */
   private Stream<Transition> soon(int index, Duration within) {
     Duration until = moments.get(index).at().plus(within);
     return moments.subList(index, moments.size()).stream()
@@ -197,8 +197,8 @@ final class Translation {
   }
 
   /**
-   * The lead goes back to a witness by itself, and leaves whoever loses touch with the primary
-   * (R7); anybody else leads because the leader was lost.
+   * Translates an election. Leadership returns to a witness by itself, and leaves a node that loses
+   * contact with the primary (R7). Any other election means that the leader was lost.
    */
   private void elected(int index) {
     Moment moment = moments.get(index);
@@ -271,7 +271,10 @@ final class Translation {
     }
   }
 
-  /** The voters count from the last renewal, which was half an interval before on the average. */
+  /**
+   * Returns the time from a failure until it is detected. The voters count from the last renewal,
+   * which is assumed to precede the failure by a quarter of the renewal interval.
+   */
   private Duration silence() {
     return profile.lease().suspectTime().minus(profile.lease().renewInterval().dividedBy(4));
   }
@@ -311,7 +314,7 @@ final class Translation {
     causes.add(new Cause(moment, steps, ""));
   }
 
-  /** A machine is silent when it goes, so that its server may be missed after it came back. */
+  /** A machine fails silently, so its server may be reported lost only after it has returned. */
   private boolean hasJustReturned(String node, Moment moment) {
     Duration missed = profile.lease().suspectTime().plus(BRIEF);
     return Optional.ofNullable(returned.get(node))
@@ -319,7 +322,10 @@ final class Translation {
         .isPresent();
   }
 
-  /** One that is soon back was restarted by its agent, which says so at once; others are lost. */
+  /**
+   * Chooses the fault of a lost standby. If it soon rejoins, its server crashed and its agent
+   * reported that at once. Otherwise its machine was lost.
+   */
   private Step loses(int index, String node) {
     boolean isSoonBack = soon(index, SOON).anyMatch(it -> joins(it, node));
     boolean isReplaced = loss(index, node, StepVerb.POWER_OFF) == StepVerb.LOSE_JOURNAL;

@@ -57,7 +57,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** {@code regent lab}: a cell on hosts of its own, to look at or to run scenarios on. */
+/** {@code regent lab}: runs a cluster on separate hosts, for exploration or for scenarios. */
 public final class LabCommand implements SubCommand {
   private static final List<NodeId> DATA_NODES =
       Stream.of("a", "b", "c", "d", "e").map(NodeId::new).toList();
@@ -86,7 +86,8 @@ public final class LabCommand implements SubCommand {
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
-    // One address is another server in another lab: no connection may be kept for later.
+    // The same address belongs to another server in the next lab, so connections must not be
+    // reused.
     System.setProperty("http.keepAlive", "false");
     try {
       return run(CommandWords.of(LabHelp.SYNTAX, arguments), terminal);
@@ -193,7 +194,7 @@ public final class LabCommand implements SubCommand {
               "process %d of lab %s exits".formatted(running.owner(), site.id()),
               () -> !running.isOwnerAlive());
         });
-    // Its lock is given back a moment after its first thread has ended.
+    // The process releases its lock shortly after its first thread has exited.
     Await.holds(LOCK_LIMIT, () -> isFree(site));
     try (DirectoryLock _ = lock(site)) {
       boolean found = Lab.clean(site);
@@ -231,7 +232,7 @@ public final class LabCommand implements SubCommand {
     return Shell.interactive(List.of("ip", "netns", "exec", wanted, shell));
   }
 
-  /** What is to be run, and where what came of the scenarios goes. */
+  /** The scenarios and faults to run, and the file for the scenarios' outcomes. */
   private record Chosen(List<Scenario> scenarios, List<String> faults, Optional<TrialFile> file) {}
 
   private static Chosen chosen(CommandWords words, List<String> names, Terminal terminal)
@@ -296,7 +297,7 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  /** True when none failed, and not all of them were skipped. */
+  /** Returns true if no scenario failed and at least one was not skipped. */
   private static boolean runScenarios(LabSetup site, Chosen chosen, Screen screen)
       throws IOException {
     boolean isOne = chosen.scenarios().size() == 1;
@@ -360,7 +361,7 @@ public final class LabCommand implements SubCommand {
     }
   }
 
-  /** The package that is to follow. */
+  /** Returns the package to upgrade to. */
   private static Path next(LabSetup site, List<String> rest, Terminal terminal)
       throws CommandWords.Wrong {
     if (rest.size() != 1 || site.installation().isEmpty()) {

@@ -98,7 +98,7 @@ final class LabHelp {
                 .collect(Collectors.joining(",")));
   }
 
-  /** Where everything is in a lab that is ready. */
+  /** Returns the addresses of a running lab, and the commands to connect to it. */
   static String of(LabSetup site, Lab lab) {
     ClusterPlan plan = lab.cell().plan();
     Topology topology = lab.network().topology();

@@ -3,7 +3,7 @@ package dev.regent.simulation.page;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.world.base.Nanos;
 
-/** How many writes were acknowledged, upwards, and how many were not, downwards, over time. */
+/** A bar chart over time, with acknowledged writes above the line and unanswered ones below. */
 final class Density {
   private static final int MOST_BARS = 180;
   private static final long[] WIDTHS = {100, 200, 250, 500, 1_000, 2_000, 5_000, 10_000, 60_000};
@@ -51,7 +51,7 @@ final class Density {
     return most;
   }
 
-  /** Nanoseconds that a bar stands for. */
+  /** Returns the time that one bar covers, in nanoseconds. */
   long barWidth() {
     return width;
   }
@@ -73,7 +73,7 @@ final class Density {
                 path(unanswered, (double) Drawing.HEIGHT - MIDDLE)));
   }
 
-  /** Bars from the middle line, joined into one area. */
+  /** Returns an SVG path that joins the bars into one area, starting from the middle line. */
   private String path(int[] counts, double reach) {
     StringBuilder path = new StringBuilder("M0 " + MIDDLE);
     int before = 0;

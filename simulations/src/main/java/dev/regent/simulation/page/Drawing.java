@@ -1,11 +1,11 @@
 package dev.regent.simulation.page;
 
-/** A drawing that is stretched over its whole track, so that it holds shapes and no letters. */
+/** An SVG drawing that is stretched over its whole track, so it may contain shapes but no text. */
 final class Drawing {
-  /** Its own units, from left to right. */
+  /** The width in the drawing's own units. */
   static final int WIDTH = 1_000;
 
-  /** Its own units, from top to bottom. */
+  /** The height in the drawing's own units. */
   static final int HEIGHT = 100;
 
   private Drawing() {}

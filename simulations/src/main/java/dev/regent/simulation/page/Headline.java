@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a reader should see first. */
+/** Finds the most important periods of a run, which a reader should see first. */
 final class Headline {
-  /** A disk may be that slow: nobody calls it an outage. */
+  /** A slow disk can cause a pause this long, so it does not count as an outage. */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
   private Headline() {}
@@ -20,12 +20,12 @@ final class Headline {
     return outage.length() > UNNOTICED;
   }
 
-  /** When clients could commit at two nodes at once. */
+  /** Returns the periods in which clients could commit on two nodes at once. */
   static List<Span> bothWritable(Recording recording) {
     return recording.spans(moment -> writable(recording, moment) > 1);
   }
 
-  /** When clients could commit at this node and at another one. */
+  /** Returns the periods in which clients could commit on this node and on another one. */
   static List<Span> bothWritable(Recording recording, String node) {
     return recording.spans(moment ->
         moment.of(node).part() == NodeSnapshot.Part.PRIMARY && writable(recording, moment) > 1);
@@ -41,7 +41,7 @@ final class Headline {
     return bothWritable(recording).stream().mapToLong(Span::length).sum();
   }
 
-  /** Two writable nodes are worse than none; otherwise the longest outage. */
+  /** Returns the longest period with two writable nodes, or else the longest outage. */
   static Span moment(List<Recording> runs) {
     return longest(runs.stream().flatMap(run -> bothWritable(run).stream()))
         .or(() -> longest(runs.stream().map(Recording::longestSilence)))

@@ -5,8 +5,8 @@ import dev.regent.simulation.scenario.Recording.Lease;
 import java.util.List;
 
 /**
- * What is left of a node's lease over time, as an area: it rises when the lease is renewed and
- * shrinks until it is gone.
+ * Draws a node's remaining lease over time as an area, which rises at each renewal and then falls
+ * until the lease expires.
  */
 final class LeaseShape {
   private final Scale scale;
@@ -18,7 +18,7 @@ final class LeaseShape {
     this.longest = longest;
   }
 
-  /** A drawing over the whole track; nothing when the node never had a lease. */
+  /** Returns a drawing over the whole track, or an empty string if the node never had a lease. */
   static String of(Recording recording, String node, Scale scale) {
     List<Lease> own =
         recording.leases().stream().filter(lease -> lease.node().equals(node)).toList();

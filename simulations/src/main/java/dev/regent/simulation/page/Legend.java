@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Says what colours and shapes mean: only those that are in the picture. */
+/** Explains the colors and shapes in the picture. */
 final class Legend {
   private Legend() {}
 

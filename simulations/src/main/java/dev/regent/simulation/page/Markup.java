@@ -1,13 +1,13 @@
 package dev.regent.simulation.page;
 
 /**
- * Text that becomes part of a page. Everything that is not this package's own goes through here: a
+ * Escapes text for a page. All text from outside this package passes through here, so that a
  * scenario's title or a node's name never becomes markup.
  */
 final class Markup {
   private Markup() {}
 
-  /** As the content of an element or of a quoted attribute. */
+  /** Escapes text for the content of an element or a quoted attribute. */
   static String text(String plain) {
     StringBuilder escaped = new StringBuilder(plain.length());
     plain
@@ -26,7 +26,7 @@ final class Markup {
     return escaped.toString();
   }
 
-  /** Control characters and halves of pairs are not allowed in a page at all. */
+  /** Replaces control characters and unpaired surrogates, which a page may not contain. */
   private static String shown(int point) {
     boolean isAllowed =
         !Character.isISOControl(point)

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Runs of one scenario as a page that needs nothing but itself: style, script and drawing are
- * inside, and it asks no network. Well-formed as XML too. The same runs give the same bytes.
+ * Renders the runs of one scenario as a self-contained HTML page that needs no network. The page is
+ * also well-formed XML. The same runs always yield the same bytes.
  */
 public final class Page {
   private final Heading heading;
@@ -29,16 +29,16 @@ public final class Page {
   }
 
   /**
-   * What is above the picture.
+   * The heading above the picture.
    *
    * @param source where the scenario comes from
    */
   public record Heading(String id, String title, String source) {}
 
   /**
-   * The page's text.
+   * Returns the page's HTML.
    *
-   * @param panels from top to bottom, on one axis of time
+   * @param panels the panels from top to bottom, which share one time axis
    */
   public static String of(Heading heading, List<Panel> panels) {
     return new Page(heading, panels).page();
@@ -184,7 +184,7 @@ public final class Page {
     html.append("</ol>\n</section>\n");
   }
 
-  /** For readers of XML too, to whom an ampersand in a script would mean something. */
+  /** Wraps a resource in CDATA, because an XML parser would interpret a script's ampersands. */
   private static String verbatim(String name) {
     return "/*<![CDATA[*/\n" + resource(name) + "/*]]>*/";
   }

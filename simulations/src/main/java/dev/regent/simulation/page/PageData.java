@@ -7,8 +7,8 @@ import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 
 /**
- * What a page's script needs to say how everything was at a time. Times are milliseconds, nodes are
- * places in the panel's list.
+ * The data with which a page's script shows the state at any time. Times are in milliseconds, and
+ * nodes are indexes into the panel's list.
  */
 final class PageData {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -16,7 +16,7 @@ final class PageData {
 
   private PageData() {}
 
-  /** JSON that can stand in a page as it is: it has no character that could end a script. */
+  /** Returns JSON that is safe to embed, because it has no character that could end a script. */
   static String of(List<Panel> panels, Scale scale) {
     ObjectNode root = JSON.createObjectNode();
     root.put("end", millis(scale.end()));

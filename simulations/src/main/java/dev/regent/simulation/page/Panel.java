@@ -7,11 +7,11 @@ import java.util.List;
 /**
  * One run on a page.
  *
- * @param name whose rules it ran under
- * @param verdict in a few words
- * @param good whether it came as expected
- * @param findings one for each expectation
- * @param troubles what else did not come good, each as lines of text
+ * @param name the system whose rules it ran under
+ * @param verdict the verdict in a few words
+ * @param good whether it went as expected
+ * @param findings one finding for each expectation
+ * @param troubles other problems, each as lines of text
  */
 public record Panel(
     String name,

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** One panel's rows: faults, a lane for each node, what was agreed on, what clients got. */
+/** Renders one panel's rows: the faults, a lane for each node, the events and the writes. */
 final class Picture {
   private static final double ALL = 100;
 
-  /** The part of the axis that a few words take on a narrow screen. */
+  /** The percentage of the axis that a short label takes on a narrow screen. */
   private static final double WORDS = 22;
 
   private final int number;
@@ -31,9 +31,9 @@ final class Picture {
   }
 
   /**
-   * The rows as markup.
+   * Returns the rows as HTML.
    *
-   * @param number of the panel on its page, from 0
+   * @param number the panel's index on its page, from 0
    */
   static String of(int number, Panel panel, Scale scale) {
     return new Picture(number, panel, scale).rows(panel);
@@ -56,7 +56,7 @@ final class Picture {
     return html.append("</div>\n</section>\n").toString();
   }
 
-  /** What goes through all rows: the lines of the ticks, and when two were writable. */
+  /** Draws the background of all rows: the tick lines, and a shade after the end of the run. */
   private void backdrop() {
     html.append("<div class=\"back\" aria-hidden=\"true\">");
     scale.ticks().forEach(at -> html.append("<i style=\"%s\"></i>".formatted(scale.left(at))));
@@ -111,7 +111,7 @@ final class Picture {
     end();
   }
 
-  /** A database's part goes on while the address or the lead moves. */
+  /** Draws a segment for each role, which continues when the VIP or the leadership moves. */
   private void segments(String node) {
     for (NodeSnapshot.Part part : NodeSnapshot.Part.values()) {
       recording
@@ -188,7 +188,7 @@ final class Picture {
     }
   }
 
-  /** Where the words beside the longest outage have room. */
+  /** Returns the side of the longest outage on which its label has room. */
   private String side(Span worst) {
     boolean isWide = scale.percent(worst.to()) - scale.percent(worst.from()) > WORDS;
     boolean hasRoom = scale.percent(worst.to()) < ALL - WORDS;

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The time axis, which all panels of a page share. Places are percent of its width, so that the
- * browser can make it as wide as it likes.
+ * The time axis that all panels of a page share. Positions are percentages of its width, so that
+ * the browser can scale it freely.
  *
- * @param end virtual nanoseconds at its right
+ * @param end the time at its right end, in virtual nanoseconds
  */
 record Scale(long end) {
   private static final long[] STEPS = {1, 2, 5, 10, 15, 20, 30, 60, 120, 300, 600, 1_200, 3_600};
@@ -23,17 +23,17 @@ record Scale(long end) {
     return Math.clamp(100.0 * at / end, 0.0, 100.0);
   }
 
-  /** As a property of CSS. */
+  /** Returns the position of a time as a CSS property. */
   String left(long at) {
     return "left:" + number(percent(at)) + "%";
   }
 
-  /** From one time to another, as properties of CSS. */
+  /** Returns the position and width of a period as CSS properties. */
   String span(long from, long to) {
     return left(from) + ";width:" + number(percent(to) - percent(from)) + "%";
   }
 
-  /** The times that are labelled: whole seconds, the same distance apart. */
+  /** Returns the labeled times, which are evenly spaced whole seconds. */
   List<Long> ticks() {
     long step = step();
     List<Long> ticks = new ArrayList<>();
@@ -53,12 +53,12 @@ record Scale(long end) {
     return (long) (hours * 3_600 * SECOND);
   }
 
-  /** Seconds as people read them. */
+  /** Formats nanoseconds as seconds with three decimals. */
   static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.3f", nanos / SECOND);
   }
 
-  /** Two decimals at most. */
+  /** Formats a number with at most three decimals. */
   static String number(double value) {
     String text = String.format(Locale.ROOT, "%.3f", value);
     return text.contains(".") ? text.replaceAll("0+$", "").replaceAll("\\.$", "") : text;

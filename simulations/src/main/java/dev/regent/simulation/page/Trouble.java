@@ -3,10 +3,10 @@ package dev.regent.simulation.page;
 import java.util.List;
 
 /**
- * Something that a scenario did to a cell.
+ * A fault that a scenario injected into a cluster.
  *
- * @param to {@code from} when it is over at once
- * @param nodes those that it touches, by their names; none when it touches all
+ * @param to its end, which equals {@code from} for an instantaneous fault
+ * @param nodes the names of the affected nodes; none if it affects all
  */
 record Trouble(long from, long to, String text, List<String> nodes) {
   Trouble {

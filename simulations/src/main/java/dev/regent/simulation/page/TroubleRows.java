@@ -3,9 +3,11 @@ package dev.regent.simulation.page;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lays troubles out in as few rows as it takes for none to cover another one's words. */
+/** Arranges faults in rows, adding a row only when a fault would cover another's label. */
 final class TroubleRows {
-  /** A letter takes this part of the axis on a narrow screen, where the axis is wider than it. */
+  /**
+   * The percentage of the axis that one letter takes on a narrow screen, where the axis scrolls.
+   */
   private static final double LETTER = 0.9;
 
   private static final double GAP = 1.2;
@@ -25,7 +27,7 @@ final class TroubleRows {
     return rows.rows;
   }
 
-  /** Its words would not fit behind its beginning: they stand before it. */
+  /** Returns whether the label must precede the fault's start, as it would not fit after it. */
   static boolean isLate(Trouble trouble, Scale scale) {
     return scale.percent(trouble.from()) + words(trouble) > ALL;
   }

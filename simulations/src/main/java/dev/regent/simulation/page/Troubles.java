@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds out of a recording's steps how long each fault lasted. A step whose sentence is not known
- * here is over at once, so that new ones are shown too.
+ * Derives from a recording's steps how long each fault lasted. An unknown step counts as
+ * instantaneous, so that new kinds of steps are shown too.
  */
 final class Troubles {
   private static final String LINK = "mend";
@@ -24,21 +24,21 @@ final class Troubles {
   private final Recording recording;
   private final List<Trouble> all = new ArrayList<>();
 
-  /** Those that last, by their places in {@link #all}, and what ends each. */
+  /** The active faults by their index in {@link #all}, with the steps that end each. */
   private final SortedMap<Integer, List<String>> open = new TreeMap<>();
 
   private Troubles(Recording recording) {
     this.recording = recording;
   }
 
-  /** Those of a run, in the order in which they began. */
+  /** Returns the faults of a run, in the order in which they began. */
   static List<Trouble> of(Recording recording) {
     Troubles troubles = new Troubles(recording);
     recording.marks().stream().filter(it -> it.kind() == Kind.FAULT).forEach(troubles::add);
     return List.copyOf(troubles.all);
   }
 
-  /** The sentences, without places, that end one of this kind; none when it is over at once. */
+  /** Returns the steps, without arguments, that end this fault; none if it is instantaneous. */
   private static List<String> endings(String words) {
     return switch (words) {
       case "power off", "lose journal" -> List.of("power on");
@@ -82,14 +82,14 @@ final class Troubles {
         && (words.equals(NETWORK) || nodes.containsAll(all.get(trouble).nodes()));
   }
 
-  /** A step's sentence without what stands in its places. */
+  /** Returns a step's text without its arguments. */
   private String words(String text) {
     return Stream.of(text.split(" "))
         .filter(word -> !isNode(word) && !word.matches(NO_PLACE))
         .collect(Collectors.joining(" "));
   }
 
-  /** A pause is everybody's, whoever was asked for it. */
+  /** Returns the affected nodes. A pause affects all nodes, whichever one received the command. */
   private List<String> nodes(String words, String text) {
     boolean isEverybodys = words.equals("pause") || words.equals("resume");
     return Stream.of(text.split(" "))

@@ -8,29 +8,29 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What pg_auto_failover is told: what {@code pg_autoctl create} makes, and a few lines more. */
+/** The configuration of pg_auto_failover: {@code pg_autoctl create}, plus a few settings. */
 final class AutoFailoverFiles {
   static final String AUTOCTL = "/usr/bin/pg_autoctl";
 
   private AutoFailoverFiles() {}
 
   /**
-   * Where a server is made.
+   * The location of a new server.
    *
-   * @param programs where PostgreSQL's are
+   * @param programs the directory of PostgreSQL's binaries
    */
   record Seat(Path data, String address, Path programs) {}
 
-  /** Makes the monitor. */
+  /** Returns the command that creates the monitor. */
   static List<String> createMonitor(Seat seat) {
     return create("monitor", seat, List.of());
   }
 
   /**
-   * Makes a data node; the first one is the primary.
+   * Returns the command that creates a data node. The first node becomes the primary.
    *
-   * @param name of the node
-   * @param monitor its address
+   * @param name the node's name
+   * @param monitor the monitor's address
    */
   static List<String> createNode(String name, Seat seat, String monitor, Replicated mode) {
     List<String> more =
@@ -60,7 +60,10 @@ final class AutoFailoverFiles {
     return List.of(AUTOCTL, "run", "--pgdata", data.toString());
   }
 
-  /** The keeper's own limit for being cut off; below it a demotion might come after a promotion. */
+  /**
+   * Returns the command that sets the keeper's network partition timeout. It must fit the monitor's
+   * timeouts, or a demotion might come after a promotion.
+   */
   static List<String> setPartitionTimeout(Path data, int seconds) {
     return List.of(
         AUTOCTL,
@@ -72,7 +75,7 @@ final class AutoFailoverFiles {
         Integer.toString(seconds));
   }
 
-  /** Lines for postgresql.conf of the monitor; none for what it ships with. */
+  /** Returns the lines for the monitor's postgresql.conf, or none for its defaults. */
   static String monitorSettings(Level level) {
     return switch (level) {
       case DEFAULT -> "";
@@ -80,7 +83,7 @@ final class AutoFailoverFiles {
     };
   }
 
-  /** In milliseconds. The least with which it still came to a failover each time. */
+  /** Returns the shortest timeouts, in milliseconds, with which every failover still succeeded. */
   static SortedMap<String, String> fastest() {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put("pgautofailover.health_check_period", "1000");
@@ -91,7 +94,7 @@ final class AutoFailoverFiles {
     return settings;
   }
 
-  /** The same as every other system's servers have. */
+  /** Returns the settings that the servers of all systems share. */
   static String serverSettings() {
     return lines(LabHosts.serverSettings());
   }
@@ -102,7 +105,7 @@ final class AutoFailoverFiles {
         .collect(Collectors.joining("", System.lineSeparator(), ""));
   }
 
-  /** A line for pg_hba.conf that lets clients in; its own users have lines of its own. */
+  /** Returns a pg_hba.conf line that admits clients. pg_auto_failover adds its own users' lines. */
   static String admission(String network) {
     return "host all app,postgres %s scram-sha-256%n".formatted(network);
   }

@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
-/** pg_auto_failover: its monitor on the witness' host, a keeper on each data node. */
+/** pg_auto_failover, with its monitor on the witness's host and a keeper on each data node. */
 final class AutoFailoverPair implements Contender {
   private static final int FAST_PARTITION_SECONDS = 5;
 
-  /** The class of SQL states that a server refuses a login with. */
+  /** The SQLSTATE class with which a server refuses a login. */
   private static final String NOT_AUTHORIZED = "28";
 
-  /** What the monitor says of each node when nothing is to be done. */
+  /** Queries each node's reported state, goal state and health from the monitor. */
   private static final String STATES =
       "SELECT string_agg(format('%s/%s/%s', reportedstate, goalstate, health), ' '"
           + " ORDER BY reportedstate) FROM pgautofailover.node";
@@ -83,7 +83,7 @@ final class AutoFailoverPair implements Contender {
     giveOut(node);
   }
 
-  /** Whether it answers, and be it that nobody has a password yet. */
+  /** Returns whether the server responds, even if it refuses the login for lack of a password. */
   private boolean isUp(Server server) {
     try (Sql _ = Sql.open(server.endpoint(), superuser(), Sql.Patience.USUAL)) {
       return true;
@@ -92,7 +92,7 @@ final class AutoFailoverPair implements Contender {
     }
   }
 
-  /** The superuser's password, by the one way in that needs none. */
+  /** Sets the superuser's password through the local socket, and creates the client's database. */
   private void giveOut(NodeId node) throws SQLException {
     hosts.run(
         node,
@@ -103,7 +103,7 @@ final class AutoFailoverPair implements Contender {
             "ALTER ROLE postgres PASSWORD '%s'".formatted(password),
             "postgres"));
     ClientDatabase.make(hosts.server(node), new Login("postgres", password, "postgres"), client());
-    // The standby's copy waits for a checkpoint that takes its time when there is much to write.
+    // Otherwise the standby's base backup would wait for a slow, spread checkpoint.
     try (Sql sql = Sql.open(hosts.server(node).endpoint(), superuser(), Sql.Patience.LONG)) {
       sql.run("CHECKPOINT");
     }
@@ -188,7 +188,7 @@ final class AutoFailoverPair implements Contender {
     }
   }
 
-  /** Trusts whoever comes from these hosts: it serves nobody else. */
+  /** Connects to the monitor, which trusts the lab's hosts because it serves no others. */
   private Sql monitor() throws SQLException {
     Endpoint endpoint = new Endpoint(stage.address(stage.witness()), Hosts.POSTGRES);
     Login login = new Login("postgres", password, "pg_auto_failover");
@@ -217,7 +217,7 @@ final class AutoFailoverPair implements Contender {
 
   @Override
   public void hold(NodeId node) {
-    // Whoever kills everything kills its supervisor, too.
+    // Killing all of the host's processes also kills pg_autoctl's supervisor.
   }
 
   @Override

@@ -3,10 +3,10 @@ package dev.regent.simulation.bench.contender;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import java.util.Optional;
 
-/** One line of the comparison: a product with its settings. */
+/** One entry of the comparison: a product with its settings. */
 public record ComparedSystem(Product product, Level level, Replicated mode) {
 
-  /** Puts it on hosts; nothing is started yet. */
+  /** Assigns the system to hosts, without starting anything. */
   public Contender on(LabHosts stage) {
     return switch (product) {
       case REGENT -> new RegentCell(stage, level, mode, Optional.empty());
@@ -15,7 +15,7 @@ public record ComparedSystem(Product product, Level level, Replicated mode) {
     };
   }
 
-  /** As in tables. */
+  /** Returns the system's name in tables. */
   public String label() {
     return "%s %s %s".formatted(product.id(), level.id(), mode.id());
   }

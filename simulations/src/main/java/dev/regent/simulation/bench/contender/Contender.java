@@ -10,10 +10,10 @@ import java.util.Optional;
 
 /**
  * A system that keeps one of two servers writable, on the hosts of a {@link
- * dev.regent.simulation.harness.hosts.LabHosts}. Whatever measures it looks at PostgreSQL, and asks
- * the system only whether it is ready.
+ * dev.regent.simulation.harness.hosts.LabHosts}. The benchmark observes PostgreSQL directly, and
+ * asks the system only whether it is ready.
  *
- * <p>Everything that runs in the namespace of a host belongs to the system on that host.
+ * <p>Every process in a host's namespace counts as part of the system on that host.
  */
 public sealed interface Contender
     permits RegentCell, PatroniContender, AutoFailoverPair, PlainPair {
@@ -21,28 +21,29 @@ public sealed interface Contender
   Duration READY_LIMIT = Duration.ofMinutes(3);
 
   /**
-   * Writes its files, starts everything, and returns when it is ready, with the client's database.
+   * Writes the system's files and starts it. Returns when it is ready and the client's database
+   * exists.
    *
-   * @throws CannotStart when it does not come that far; its logs are named
+   * @throws CannotStart with the location of its logs, if it does not become ready
    */
   void start();
 
-  /** The two of the data nodes. */
+  /** Returns the servers of the two data nodes. */
   List<Server> servers();
 
-  /** An ordinary user and the database that the writers fill. */
+  /** Returns an ordinary user and the database that the writers fill. */
   Login client();
 
-  /** For looking. */
+  /** Returns a superuser for monitoring queries. */
   Login superuser();
 
-  /** The processes of its daemon on a data node, PostgreSQL and what runs beside not among them. */
+  /** Returns the PIDs of the system's daemon on a node, without PostgreSQL or other programs. */
   List<Long> daemon(NodeId node);
 
   /** Starts a daemon that was killed, unless a supervisor does that. */
   void restartDaemon(NodeId node);
 
-  /** Asks for a switchover; returns when it was answered, or soon after it was asked. */
+  /** Requests a switchover, and returns when it is answered or soon after the request. */
   void switchover(NodeId from, NodeId to);
 
   /** Tells a system without a controller that the primary has crashed. */
@@ -51,15 +52,15 @@ public sealed interface Contender
   /** Has a system without a controller make the former primary a standby. */
   default void rejoin(NodeId former, NodeId primary) {}
 
-  /** By its own word, what keeps it from being ready for a failover; empty when it is. */
+  /** Returns the system's own reason why it is not ready for a failover, or empty if it is. */
   Optional<String> missing();
 
-  /** Before all processes of a host are killed: nobody starts them again. */
+  /** Prevents automatic restarts on a host, before all its processes are killed. */
   void hold(NodeId node);
 
-  /** Starts what runs on that host, as the machine's boot does. */
+  /** Starts the system's processes on a host, as booting the machine would. */
   void release(NodeId node);
 
-  /** Ends everything. */
+  /** Stops all processes. */
   void close();
 }

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What HAProxy and keepalived are told: HAProxy as in Patroni's own example (checks each 3 s, three
- * failures, two successes), keepalived with its default advertisement each second.
+ * The configuration of HAProxy and keepalived. HAProxy follows Patroni's own example, with a check
+ * every 3 s, three failures and two successes. keepalived advertises every second, its default.
  *
- * @param home where the files are
+ * @param home the directory of the files
  */
 record FrontendFiles(Path home) {
   private static final int PORT = 5000;
@@ -64,10 +64,10 @@ record FrontendFiles(Path home) {
   }
 
   /**
-   * The VIP goes to a host whose HAProxy lives.
+   * Returns a configuration that assigns the VIP to a host whose HAProxy is running.
    *
-   * @param place of the host; the first is preferred
-   * @param vip with its prefix length
+   * @param place the host's index; the first host is preferred
+   * @param vip the VIP with its prefix length
    */
   String keepalived(int place, String vip) {
     return """

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What leads clients to Patroni's primary by one address, as Regent's VIP does: HAProxy and
- * keepalived on both data nodes.
+ * Runs HAProxy and keepalived on both data nodes. They route clients to Patroni's primary through
+ * one address, as Regent's VIP does.
  */
 public final class Frontends {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -25,9 +25,9 @@ public final class Frontends {
   }
 
   /**
-   * Starts them; returns when one of the hosts has the VIP.
+   * Starts both programs, and returns when one of the hosts has the VIP.
    *
-   * @throws CannotStart when none takes it
+   * @throws CannotStart if no host takes the VIP
    */
   public void start() {
     try {

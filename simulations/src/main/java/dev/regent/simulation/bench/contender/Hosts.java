@@ -22,13 +22,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The hosts as a peer's administrator has them: a home directory on each, and programs that run
- * there as PostgreSQL's user. Each host has a socket directory of its own.
+ * The hosts of a compared product. Each has a home directory and its own socket directory, and runs
+ * programs as PostgreSQL's user.
  */
 final class Hosts {
   static final int POSTGRES = 5432;
 
-  /** Debian's servers and clients meet there when nobody says otherwise. */
+  /** The default socket directory of Debian's servers and clients. */
   private static final String SOCKETS = "/run/postgresql";
 
   private static final String START =
@@ -41,7 +41,7 @@ final class Hosts {
     this.stage = stage;
   }
 
-  /** Makes the home directories. */
+  /** Creates the home directories. */
   void make() throws IOException {
     ClusterFiles.claim(stage.place());
     // The mount point is missing where no init system has populated /run.
@@ -63,7 +63,7 @@ final class Hosts {
     return all;
   }
 
-  /** Of PostgreSQL's user on that host; everything of that host is under it. */
+  /** Returns the home directory of PostgreSQL's user, which holds the host's files. */
   Path home(NodeId node) {
     return stage.place().root().resolve(node.name());
   }
@@ -96,7 +96,7 @@ final class Hosts {
     return new Login("postgres", password, "demo");
   }
 
-  /** The processes of a program there. */
+  /** Returns the PIDs of a program on the host. */
   List<Long> running(NodeId node, String program) {
     return stage.processes(node).stream()
         .filter(
@@ -104,7 +104,7 @@ final class Hosts {
         .toList();
   }
 
-  /** Writes a file that only PostgreSQL's user reads. */
+  /** Writes a file that only PostgreSQL's user can read. */
   void write(Path file, String text) throws IOException {
     PostgresFiles.of(stage.programs().osUser()).replaceIfDifferent(file, text);
   }
@@ -114,12 +114,12 @@ final class Hosts {
     Files.setOwner(path, users.lookupPrincipalByName(stage.programs().osUser()));
   }
 
-  /** Starts a program that goes on by itself; its log is named by it. */
+  /** Starts a program without waiting for it. The name determines its log file. */
   Process start(NodeId node, String name, List<String> program) {
     return start(node, name, stage.programs().osUser(), program);
   }
 
-  /** The same as another user. */
+  /** Starts a program as the given user, without waiting for it. */
   Process start(NodeId node, String name, String user, List<String> program) {
     List<String> command = new ArrayList<>();
     command.addAll(List.of("ip", "netns", "exec", stage.namespace(node), "sh", "-c", START, "sh"));
@@ -150,7 +150,7 @@ final class Hosts {
     return environment;
   }
 
-  /** Runs a program to its end. */
+  /** Runs a program, and waits for it to exit. */
   void run(NodeId node, String name, List<String> program) {
     Process process = start(node, name, program);
     try {
@@ -167,7 +167,7 @@ final class Hosts {
     }
   }
 
-  /** Ends everything on all hosts. */
+  /** Kills all processes on all hosts. */
   void end() {
     all().forEach(stage::killAll);
   }

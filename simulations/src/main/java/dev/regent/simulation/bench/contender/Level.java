@@ -4,16 +4,16 @@ import dev.regent.simulation.harness.probes.Writer;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Which settings of its timers a product has. */
+/** The timing settings of a product. */
 public enum Level {
-  /** As it is shipped. */
+  /** The product's defaults. */
   DEFAULT,
-  /** The fastest that it allows and works with. */
+  /** The fastest settings that the product allows and works with. */
   FAST,
   /** Regent's profile lan. The other products have nothing shorter than their fastest settings. */
   LAN;
 
-  /** As people write it. */
+  /** Returns the name on the command line. */
   public String id() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
-/** Patroni on both data nodes, and an etcd on each of the three hosts. */
+/** Patroni on both data nodes, and etcd on each of the three hosts. */
 final class PatroniContender implements Contender {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -50,7 +50,7 @@ final class PatroniContender implements Contender {
       throw new CannotStart("a file of Patroni's: " + failed.getMessage(), failed);
     }
     members().keySet().forEach(name -> startEtcd(new NodeId(name)));
-    // The first one that comes becomes the primary.
+    // The node that starts first becomes the primary.
     startPatroni(stage.dataNodes().getFirst());
     awaitReady("a primary", () -> leader().isPresent());
     stage.dataNodes().stream().skip(1).forEach(this::startPatroni);
@@ -148,7 +148,7 @@ final class PatroniContender implements Contender {
     return "http://%s:%d%s".formatted(stage.address(node), PatroniFiles.REST, path);
   }
 
-  /** By the word of any node that knows. */
+  /** Returns the members according to the first node that lists any. */
   private List<JsonNode> cluster() {
     for (NodeId node : stage.dataNodes()) {
       try {
@@ -159,7 +159,7 @@ final class PatroniContender implements Contender {
           return members;
         }
       } catch (IOException notThere) {
-        // The next one may know.
+        // Try the next node.
       }
     }
     return List.of();
@@ -190,7 +190,7 @@ final class PatroniContender implements Contender {
 
   @Override
   public void hold(NodeId node) {
-    // Nobody starts them again: Debian's units do not.
+    // Nothing restarts the processes, as with Debian's systemd units.
   }
 
   @Override

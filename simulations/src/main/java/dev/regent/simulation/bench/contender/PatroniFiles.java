@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What Patroni and etcd are told. As Patroni ships, but for pg_rewind, which it needs to take an
- * old primary back; etcd with its defaults on three hosts.
+ * The configuration of Patroni and etcd. Patroni has its defaults, except for pg_rewind, which it
+ * needs to rejoin a former primary. etcd runs with its defaults on three hosts.
  */
 final class PatroniFiles {
   static final String SCOPE = "bench";
@@ -19,11 +19,11 @@ final class PatroniFiles {
   private PatroniFiles() {}
 
   /**
-   * Patroni's timers, in seconds: a key in etcd lives {@code ttl} after it was last renewed, which
-   * is done every {@code loopWait}.
+   * Patroni's timers, in seconds. A key in etcd expires {@code ttl} after its last renewal, and is
+   * renewed every {@code loopWait}.
    */
   record Timers(int ttl, int loopWait, int retryTimeout) {
-    /** Its defaults, and the least that it takes (patroni/config.py). */
+    /** Returns Patroni's defaults, or the smallest values that it accepts (patroni/config.py). */
     static Timers of(Level level) {
       return switch (level) {
         case DEFAULT -> new Timers(30, 10, 10);
@@ -35,10 +35,10 @@ final class PatroniFiles {
   /**
    * One data node.
    *
-   * @param address of its own
-   * @param etcds addresses of all etcd
+   * @param address the node's own address
+   * @param etcds the addresses of all etcd members
    * @param clients the network that may connect
-   * @param programs where PostgreSQL's are
+   * @param programs the directory of PostgreSQL's binaries
    */
   record Node(
       NodeId id, String address, List<String> etcds, String clients, Path home, Path programs) {
@@ -47,7 +47,7 @@ final class PatroniFiles {
     }
   }
 
-  /** patroni.yml of a data node. */
+  /** Returns a data node's patroni.yml. */
   static String patroni(Node node, Timers timers, Replicated mode, String password) {
     return head(node) + bootstrap(timers, mode) + server(node, password);
   }
@@ -141,9 +141,9 @@ final class PatroniFiles {
   }
 
   /**
-   * The command that runs an etcd.
+   * Returns the command that runs an etcd member.
    *
-   * @param members name and address of all of them
+   * @param members the names and addresses of all members
    */
   static List<String> etcd(NodeId node, SortedMap<String, String> members, Path data) {
     String address = members.getOrDefault(node.name(), "");

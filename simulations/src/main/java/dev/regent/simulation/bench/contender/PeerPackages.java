@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Debian's packages of the peers: found, or installed where that is one command. */
+/** Finds the Debian packages of the compared products, or installs them if apt-get can be used. */
 public final class PeerPackages {
   private static final List<Needed> PATRONI =
       List.of(
@@ -28,10 +28,10 @@ public final class PeerPackages {
 
   private PeerPackages() {}
 
-  /** A package, and a file of it. */
+  /** A package, and a file that shows whether it is installed. */
   record Needed(String name, Path file) {}
 
-  /** What a product needs beside PostgreSQL. */
+  /** Returns the packages that a product needs in addition to PostgreSQL. */
   static List<Needed> of(Product product, String postgres) {
     return switch (product) {
       case REGENT -> List.of();
@@ -47,9 +47,9 @@ public final class PeerPackages {
   }
 
   /**
-   * Installs what is missing, so that none of it runs by itself.
+   * Installs the missing packages, without starting their services.
    *
-   * @throws CannotStart when that cannot be done here, with what to install
+   * @throws CannotStart with what to install, if that is impossible here
    */
   public static void provide(Collection<Product> products, Consumer<String> say) {
     PostgresBinaries programs = new PostgresInstallation(say).find();
@@ -64,9 +64,9 @@ public final class PeerPackages {
   }
 
   /**
-   * The same for what leads clients to Patroni's primary.
+   * Installs HAProxy and keepalived if they are missing.
    *
-   * @throws CannotStart when that cannot be done here, with what to install
+   * @throws CannotStart with what to install, if that is impossible here
    */
   public static void provideFrontends(Consumer<String> say) {
     List<String> missing = missing(FRONTENDS);

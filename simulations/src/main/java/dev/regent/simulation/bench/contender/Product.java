@@ -4,18 +4,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A controller of PostgreSQL that can be measured. */
+/** An HA controller for PostgreSQL that the benchmark can measure. */
 public enum Product {
   REGENT,
   PATRONI,
   PG_AUTO_FAILOVER;
 
-  /** As people write it on the command line and in tables. */
+  /** Returns the name on the command line and in tables. */
   public String id() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The one that people write so. */
+  /** Returns the product with this name. */
   public static Optional<Product> named(String id) {
     return Stream.of(values()).filter(product -> product.id().equals(id)).findFirst();
   }

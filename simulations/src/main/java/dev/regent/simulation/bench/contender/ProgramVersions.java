@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the programs say of their versions. */
+/** Collects the versions and settings of the measured programs for a report. */
 public final class ProgramVersions {
   private ProgramVersions() {}
 
   /**
-   * Of PostgreSQL and of what those products are made of.
+   * Returns the versions of PostgreSQL and of these products' components.
    *
-   * @param programs where PostgreSQL's are
+   * @param programs the directory of PostgreSQL's binaries
    */
   public static SortedMap<String, String> of(Collection<Product> products, Path programs) {
     SortedMap<String, String> versions = new TreeMap<>();
@@ -36,7 +36,7 @@ public final class ProgramVersions {
     return versions;
   }
 
-  /** Of HAProxy and keepalived. */
+  /** Returns the versions of HAProxy and keepalived. */
   public static SortedMap<String, String> ofFrontends() {
     SortedMap<String, String> versions = new TreeMap<>();
     versions.put("haproxy", first("/usr/sbin/haproxy", "-v"));
@@ -44,7 +44,7 @@ public final class ProgramVersions {
     return versions;
   }
 
-  /** What a system is told that differs between its settings, for the record. */
+  /** Describes a system's timing settings for the report. */
   public static String settings(ComparedSystem entry) {
     return switch (entry.product()) {
       case REGENT -> "profile %s, secured".formatted(entry.level().id());
@@ -57,7 +57,7 @@ public final class ProgramVersions {
     };
   }
 
-  /** What all servers are told alike. */
+  /** Describes the settings that all servers share. */
   public static String servers() {
     return LabHosts.serverSettings().toString();
   }

@@ -4,12 +4,12 @@ import java.util.Locale;
 
 /** Whether a commit waits for the standby while there is one. */
 public enum Replicated {
-  /** Availability of Regent, synchronous_mode of Patroni, the default of pg_auto_failover. */
+  /** Regent's availability mode, Patroni's synchronous_mode, and pg_auto_failover's default. */
   SYNC,
-  /** Performance of Regent, the default of Patroni, no replication quorum of the other. */
+  /** Regent's performance mode, Patroni's default, and pg_auto_failover without a quorum. */
   ASYNC;
 
-  /** As people write it. */
+  /** Returns the name on the command line. */
   public String id() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -6,7 +6,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** Requests to a peer's HTTP interface, from the host of the calling thread. */
+/** Sends requests to a compared product's HTTP API, from the calling thread's host. */
 final class RestClient {
   static final int OK = 200;
   private static final int CONNECT_MILLIS = 1000;
@@ -14,7 +14,7 @@ final class RestClient {
 
   private RestClient() {}
 
-  /** What was answered. */
+  /** An HTTP response. */
   record Answer(int status, String body) {}
 
   static Answer get(String url) throws IOException {

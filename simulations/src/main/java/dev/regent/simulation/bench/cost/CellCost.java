@@ -6,13 +6,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What one run of one system cost. Times are in milliseconds, memory in KiB, the network in bytes.
+ * The resource usage of one system in one run. Times are in milliseconds, memory is in KiB, and
+ * network traffic is in bytes.
  *
- * @param system as in tables
- * @param run from 1
- * @param measured empty when it was not run to its end
+ * @param system the system's name in tables
+ * @param run the run's number, from 1
+ * @param measured the measurements; empty if the run did not finish
  * @param skipped what could not be measured here, and why
- * @param problems what went otherwise than in a well system, or why it was not run
+ * @param problems what went wrong, or why the system was not run
  */
 public record CellCost(
     String system,
@@ -26,13 +27,13 @@ public record CellCost(
   }
 
   /**
-   * What was seen.
+   * The measurements.
    *
-   * @param restMs for how long it was watched at rest
-   * @param hosts by their names
-   * @param syncs empty when they could not be counted
-   * @param failover empty when it could not be measured
-   * @param standstillMs for how long the prober got no processor at most
+   * @param restMs how long the idle system was observed
+   * @param hosts the usage of each host, by name
+   * @param syncs empty if they could not be counted
+   * @param failover empty if it could not be measured
+   * @param standstillMs the longest time for which the measuring process got no CPU
    */
   public record Measured(
       long restMs,
@@ -46,10 +47,10 @@ public record CellCost(
   }
 
   /**
-   * One host at rest.
+   * The usage of one idle host.
    *
-   * @param parts by their names, PostgreSQL among them
-   * @param wire through eth0
+   * @param parts the usage of each component by name, including PostgreSQL
+   * @param wire the traffic through eth0
    */
   public record HostCost(SortedMap<String, PartCost> parts, WireCost wire) {
     public HostCost {
@@ -58,31 +59,31 @@ public record CellCost(
   }
 
   /**
-   * What belongs together on a host.
+   * The usage of one component on a host.
    *
-   * @param rssKib sum of VmRSS: shared pages count in each process
-   * @param pssKib sum of PSS: shared pages are divided among all processes of the machine
-   * @param restCpuMs processor time at rest
+   * @param rssKib the sum of VmRSS, in which shared pages count for each process
+   * @param pssKib the sum of PSS, in which shared pages are divided among the processes
+   * @param restCpuMs the CPU time while idle
    */
   public record PartCost(int processes, long rssKib, long pssKib, long restCpuMs) {}
 
   /**
-   * Bytes at rest, Ethernet headers included.
+   * The bytes transferred while idle, including Ethernet headers.
    *
-   * @param replicationIn of PostgreSQL's port, part of {@code in}
-   * @param replicationOut of PostgreSQL's port, part of {@code out}
+   * @param replicationIn the part of {@code in} on PostgreSQL's port
+   * @param replicationOut the part of {@code out} on PostgreSQL's port
    */
   public record WireCost(long in, long out, long replicationIn, long replicationOut) {
-    /** What the controllers say, to each other and to whoever looks at them. */
+    /** Returns the controllers' traffic, with each other and with their monitors. */
     public long control() {
       return in + out - replicationIn - replicationOut;
     }
   }
 
   /**
-   * Syncs to disk at rest.
+   * The disk syncs while idle.
    *
-   * @param counts by host and part, as {@code a etcd}; PostgreSQL is not among them
+   * @param counts the syncs by host and component, such as {@code a etcd}, without PostgreSQL
    */
   public record Syncs(SortedMap<String, Long> counts) {
     public Syncs {
@@ -91,12 +92,12 @@ public record CellCost(
   }
 
   /**
-   * Processor time of the hosts that are left, PostgreSQL not among it, after everything on the
-   * primary's host was killed.
+   * The CPU time of the remaining hosts, without PostgreSQL, after all processes on the primary's
+   * host were killed.
    *
-   * @param windowMs from the kill on
-   * @param cpuMs in that time
-   * @param movedAfterMs until another server was primary, by PostgreSQL's word; empty when none was
+   * @param windowMs the length of the observation, from the kill
+   * @param cpuMs the CPU time during the observation
+   * @param movedAfterMs the time until another server reported being primary; empty if none did
    */
   public record FailoverCost(
       List<String> hosts, long windowMs, long cpuMs, Optional<Long> movedAfterMs) {

@@ -20,16 +20,16 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What one ready system costs: first at rest, when nobody asks it anything and no client is there;
- * then in a failover.
+ * Measures the resource usage of one running system, first while it is idle, without requests or
+ * clients, and then during a failover.
  */
 public final class CellMeasurement {
-  /** A system that was just put up still warms up. */
+  /** The time for a newly started system to warm up. */
   private static final Duration SETTLE = Duration.ofSeconds(30);
 
   private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
 
-  /** As long as the slowest needs to move. */
+  /** The time that the slowest system needs for a failover. */
   private static final Duration FAILOVER = Duration.ofSeconds(60);
 
   private final LabHosts stage;
@@ -48,11 +48,11 @@ public final class CellMeasurement {
   public record Subject(String system, int run) {}
 
   /**
-   * Measures it, and leaves it without its primary's host.
+   * Measures a system, and leaves its primary's host down.
    *
-   * @param subject what is measured
-   * @param rest how long it is watched at rest
-   * @throws DrillFailed when it could not be measured
+   * @param subject the system's name and the run's number
+   * @param rest how long to observe the idle system
+   * @throws DrillFailed if it could not be measured
    */
   public static CellCost of(LabHosts stage, Contender contender, Subject subject, Duration rest) {
     CellMeasurement measurement = new CellMeasurement(stage, contender, rest);
@@ -140,7 +140,7 @@ public final class CellMeasurement {
     return costs;
   }
 
-  /** All but PostgreSQL's, with what they are. */
+  /** Returns the PIDs of all processes except PostgreSQL's, each with its host and component. */
   private static SortedMap<Long, String> controllers(SortedMap<NodeId, Snapshot> now) {
     SortedMap<Long, String> names = new TreeMap<>();
     now.forEach((node, snapshot) ->
@@ -173,7 +173,7 @@ public final class CellMeasurement {
     }
   }
 
-  /** What was seen at rest stays when this fails. */
+  /** Measures a failover. If the system is not ready, the idle measurements are still kept. */
   private Optional<CellCost.FailoverCost> failover() {
     Optional<NodeId> victim = primary().map(Server::node);
     if (victim.isEmpty() || !Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What cells cost, in Markdown: a table of all systems, and one of their parts. */
+/** Formats the resource usage as Markdown tables: one of the systems, one of their components. */
 final class CellTable {
   private static final double KIB_PER_MIB = 1024;
   private static final double BYTES_PER_KB = 1000;
@@ -23,7 +23,7 @@ final class CellTable {
     this.report = report;
   }
 
-  /** A figure of one run; empty when that run does not have it. */
+  /** A row of the table. Its value is empty for a run that lacks the figure. */
   private record Line(String title, Function<CellCost.Measured, Optional<Double>> value) {}
 
   private static Line line(String title, Function<CellCost.Measured, Double> value) {
@@ -153,7 +153,7 @@ final class CellTable {
     return measured.stream().filter(it -> it.standstillMs() >= CostTable.DISTURBED_MS).count();
   }
 
-  /** To a thousandth, for the sake of what costs little. */
+  /** Formats the median and range, computed in thousandths so that small values survive. */
   private static String median(
       List<CellCost.Measured> measured, Function<CellCost.Measured, Optional<Double>> value) {
     List<Long> thousandths =

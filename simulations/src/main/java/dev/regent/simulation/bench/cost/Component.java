@@ -4,7 +4,7 @@ import dev.regent.agent.process.ProcessStat;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a process on a host belongs to. */
+/** The component that a process on a host belongs to. */
 public enum Component {
   REGENT_DAEMON,
   REGENT_GUARD,
@@ -13,17 +13,17 @@ public enum Component {
   HAPROXY,
   KEEPALIVED,
   POSTGRESQL,
-  /** Programs that one of the others has started. */
+  /** Programs that one of the other components has started. */
   HELPER;
 
   private static final String DAEMON = "dev.regent.agent.cli.Main";
   private static final String GUARD = "dev.regent.agent.guard.process.GuardMain";
 
   /**
-   * Where a process belongs.
+   * Classifies a process.
    *
-   * @param command the kernel's short name
-   * @param line its command line, words separated by blanks
+   * @param command the process's short name in the kernel
+   * @param line its command line, with the words separated by spaces
    */
   static Component of(String command, String line) {
     return switch (command) {
@@ -43,7 +43,7 @@ public enum Component {
     return line.contains(DAEMON + " node ") ? REGENT_DAEMON : HELPER;
   }
 
-  /** Where a living process belongs; empty when there is no such process (any more). */
+  /** Classifies a running process. Returns empty if it does not exist. */
   static Optional<Component> of(long process) {
     return ProcessStat.read(process)
         .flatMap(found ->
@@ -51,12 +51,12 @@ public enum Component {
                 .map(line -> of(found.command(), line.replace('\0', ' '))));
   }
 
-  /** Whether it is what the benchmark weighs: PostgreSQL is the same for all. */
+  /** Returns whether the component counts. PostgreSQL does not, as all systems have it. */
   boolean isControl() {
     return this != POSTGRESQL;
   }
 
-  /** As in tables and files. */
+  /** Returns the name in tables and files. */
   String id() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }

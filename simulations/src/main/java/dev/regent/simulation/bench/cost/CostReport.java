@@ -8,13 +8,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Everything that the measuring of costs leaves: its file in JSON has these fields.
+ * The results of the resource usage benchmark. Its JSON file has these fields.
  *
- * @param machine what it ran on, by name
- * @param versions of the programs
- * @param settings of each system
- * @param cells in the order in which they came
- * @param fleets in the order in which they came
+ * @param machine the machine's properties, by name
+ * @param versions the programs' versions
+ * @param settings each system's settings
+ * @param cells the results for single clusters, in the order of measurement
+ * @param fleets the results for many database clusters on one witness, in the order of measurement
  */
 public record CostReport(
     SortedMap<String, String> machine,
@@ -30,26 +30,26 @@ public record CostReport(
     fleets = List.copyOf(fleets);
   }
 
-  /** With one more. */
+  /** Returns a copy with this result added. */
   public CostReport with(CellCost cell) {
     List<CellCost> more = new ArrayList<>(cells);
     more.add(cell);
     return new CostReport(machine, versions, settings, more, fleets);
   }
 
-  /** With one more. */
+  /** Returns a copy with this result added. */
   public CostReport with(FleetCost fleet) {
     List<FleetCost> more = new ArrayList<>(fleets);
     more.add(fleet);
     return new CostReport(machine, versions, settings, cells, more);
   }
 
-  /** The systems, in the order in which they first came. */
+  /** Returns the systems in the order of their first measurement. */
   List<String> systems() {
     return cells.stream().map(CellCost::system).distinct().toList();
   }
 
-  /** What was measured of a system, run by run. */
+  /** Returns a system's measurements, one for each finished run. */
   List<CellCost.Measured> of(String system) {
     return cells.stream()
         .filter(cell -> cell.system().equals(system))
@@ -57,7 +57,7 @@ public record CostReport(
         .toList();
   }
 
-  /** Whether everything of Regent's that was wanted was measured. */
+  /** Returns whether all requested measurements of Regent finished. */
   public boolean isRegentMeasured() {
     return cells.stream()
             .filter(cell -> cell.system().startsWith("regent"))
@@ -65,7 +65,7 @@ public record CostReport(
         && fleets.stream().allMatch(fleet -> fleet.measured().isPresent());
   }
 
-  /** As its file has it. */
+  /** Returns the contents of the JSON file. */
   public String json() {
     return JsonReport.of(this);
   }

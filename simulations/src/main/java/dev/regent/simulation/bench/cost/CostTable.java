@@ -8,16 +8,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The report for people, in Markdown. */
+/** Formats the resource usage report as Markdown. */
 public final class CostTable {
-  /** A prober that stood still for longer says little about times. */
+  /** If the measuring process stalled for this long, its times are unreliable. */
   static final long DISTURBED_MS = 200;
 
   private static final String NOT_WANTED = "Not asked for, or not yet.\n";
 
   private CostTable() {}
 
-  /** All of it, beginning with a title. */
+  /** Returns the whole report, beginning with a title. */
   public static String of(CostReport report) {
     return """
     # Resource usage report
@@ -54,14 +54,14 @@ public final class CostTable {
             BenchConditions.table(report.versions(), report.settings(), report.machine()));
   }
 
-  /** One run of a system in a line, as it comes. */
+  /** Returns a progress line for one run of a system. */
   public static String line(CellCost cell) {
     String seen = cell.measured().isPresent() ? "measured" : "not measured";
     return "%s, run %d: %s%s"
         .formatted(cell.system(), cell.run(), seen, after(cell.skipped()) + after(cell.problems()));
   }
 
-  /** One fleet in a line, as it comes. */
+  /** Returns a progress line for one run with many database clusters. */
   public static String line(FleetCost fleet) {
     String seen =
         fleet

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** What many databases cost one witness, in Markdown, and whether the targets are met. */
+/** Formats a witness's usage with many database clusters as Markdown, and checks the targets. */
 final class FleetTable {
   static final int TARGET_DATABASES = 1000;
   private static final long TARGET_RSS_KIB = 512 * 1024;
@@ -71,7 +71,7 @@ final class FleetTable {
     return seen.failover().map(it -> Spread.seconds(time.applyAsLong(it))).orElse("not all");
   }
 
-  /** Memory above that of a single database, for each further one. */
+  /** Returns the memory for each additional database cluster, compared with a single one. */
   private String further(FleetCost fleet, FleetCost.Rest rest) {
     return fleets.stream()
         .filter(one -> one.databases() == 1 && fleet.databases() > 1)
@@ -82,7 +82,7 @@ final class FleetTable {
         .orElse("-");
   }
 
-  /** The targets for the largest number, in a line each. */
+  /** Returns a table with a row for each target, which applies to 1,000 database clusters. */
   String targets() {
     List<FleetCost> largest =
         fleets.stream().filter(fleet -> fleet.databases() == TARGET_DATABASES).toList();

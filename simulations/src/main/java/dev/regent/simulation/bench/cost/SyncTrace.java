@@ -18,19 +18,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Counts calls that wait for a disk by the kernel's own tracing (tracefs), in an instance of its
- * own: what is traced is not slowed down, unlike under strace.
+ * Counts system calls that sync to disk, with its own instance of the kernel's tracing (tracefs).
+ * Unlike strace, this does not slow down the traced processes.
  *
- * <p><b>Failure modes.</b> {@link DrillFailed} with the reason where the kernel or the container
- * does not allow it. The instance is removed by {@link #close}, also when this process is told to
- * end; what a killed one left is removed by the next of the same name.
+ * <p><b>Failure modes.</b> It throws {@link DrillFailed} with the reason if the kernel or the
+ * container does not allow tracing. The instance is removed by {@link #close}, or when this process
+ * is told to exit. If the process is killed, the next trace with the same name removes it.
  */
 final class SyncTrace implements AutoCloseable {
   private static final Path TRACING = Path.of("/sys/kernel/tracing");
   private static final List<String> CALLS =
       List.of("fsync", "fdatasync", "sync_file_range", "sync", "syncfs", "msync");
 
-  /** A task's name may hold anything; its number ends before the processor's. */
+  /** A task's name may contain any character. Its ID ends just before the CPU's number. */
   private static final Pattern CALL =
       Pattern.compile(
           "^.*-(\\d+) +\\[\\d+\\].*: sys_(%s)\\(.*$".formatted(String.join("|", CALLS)));
@@ -49,11 +49,11 @@ final class SyncTrace implements AutoCloseable {
   }
 
   /**
-   * Begins.
+   * Starts tracing.
    *
-   * @param name of the instance
-   * @param processes whose threads are traced, and those that they start
-   * @throws DrillFailed when it cannot be done here, with the reason
+   * @param name the name of the tracefs instance
+   * @param processes the processes whose threads and future children are traced
+   * @throws DrillFailed with the reason, if tracing is impossible here
    */
   static SyncTrace of(String name, List<Long> processes) {
     boolean mounts = !Files.exists(TRACING.resolve("instances"));
@@ -90,17 +90,17 @@ final class SyncTrace implements AutoCloseable {
     Files.writeString(instance.resolve(file), text + "\n", StandardOpenOption.WRITE);
   }
 
-  /** Those of a living process. */
+  /** Returns the thread IDs of a process, or none if it has exited. */
   static List<Long> threads(long process) {
     String[] names = Path.of("/proc", Long.toString(process), "task").toFile().list();
     return names == null ? List.of() : Arrays.stream(names).map(Long::parseLong).toList();
   }
 
   /**
-   * The calls so far.
+   * Returns the number of calls so far, by name.
    *
-   * @param names of those processes; calls of others that they started are under {@code others}
-   * @throws DrillFailed when the kernel could not keep all of them
+   * @param names the names of the traced processes; their children count as {@code others}
+   * @throws DrillFailed if the kernel dropped events
    */
   SortedMap<String, Long> counts(Map<Long, String> names) {
     SortedMap<String, Long> counts = new TreeMap<>();
@@ -128,7 +128,7 @@ final class SyncTrace implements AutoCloseable {
     }
   }
 
-  /** How often each task called, by the lines of a trace. */
+  /** Counts the calls of each task in the lines of a trace. */
   static SortedMap<Long, Long> callers(List<String> trace) {
     SortedMap<Long, Long> callers = new TreeMap<>();
     for (String line : trace) {

@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What runs on a host, and what it has used, at one moment.
+ * The processes on a host and their resource usage at one moment.
  *
- * @param parts those that have a process, with all their processes
+ * @param parts the processes of each component that has any
  */
 record UsageSample(SortedMap<Component, List<Member>> parts) {
   UsageSample {
@@ -20,7 +20,7 @@ record UsageSample(SortedMap<Component, List<Member>> parts) {
   /** One process. */
   record Member(long process, ProcessUse use) {}
 
-  /** Of these processes; one that has ended meanwhile is not in it. */
+  /** Samples these processes, and omits those that have exited. */
   static UsageSample of(List<Long> processes) {
     SortedMap<Component, List<Member>> parts = new TreeMap<>();
     for (long process : processes) {
@@ -34,7 +34,7 @@ record UsageSample(SortedMap<Component, List<Member>> parts) {
       ProcessUse use = ProcessUse.of(process);
       parts.computeIfAbsent(part, _ -> new ArrayList<>()).add(new Member(process, use));
     } catch (IOException gone) {
-      // Its parent has its ticks now.
+      // The process has exited, and its CPU time now counts for its parent.
     }
   }
 
@@ -51,12 +51,12 @@ record UsageSample(SortedMap<Component, List<Member>> parts) {
         * ProcessUse.TICK_MILLIS;
   }
 
-  /** Processor time of everything but PostgreSQL. */
+  /** Returns the CPU time of all components except PostgreSQL. */
   long controlCpuMillis() {
     return parts.keySet().stream().filter(Component::isControl).mapToLong(this::cpuMillis).sum();
   }
 
-  /** What each part has now, and used since an earlier moment. */
+  /** Returns each component's current memory, and its CPU time since an earlier sample. */
   SortedMap<String, CellCost.PartCost> since(UsageSample before) {
     SortedMap<String, CellCost.PartCost> costs = new TreeMap<>();
     for (Component part : parts.keySet()) {

@@ -9,16 +9,15 @@ import dev.regent.simulation.harness.os.DrillFailed;
 import java.util.List;
 
 /**
- * A host's counters at one moment: of its interface, and of the firewall for PostgreSQL's port.
- *
- * @param replicationIn and {@code replicationOut}: with the header that the interface counts too
+ * A host's byte counters at one moment, for its interface and for PostgreSQL's port. The latter
+ * come from the firewall, and include the Ethernet headers because the interface counts them too.
  */
 record WireCounters(long in, long out, long replicationIn, long replicationOut) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int ETHERNET_HEADER = 14;
   private static final String TABLE = "inet regent_cost";
 
-  /** Counts and never drops. */
+  /** These rules count packets and never drop any. */
   private static final String RULES =
       """
       table %s {
@@ -38,12 +37,12 @@ record WireCounters(long in, long out, long replicationIn, long replicationOut) 
       """
           .formatted(TABLE);
 
-  /** Begins to count on a host. */
+  /** Starts counting on a host. */
   static void count(LabHosts stage, NodeId node) {
     stage.run(node, List.of("nft", "-f", "-"), RULES);
   }
 
-  /** What was counted so far. */
+  /** Reads a host's counters. */
   static WireCounters of(LabHosts stage, NodeId node) {
     return parse(
         stage.run(node, List.of("ip", "-s", "-j", "link", "show", "dev", "eth0"), ""),
@@ -51,9 +50,9 @@ record WireCounters(long in, long out, long replicationIn, long replicationOut) 
   }
 
   /**
-   * Reads what the tools print.
+   * Parses the output of ip and nft.
    *
-   * @throws DrillFailed when that is something else than they are known to print
+   * @throws DrillFailed if the output has an unexpected format
    */
   static WireCounters parse(String link, String firewall) {
     try {

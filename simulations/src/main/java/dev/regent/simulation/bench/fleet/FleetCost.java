@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What so many databases cost one witness. Times are in milliseconds, memory in KiB.
+ * The resource usage of one witness with many database clusters. Times are in milliseconds, and
+ * memory is in KiB.
  *
- * @param heapMib what the witness's JVM may use for objects
- * @param measured empty when it was not run to its end
- * @param problems what went otherwise than it should, or why it was not run
+ * @param heapMib the witness's maximum heap size
+ * @param measured the measurements; empty if the run did not finish
+ * @param problems what went wrong, or why it was not run
  */
 public record FleetCost(
     int databases, int run, int heapMib, Optional<Measured> measured, List<String> problems) {
@@ -17,16 +18,16 @@ public record FleetCost(
   }
 
   /**
-   * What was seen.
+   * The measurements.
    *
-   * @param readyMs from the start of all processes until every database was redundant
-   * @param rest of the witness
-   * @param failover of all databases; empty when not all of them moved within the limit
-   * @param moved how many databases moved
-   * @param witnessCpuMs of the witness, from the death of the data host until all had moved
-   * @param rssAfterKib of the witness, after the failover
-   * @param standstillMs for how long the prober got no processor at most
-   * @param lagMs by how much the simulated nodes were late at most, after they were ready
+   * @param readyMs the time from the start until every database cluster was redundant
+   * @param rest the usage of the idle witness
+   * @param failover the failover times; empty unless all database clusters failed over in time
+   * @param moved how many database clusters failed over
+   * @param witnessCpuMs the witness's CPU time from the host's failure until the last failover
+   * @param rssAfterKib the witness's resident memory after the failovers
+   * @param standstillMs the longest time for which the measuring process got no CPU
+   * @param lagMs how far the simulated nodes fell behind real time, after they were ready
    */
   public record Measured(
       long readyMs,
@@ -39,23 +40,23 @@ public record FleetCost(
       long lagMs) {}
 
   /**
-   * The witness when nothing happens.
+   * The usage of the idle witness.
    *
-   * @param windowMs for how long it was watched
-   * @param wireBytes through its eth0, both ways
-   * @param simulatorCpuMs of the process with the simulated nodes, for judging the machine
+   * @param windowMs how long it was observed
+   * @param wireBytes the traffic through its eth0, in both directions
+   * @param simulatorCpuMs the simulated nodes' CPU time, which shows how busy the machine was
    */
   public record Rest(
       long windowMs, long rssKib, long pssKib, long cpuMs, long wireBytes, long simulatorCpuMs) {
-    /** Of one core. */
+    /** Returns the CPU usage as a percentage of one core. */
     public double cpuPercent() {
       return 100.0 * cpuMs / windowMs;
     }
   }
 
-  /** When the other nodes acknowledged their first writes, since the death of the data host. */
+  /** The times from the host's failure until the new primaries acknowledged a write. */
   public record Failover(long firstMs, long medianMs, long lastMs) {
-    /** How long the last waited after the first. */
+    /** Returns the time between the first and the last failover. */
     public long spreadMs() {
       return lastMs - firstMs;
     }

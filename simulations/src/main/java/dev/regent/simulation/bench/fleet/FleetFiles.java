@@ -7,10 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The configuration of a cell of two data nodes and a witness, with many databases.
+ * The configuration of two data nodes and a witness with many database clusters.
  *
- * @param databases how many
- * @param addresses of a, b and w
+ * @param databases the number of database clusters
+ * @param addresses the addresses of a, b and w
  */
 record FleetFiles(int databases, Addresses addresses) {
   static final String PREFERRED = "a";
@@ -18,10 +18,10 @@ record FleetFiles(int databases, Addresses addresses) {
   static final String WITNESS = "w";
   private static final int FIRST_PORT = 10_000;
 
-  /** Where the nodes are. */
+  /** The addresses of the nodes. */
   record Addresses(String a, String b, String w) {}
 
-  /** What all nodes share: every primary belongs on a, so that its death moves all of them. */
+  /** Returns the shared file. Every primary prefers node a, so its failure moves them all. */
   String cell() {
     return """
     # Written by regent bench cost.
@@ -56,7 +56,7 @@ record FleetFiles(int databases, Addresses addresses) {
         .formatted(number, FIRST_PORT + number, FIRST_PORT + number);
   }
 
-  /** Those of the witness. */
+  /** Returns the witness's own file. */
   static String witness(Path directory) {
     return """
     # Written by regent bench cost.
@@ -73,7 +73,7 @@ record FleetFiles(int databases, Addresses addresses) {
         .formatted(directory, directory, directory);
   }
 
-  /** Writes both; gives the witness's. */
+  /** Writes both files, and returns the path of the witness's. */
   Path write(Path root) throws IOException {
     Files.writeString(root.resolve("cluster.conf"), cell());
     Path directory = root.resolve(WITNESS);

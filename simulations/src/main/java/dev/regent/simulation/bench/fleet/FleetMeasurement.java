@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One witness with many databases: put up on a stage, watched at rest, and in the failover of all
- * databases at once. The stage's host a is that of both simulated nodes.
+ * Measures one witness with many database clusters, first while idle and then while they all fail
+ * over at once. Both simulated data nodes run on the lab's host a.
  */
 public final class FleetMeasurement {
   private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
-  /** The JVM compiles for minutes; a witness at rest has done that long ago. */
+  /** The JIT compiler works for minutes, but has long finished on a real idle witness. */
   private static final Duration SETTLE = Duration.ofMinutes(3);
 
   private static final Duration FAILOVER_LIMIT = Duration.ofMinutes(2);
@@ -34,10 +34,10 @@ public final class FleetMeasurement {
   private static final int YOUNG_MIB = 8;
   private static final int DATABASES_A_YOUNG_MIB = 25;
 
-  /** From here on the better compiler is worth its memory, some 40 MiB. */
+  /** From this many database clusters on, the optimizing compiler is worth its 40 MiB or so. */
   private static final int WORTH_COMPILING = 50;
 
-  /** What no other host of a stage has; host a gets it besides its own. */
+  /** An unused address, which host a gets in addition to its own. */
   private static final String SECOND_ADDRESS = "192.0.2.13";
 
   private final LabHosts stage;
@@ -52,17 +52,17 @@ public final class FleetMeasurement {
   }
 
   /**
-   * What is to be measured.
+   * The parameters of one measurement.
    *
-   * @param heapMib what the witness's JVM may use for objects
-   * @param rest how long it is watched at rest
+   * @param heapMib the witness's maximum heap size
+   * @param rest how long to observe the idle witness
    */
   public record Order(int databases, int run, int heapMib, Duration rest) {}
 
   /**
-   * Measures it; whatever was started is ended with the stage.
+   * Runs the measurement. Its processes are stopped at the latest when the hosts are removed.
    *
-   * @throws DrillFailed when it could not be measured
+   * @throws DrillFailed if the measurement failed
    */
   public static FleetCost of(LabHosts stage, Order order) {
     FleetMeasurement measurement = new FleetMeasurement(stage, order);
@@ -118,12 +118,12 @@ public final class FleetMeasurement {
         .start();
   }
 
-  /** A daemon's own, and more for many databases: each message is soon forgotten. */
+  /** Returns the young generation's size, which grows with the volume of short-lived messages. */
   private int youngMib() {
     return YOUNG_MIB + order.databases() / DATABASES_A_YOUNG_MIB;
   }
 
-  /** As quick as it can be: it must not be what is waited for. */
+  /** Starts the simulated nodes with generous JVM settings, so that they are no bottleneck. */
   private HostsProcess startHosts(Path configuration, Path log) throws IOException {
     List<String> command =
         DaemonCommand.own(Optional.empty())
@@ -187,7 +187,7 @@ public final class FleetMeasurement {
     }
   }
 
-  /** Nothing reaches or leaves that address any more, and nobody is told. */
+  /** Returns firewall rules that silently drop all packets to and from the address. */
   private static String dead(String address) {
     return """
     table inet regent_dead {

@@ -5,12 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the process with the simulated nodes says of itself now and then, in a line.
+ * The progress line that the process with the simulated nodes prints regularly.
  *
- * @param ready databases that are redundant, before the strike
- * @param moved databases whose other node acknowledged a write, since the strike
- * @param firstMs and {@code medianMs} and {@code lastMs}: when those did; 0 when none did
- * @param lagMs by how much it was late at most since the strike or, before it, since the last line
+ * @param ready the number of redundant database clusters, before the fault
+ * @param moved the number of database clusters whose new primary has acknowledged a write
+ * @param firstMs the time from the fault until the first of those writes, or 0 if there is none;
+ *     {@code medianMs} and {@code lastMs} are analogous
+ * @param lagMs the simulation's highest lag since the fault, or before it since the last line
  */
 record FleetProgress(int ready, int moved, long firstMs, long medianMs, long lastMs, long lagMs) {
   private static final Pattern LINE =
@@ -22,7 +23,7 @@ record FleetProgress(int ready, int moved, long firstMs, long medianMs, long las
         .formatted(ready, moved, firstMs, medianMs, lastMs, lagMs);
   }
 
-  /** Empty for any other line. */
+  /** Parses a progress line. Returns empty for any other line. */
   static Optional<FleetProgress> parse(String line) {
     Matcher matcher = LINE.matcher(line.strip());
     return matcher.matches()

@@ -9,15 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The process of {@link SimulatedHosts}. Says {@link FleetProgress} each second on its standard
- * output; {@code strike} on its standard input kills the host of a; it ends with its input.
+ * The main class of {@link SimulatedHosts}. It prints a {@link FleetProgress} every second. The
+ * line {@code strike} on standard input powers off node a. The process exits when its input ends.
  */
 public final class HostsMain {
   static final String STRIKE = "strike";
 
   private HostsMain() {}
 
-  /** Takes the file of any node of the cell. */
+  /** Takes the configuration file of any node of the cluster as its argument. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     switch (ConfigLoader.load(Path.of(arguments[0]))) {
       case LoadResult.Invalid invalid -> {
@@ -40,7 +40,7 @@ public final class HostsMain {
         }
       }
     } catch (IOException gone) {
-      // As if it had ended.
+      // Treat an error like the end of the input.
     }
     Runtime.getRuntime().halt(0);
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The running {@link HostsMain}, and what it said last. */
+/** A running {@link HostsMain} process and its latest progress. */
 final class HostsProcess implements AutoCloseable {
   private final Process process;
   private final AtomicReference<Optional<FleetProgress>> latest =
@@ -22,9 +22,9 @@ final class HostsProcess implements AutoCloseable {
   }
 
   /**
-   * Starts it.
+   * Starts the process.
    *
-   * @param log takes what is no progress
+   * @param log the file that receives its standard error
    */
   static HostsProcess start(List<String> command, Path log) throws IOException {
     return new HostsProcess(
@@ -39,14 +39,14 @@ final class HostsProcess implements AutoCloseable {
         FleetProgress.parse(line).ifPresent(progress -> latest.set(Optional.of(progress)));
       }
     } catch (IOException gone) {
-      // It ended; whoever waits for it sees that.
+      // The process has exited, which progress() reports.
     }
   }
 
   /**
-   * What it said last.
+   * Returns the latest progress.
    *
-   * @throws DrillFailed when it has ended
+   * @throws DrillFailed if the process has exited
    */
   Optional<FleetProgress> progress() {
     if (!process.isAlive()) {
@@ -59,7 +59,7 @@ final class HostsProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /** The host of a dies. */
+  /** Powers off the simulated node a. */
   void strike() {
     try {
       process.getOutputStream().write((HostsMain.STRIKE + "\n").getBytes(StandardCharsets.UTF_8));

@@ -27,7 +27,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The two simulated data nodes of one database. */
+/** The two simulated data nodes of one database cluster. */
 final class NodePair {
   private static final NodeId PREFERRED = new NodeId(FleetFiles.PREFERRED);
   private static final NodeId OTHER = new NodeId(FleetFiles.OTHER);
@@ -39,10 +39,10 @@ final class NodePair {
   private OptionalLong wrote = OptionalLong.empty();
 
   /**
-   * Builds them, off.
+   * Creates both nodes, powered off.
    *
-   * @param settings of the cell, whose hash every voter compares
-   * @param network takes what one of them sends
+   * @param settings the cluster's settings, whose hash every voter compares
+   * @param network receives the messages that the nodes send
    */
   NodePair(
       Sim sim, LoadResult.Loaded settings, DatabaseSettings database, Consumer<Envelope> network) {
@@ -97,12 +97,12 @@ final class NodePair {
     node(node).hint(view);
   }
 
-  /** Whether a voter here may begin an Akka cluster: of a ledger that is formed, the leader. */
+  /** Returns whether this node is the leader, and so may found an Akka cluster. */
   boolean isLeading(NodeId node) {
     return node(node).voter().flatMap(VoterHost::state).filter(VoterState::isLeading).isPresent();
   }
 
-  /** The preferred node is primary, and its writes wait for the other one. */
+  /** Returns whether the preferred node is primary, with the other as its synchronous standby. */
   boolean isReady() {
     return server(PREFERRED).isOpenPrimary()
         && state()
@@ -115,19 +115,19 @@ final class NodePair {
     return node(PREFERRED).voter().flatMap(VoterHost::state).flatMap(it -> it.replica().state());
   }
 
-  /** The preferred node's machine loses power. */
+  /** Powers off the preferred node. */
   void strike() {
     node(PREFERRED).powerOff();
   }
 
-  /** A client of the other node tries to write, unless it has, or waits for an answer. */
+  /** Attempts a write on the other node, unless one has succeeded or is still pending. */
   void tryToWrite() {
     if (!writing && wrote.isEmpty()) {
       writing = server(OTHER).write(sim.nextRow(), row -> wrote = OptionalLong.of(sim.now()));
     }
   }
 
-  /** When the other node acknowledged its first write. */
+  /** Returns when the other node acknowledged its first write. */
   OptionalLong wrote() {
     return wrote;
   }

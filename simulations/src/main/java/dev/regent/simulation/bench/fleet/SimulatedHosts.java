@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The data nodes a and b of all databases of a cell: the real decision cores of voters, agents and
- * guards on the simulator's PostgreSQL, disks and clocks, whose time is driven by the real one.
- * What they say to each other stays in this process; what they say to the witness goes through
- * Artery, from the addresses of a and b.
+ * Simulates the data nodes a and b of all database clusters. The real decision code of voters,
+ * agents and guards runs on the simulator's PostgreSQL, disks and clocks, which follow real time.
+ * Messages between a and b stay in this process. Messages to the witness go through Artery, from
+ * the addresses of a and b.
  *
- * <p>One thread does everything, so nothing here needs a lock; others only hand it work.
+ * <p>One thread does all the work, so no locks are needed. Other threads only queue tasks for it.
  */
 final class SimulatedHosts {
   private static final NodeId PREFERRED = new NodeId(FleetFiles.PREFERRED);
@@ -93,7 +93,7 @@ final class SimulatedHosts {
     duos.values().forEach(duo -> duo.hint(node, view));
   }
 
-  /** The host of a dies; may be called by any thread. */
+  /** Powers off node a. Any thread may call this. */
   void strike() {
     asked.add(() -> {
       struck = true;
@@ -105,14 +105,14 @@ final class SimulatedHosts {
     });
   }
 
-  /** Lets time pass, for ever. */
+  /** Runs the simulation in real time, forever. */
   void run() throws InterruptedException {
     duos.values().forEach(NodePair::start);
     while (true) {
       long now = System.nanoTime() - began;
       longestLag = Math.max(longestLag, now - agenda.now());
       while (agenda.step(now)) {
-        // Each event is one of a node's.
+        // Each step runs one event of a node.
       }
       tryToWrite();
       tell();

@@ -4,11 +4,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a benchmark's figures depend on, as Markdown. */
+/** Formats the conditions of a benchmark as Markdown. */
 public final class BenchConditions {
   private BenchConditions() {}
 
-  /** One table of versions, settings and machine. */
+  /** Returns one table of the versions, the settings and the machine's properties. */
   public static String table(
       Map<String, String> versions, Map<String, String> settings, Map<String, String> machine) {
     return Stream.of(versions, settings, machine)

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Results as files have them. */
+/** Reads and writes results as JSON. */
 public final class JsonReport {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -18,7 +18,7 @@ public final class JsonReport {
 
   private JsonReport() {}
 
-  /** Records of numbers, texts and more of them. */
+  /** Serializes a record that consists of numbers, strings and other such records. */
   public static String of(Record results) {
     try {
       return MAPPER.writeValueAsString(results) + "\n";
@@ -28,9 +28,9 @@ public final class JsonReport {
   }
 
   /**
-   * Results of an earlier run.
+   * Reads the results of an earlier run.
    *
-   * @throws IOException when they cannot be read, or are none of this kind
+   * @throws IOException if the file cannot be read, or holds another kind of results
    */
   public static <T extends Record> T read(Path file, Class<T> kind) throws IOException {
     return MAPPER.readValue(file.toFile(), kind);

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The report for people, in Markdown. */
+/** Formats the failover report as Markdown. */
 public final class MarkdownReport {
-  /** A prober that stood still for longer says little about what it measured. */
+  /** If the measuring process stalled for this long, its times are unreliable. */
   public static final long DISTURBED_MS = 200;
 
   private final Report report;
@@ -19,15 +19,15 @@ public final class MarkdownReport {
   }
 
   /**
-   * All of it, beginning with a title.
+   * Returns the whole report, beginning with a title.
    *
-   * @param name of its picture, without the ending
+   * @param name the file name of its picture, without the extension
    */
   public static String of(Report report, String name) {
     return new MarkdownReport(report, name).text();
   }
 
-  /** One outcome in a line, as it comes. */
+  /** Returns a progress line for one outcome. */
   public static String line(RunOutcome outcome) {
     String what =
         "%s run %d of %s: ".formatted(outcome.strike(), outcome.run(), outcome.contender());
@@ -145,7 +145,7 @@ public final class MarkdownReport {
     return measured.stream().mapToLong(RunOutcome.Measured::bothWritableMs).max().orElse(0);
   }
 
-  /** Not checked is worse than any number. */
+  /** Returns the highest loss, or -1 if any run was not checked, which counts as worse. */
   private static int lost(List<RunOutcome.Measured> measured) {
     boolean isUnknown = measured.stream().anyMatch(one -> one.lost() < 0);
     return isUnknown ? -1 : measured.stream().mapToInt(RunOutcome.Measured::lost).max().orElse(0);

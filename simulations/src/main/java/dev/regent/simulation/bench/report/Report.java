@@ -12,14 +12,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Everything that a benchmark leaves: its file in JSON has these fields.
+ * The results of the failover benchmark. Its JSON file has these fields.
  *
- * @param machine what it ran on, by name
- * @param versions of the programs
- * @param settings of each contender, by its name in tables
- * @param floorMs what PostgreSQL itself takes to promote a standby that has everything, each time
- *     it was measured
- * @param outcomes in the order in which they came
+ * @param machine the machine's properties, by name
+ * @param versions the programs' versions
+ * @param settings each system's settings, by its name in tables
+ * @param floorMs each measurement of PostgreSQL's own time to promote a caught-up standby
+ * @param outcomes the outcomes in the order of measurement
  */
 public record Report(
     SortedMap<String, String> machine,
@@ -27,7 +26,7 @@ public record Report(
     SortedMap<String, String> settings,
     List<Long> floorMs,
     List<RunOutcome> outcomes) {
-  /** Among the machine's facts. */
+  /** The key of the start time among the machine's properties. */
   public static final String BEGUN = "begun at";
 
   public Report {
@@ -38,14 +37,14 @@ public record Report(
     outcomes = List.copyOf(outcomes);
   }
 
-  /** With one more. */
+  /** Returns a copy with this outcome added. */
   public Report with(RunOutcome outcome) {
     List<RunOutcome> more = new ArrayList<>(outcomes);
     more.add(outcome);
     return new Report(machine, versions, settings, floorMs, more);
   }
 
-  /** With another measurement of the floor. */
+  /** Returns a copy with another measurement of PostgreSQL's own promotion time. */
   public Report withFloor(long millis) {
     List<Long> more = new ArrayList<>(floorMs);
     more.add(millis);
@@ -53,11 +52,11 @@ public record Report(
   }
 
   /**
-   * What an earlier run measured, to be gone on with; what it could not measure is to be tried
-   * again.
+   * Loads an earlier report to continue it. Runs that were not measured are dropped, so that they
+   * are tried again.
    *
-   * @param now what this run would begin with: its machine, versions and settings
-   * @throws CannotStart when the file is of other versions or settings, or no report
+   * @param now the empty report with the current machine, versions and settings
+   * @throws CannotStart if the file is not a report, or has other versions or settings
    */
   public static Report continued(Path file, Report now) {
     Report before = read(file);
@@ -72,10 +71,10 @@ public record Report(
   }
 
   /**
-   * What several calls measured, the first runs first. Of a run that stands in several files the
-   * first that was measured counts.
+   * Joins several reports, ordered by run number. If several files have the same run, the first one
+   * that was measured counts.
    *
-   * @throws CannotStart when they are of different versions or settings, or one is no report
+   * @throws CannotStart if a file is not a report, or the versions or settings differ
    */
   public static Report joined(List<Path> files) {
     Report all = read(files.getFirst());
@@ -139,18 +138,18 @@ public record Report(
                 .isPresent());
   }
 
-  /** Whether this run of a fault was measured. */
+  /** Returns whether this run of a fault was measured. */
   public boolean has(String contender, FaultUnderLoad strike, int run) {
     return of(contender, strike)
         .anyMatch(outcome -> outcome.run() == run && outcome.measured().isPresent());
   }
 
-  /** The faults that were tried, and under which load, in the order in which they first came. */
+  /** Returns the faults with their loads, in the order of their first appearance. */
   List<FaultUnderLoad> strikes() {
     return outcomes.stream().map(RunOutcome::strike).distinct().toList();
   }
 
-  /** The systems with their settings, in the order in which they first came. */
+  /** Returns the systems with their settings, in the order of their first appearance. */
   List<String> contenders() {
     return outcomes.stream().map(RunOutcome::contender).distinct().toList();
   }
@@ -161,7 +160,7 @@ public record Report(
         .filter(outcome -> outcome.strike().equals(strike));
   }
 
-  /** As its file has it. */
+  /** Returns the contents of the JSON file. */
   public String json() {
     return JsonReport.of(this);
   }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The report as a picture (SVG): for each fault and system one bar a run, on a logarithmic scale,
- * as long as clients could not write. Below it in red for how long both data nodes took writes, and
- * beside it how many acknowledged rows were lost.
+ * Draws the report as SVG. Each run of a fault and system has a bar that shows the clients' outage
+ * on a logarithmic scale. A red bar below it shows how long both data nodes accepted writes, and a
+ * label shows how many acknowledged rows were lost.
  */
 public final class ReportPicture {
   private static final int WIDTH = 1000;
@@ -18,14 +18,14 @@ public final class ReportPicture {
   private static final int GROUP_GAP = 8;
   private static final int HEADING = 26;
 
-  /** The scale begins there; what is shorter has a bar of this length. */
+  /** The start of the scale. Shorter times get a bar of this length. */
   private static final long LEAST_MS = 50;
 
   private static final long MOST_MS = 300_000;
   private static final List<Long> GRID =
       List.of(100L, 300L, 1_000L, 3_000L, 10_000L, 30_000L, 100_000L, 300_000L);
 
-  /** Told apart by people with any kind of colour vision. */
+  /** These colors are distinguishable with any kind of color vision. */
   private static final List<String> COLOURS =
       List.of("#0072b2", "#e69f00", "#009e73", "#56b4e9", "#cc79a7", "#8c8c00");
 
@@ -39,7 +39,7 @@ public final class ReportPicture {
     this.report = report;
   }
 
-  /** A whole file. */
+  /** Returns the complete SVG file. */
   public static String of(Report report) {
     return new ReportPicture(report).text();
   }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One run of one fault on one system. Times are in milliseconds, on the one monotonic clock of all
- * probes.
+ * One run of one fault on one system. Times are in milliseconds, on the monotonic clock that all
+ * probes share.
  *
- * @param system, settings and mode as on the command line
- * @param load what the servers had to do besides; empty in files of before there was a choice
- * @param run from 1
- * @param measured empty when it was not run to its end
- * @param problems what went otherwise than a well system would have it, or why it was not run
+ * @param system the product's name on the command line, like {@code settings} and {@code mode}
+ * @param load the background load; empty in files from before loads could be chosen
+ * @param run the run's number, from 1
+ * @param measured the measurements; empty if the run did not finish
+ * @param problems what went wrong, or why it was not run
  */
 public record RunOutcome(
     String system,
@@ -22,10 +22,10 @@ public record RunOutcome(
     int run,
     Optional<Measured> measured,
     List<String> problems) {
-  /** Whose outages those of others are compared with. */
+  /** The system that the outages of the others are compared with. */
   static final String REGENT = "regent";
 
-  /** Nothing but the writers that measure. */
+  /** The name of the empty load, with which only the measuring writers run. */
   public static final String NO_LOAD = "none";
 
   public RunOutcome {
@@ -33,17 +33,17 @@ public record RunOutcome(
   }
 
   /**
-   * What the probes saw.
+   * The probes' measurements.
    *
    * @param outageMs the longest time in which the client that knows both hosts could not write
-   * @param bothWritableMs for which both data nodes acknowledged commits
-   * @param lost acknowledged rows that are missing at the end; -1 when nobody could be asked
-   * @param acknowledged of all writers
-   * @param redundantAfterMs from the fault until two servers followed each other again for good;
-   *     empty when they did not within the limit
-   * @param primaryBefore its node
-   * @param primaryAfter its node, or none
-   * @param standstillMs for how long the prober got no processor at most
+   * @param bothWritableMs how long both data nodes acknowledged commits
+   * @param lost the number of acknowledged rows missing at the end; -1 if they could not be checked
+   * @param acknowledged the number of acknowledged rows of all writers
+   * @param redundantAfterMs the time from the fault until replication was steady again; empty if
+   *     that took too long
+   * @param primaryBefore the primary's node before the fault
+   * @param primaryAfter the primary's node afterwards, or "none"
+   * @param standstillMs the longest time for which the measuring process got no CPU
    */
   public record Measured(
       long outageMs,
@@ -54,7 +54,7 @@ public record RunOutcome(
       String primaryBefore,
       String primaryAfter,
       long standstillMs) {
-    /** Whether another node is primary than before. */
+    /** Returns whether the primary has changed. */
     public boolean moved() {
       return !primaryBefore.equals(primaryAfter);
     }
@@ -65,12 +65,12 @@ public record RunOutcome(
     return new RunOutcome(system, settings, mode, fault, load, number, measured, problems);
   }
 
-  /** What was done. */
+  /** Returns the fault and its load. */
   FaultUnderLoad strike() {
     return new FaultUnderLoad(fault, load.orElse(NO_LOAD));
   }
 
-  /** The system with its settings, which lines of a table are for. */
+  /** Returns the system with its settings, as tables name it. */
   public String contender() {
     return "%s %s %s".formatted(system, settings, mode);
   }

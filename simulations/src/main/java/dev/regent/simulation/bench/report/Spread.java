@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The middle and the ends of some measurements, in milliseconds.
+ * The median and range of some measurements, in milliseconds.
  *
- * @param median of an even number the mean of the two in the middle
+ * @param median for an even number of values, the mean of the two middle ones
  */
 public record Spread(long median, long min, long max) {
 
-  /** Empty for none. */
+  /** Returns empty if there are no values. */
   public static Optional<Spread> of(Collection<Long> values) {
     if (values.isEmpty()) {
       return Optional.empty();
@@ -26,14 +26,14 @@ public record Spread(long median, long min, long max) {
     return Optional.of(new Spread(median, sorted.getFirst(), sorted.getLast()));
   }
 
-  /** In seconds, with the ends when there are any. */
+  /** Formats the median in seconds, followed by the range if the values differ. */
   public String text() {
     return min == max
         ? seconds(median)
         : "%s (%s–%s)".formatted(seconds(median), seconds(min), seconds(max));
   }
 
-  /** Two places below ten seconds, one above. */
+  /** Formats seconds with two decimals below ten seconds, and with one otherwise. */
   public static String seconds(long millis) {
     String format = millis < 10_000 ? "%.2f" : "%.1f";
     return String.format(Locale.ROOT, format, millis / 1000.0);

@@ -4,28 +4,28 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * A fault that every system meets.
+ * A fault that is injected into every system.
  *
- * @param name stays the same for ever
- * @param lasts before it is healed; when it is zero it is healed as soon as clients write again
+ * @param name the fault's name, which must never change
+ * @param lasts the time until it is healed; if zero, it is healed as soon as clients write again
  */
 record BenchFault(String name, Duration lasts, Preparation preparation) {
 
-  /** Makes everything ready, without hurting anybody yet. */
+  /** Prepares the fault without injecting it. */
   interface Preparation {
     Ready of(RolesBeforeFault situation) throws SQLException;
   }
 
-  /** A fault that can strike now. */
+  /** A prepared fault that can be injected now. */
   interface Ready {
-    /** Strikes; returns when all of it was done. */
+    /** Injects the fault, and returns when that is complete. */
     void strike() throws SQLException;
 
-    /** Ends what still lasts. Called once after {@link #strike}, whatever happened. */
+    /** Ends whatever remains of the fault. It is called once, even if {@link #strike} failed. */
     void heal() throws SQLException;
   }
 
-  /** One of the two. */
+  /** An action that injects or heals a fault. */
   interface Act {
     void on(RolesBeforeFault situation) throws SQLException;
   }

@@ -53,7 +53,7 @@ public final class BenchFaults {
 
   private BenchFaults() {}
 
-  /** Their names, in the order in which they strike. */
+  /** Returns the names of the faults, in the order in which they are injected. */
   public static List<String> names() {
     return ALL.stream().map(BenchFault::name).toList();
   }
@@ -63,7 +63,7 @@ public final class BenchFaults {
     return named(name).lasts().equals(MINUTE);
   }
 
-  /** Whether data nodes need a disk that can be stalled. */
+  /** Returns whether the fault needs data nodes with disks that can be stalled. */
   static boolean stallsDisks(String name) {
     return name.equals("data-disk-stalled");
   }

@@ -29,18 +29,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One fault on one ready system, from the first row of the writers to the last. The same for every
- * system; only {@link Contender#missing} before the fault is its own word.
+ * Injects one fault into a ready system while writers measure its effect. The procedure is the same
+ * for every system. It relies on the system's own status only for {@link Contender#missing} before
+ * the fault.
  */
 public final class BenchRound {
   private static final Duration BEAT = Duration.ofMillis(20);
   private static final Duration CALM_LIMIT = Duration.ofMinutes(5);
   private static final Duration SERVICE_LIMIT = Duration.ofMinutes(2);
 
-  /** A copy of the primary may wait as long for a checkpoint that is spread over that time. */
+  /** A base backup may have to wait this long for a spread checkpoint. */
   private static final Duration REDUNDANCY_LIMIT = Duration.ofMinutes(5);
 
-  /** A session that was just killed may still hand out an answer. */
+  /** A session that was just killed may still deliver a response within this time. */
   private static final Duration SETTLED = Duration.ofSeconds(1);
 
   private static final int NOT_CHECKED = -1;
@@ -60,19 +61,19 @@ public final class BenchRound {
   }
 
   /**
-   * What is to be done.
+   * The parameters of a round.
    *
-   * @param number used once in a database's life
+   * @param number a number that is used only once for each database
    */
   record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
-  /** What came of it. */
+  /** The result of a round. */
   public record Result(RunOutcome.Measured measured, List<String> problems) {}
 
   /**
-   * Runs it to its end.
+   * Runs a round to its end.
    *
-   * @throws DrillFailed when it could not begin; then nothing was hurt
+   * @throws DrillFailed if it could not begin, in which case no fault was injected
    */
   static Result run(LabHosts stage, Contender contender, Plan plan) {
     awaitCalm(contender);
@@ -133,7 +134,7 @@ public final class BenchRound {
     }
   }
 
-  /** Each writes a row every 20 ms. */
+  /** Each writer inserts a row every 20 ms. */
   private Probes.Places places() {
     LabHosts stage = situation.stage();
     Contender contender = situation.contender();
@@ -141,7 +142,7 @@ public final class BenchRound {
         contender.servers(), contender.client(), stage.clientThreads(), stage::threads, BEAT);
   }
 
-  /** Its clients are where the client that measures is. */
+  /** The load's clients run on the same host as the measuring client. */
   private Load.Place loadPlace() {
     Contender contender = situation.contender();
     return new Load.Place(
@@ -153,7 +154,7 @@ public final class BenchRound {
         situation.stage().clientThreads());
   }
 
-  /** What cannot begin leaves nobody hurt. */
+  /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
   private <T> T started(BenchFault.Ready ready, Beginning<T> beginning) {
     try {
       return beginning.begin();

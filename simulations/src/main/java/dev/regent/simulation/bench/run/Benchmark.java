@@ -20,11 +20,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs all faults on all contenders: first run of each, then the second of each, so that what the
- * machine does meanwhile meets all of them.
+ * Runs all faults on all systems. Every system has its first run before any has its second, so that
+ * changes in the machine's load affect them all.
  */
 public final class Benchmark {
-  /** A system that was left broken is put up anew for the faults that are left. */
+  /** A system that a fault left broken is set up again for the remaining faults. */
   private static final int STARTS_MAX_PER_FAULT = 2;
 
   private final LabSetup site;
@@ -44,7 +44,7 @@ public final class Benchmark {
     this.hears = hears;
   }
 
-  /** Whether one run of a fault is still to be measured. */
+  /** Decides whether a run of a fault still needs to be measured. */
   public interface Wanted {
     boolean is(ComparedSystem entry, FaultUnderLoad strike, int run);
   }
@@ -81,10 +81,10 @@ public final class Benchmark {
     }
   }
 
-  /** One system, up or not, in one run. */
+  /** One system in one run, whether or not it has started. */
   private record Turn(LabHosts stage, ComparedSystem entry, Contender contender, int run) {}
 
-  /** Gives those that are left when the system is no longer good for them. */
+  /** Runs faults until the system can no longer be used, and returns the remaining ones. */
   private List<FaultUnderLoad> onStage(
       LabHosts stage, ComparedSystem entry, List<FaultUnderLoad> strikes, int run) {
     Turn turn = new Turn(stage, entry, entry.on(stage), run);

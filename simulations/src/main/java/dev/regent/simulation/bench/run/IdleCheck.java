@@ -12,11 +12,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Whether this machine has little to do, so that a fault strikes a system at rest, and not one
- * whose processes still start or copy. All hosts share its processors.
+ * Waits for this machine to become idle, so that a fault hits a system at rest and not one that is
+ * still starting or copying. All hosts share the machine's CPUs.
  *
- * @param idle ticks of all processors in which nothing ran, from the boot on
- * @param all ticks of all processors
+ * @param idle the idle ticks of all CPUs since boot
+ * @param all the total ticks of all CPUs since boot
  */
 record IdleCheck(long idle, long all) {
   private static final Path STAT = Path.of("/proc/stat");
@@ -24,13 +24,13 @@ record IdleCheck(long idle, long all) {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final double IDLE_LEAST = 0.75;
 
-  /** Of {@code user nice system idle iowait irq softirq steal}, see proc(5). */
+  /** Indexes into {@code user nice system idle iowait irq softirq steal}; see proc(5). */
   private static final int IDLE = 3;
 
   private static final int IO_WAIT = 4;
   private static final int STEAL = 7;
 
-  /** Returns once the processors were idle for three quarters of 3 s, or 20 s are over. */
+  /** Returns once the CPUs have been 75% idle for 3 s, or after about 20 s. */
   static void await() {
     MonotonicTime end = ProbeClock.now().plus(LIMIT);
     IdleCheck last = now();
@@ -43,7 +43,7 @@ record IdleCheck(long idle, long all) {
     }
   }
 
-  /** The share of the time between, 0 to 1. */
+  /** Returns the idle share of the time since an earlier reading, from 0 to 1. */
   double idleSince(IdleCheck before) {
     return (double) (idle - before.idle) / Math.max(1, all - before.all);
   }
@@ -56,7 +56,7 @@ record IdleCheck(long idle, long all) {
     }
   }
 
-  /** The first line of /proc/stat. */
+  /** Parses the first line of /proc/stat. */
   static IdleCheck of(String line) {
     long[] ticks =
         Stream.of(line.split(" +", -1))

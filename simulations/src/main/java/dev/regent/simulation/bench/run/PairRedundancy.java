@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Whether one server is primary and the other follows it; by PostgreSQL's word alone. */
+/** Checks that one server is primary and the other follows it, by asking only PostgreSQL. */
 final class PairRedundancy implements RedundancyWatch.Check {
   private final Contender contender;
   private final BooleanSupplier clientWaits;

@@ -13,13 +13,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Who was what before a fault, by PostgreSQL's word. */
+/** The roles of the servers before a fault, according to PostgreSQL. */
 public record RolesBeforeFault(
     LabHosts stage, Contender contender, Server primary, Server standby) {
   private static final Sql.Patience PATIENCE =
       new Sql.Patience(Duration.ofSeconds(1), Duration.ofSeconds(2));
 
-  /** Of a system with one primary. */
+  /** Determines the roles in a system that must have exactly one primary. */
   static RolesBeforeFault of(LabHosts stage, Contender contender) {
     List<Server> primaries = primaries(contender);
     if (primaries.size() != 1) {
@@ -41,7 +41,7 @@ public record RolesBeforeFault(
     return standby.node();
   }
 
-  /** Servers that are no standbys, the one on the newest timeline first. */
+  /** Returns the servers that are not in recovery, beginning with the newest timeline. */
   public static List<Server> primaries(Contender contender) {
     return contender.servers().stream()
         .filter(server -> timeline(server, contender.superuser()).isPresent())
@@ -52,7 +52,7 @@ public record RolesBeforeFault(
         .toList();
   }
 
-  /** The timeline that a server writes on; empty when it is no primary, or does not answer. */
+  /** Returns the timeline that a server writes on, or empty if it is a standby or is silent. */
   private static Optional<Integer> timeline(Server server, Login login) {
     try (Sql sql = Sql.open(server.endpoint(), login, PATIENCE)) {
       String timeline =

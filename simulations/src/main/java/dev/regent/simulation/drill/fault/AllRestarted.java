@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * All three nodes are killed, and started again one after the other, each when the one before
- * answers.
+ * Kills all three nodes, and then starts each one as soon as the previous one answers.
  *
- * @param order who is started first, second and third
+ * @param order the order in which the nodes are started
  */
 record AllRestarted(List<Part> order) implements Fault {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);
 
-  /** In each order. */
+  /** Returns a variant for each possible order. */
   static List<Fault> inEachOrder() {
     List<Part> parts = List.of(Part.values());
     return parts.stream()
@@ -58,7 +57,7 @@ record AllRestarted(List<Part> order) implements Fault {
     return new Ready() {
       @Override
       public void inject() {
-        // First all supervisors, so that none brings a node back while the next is killed.
+        // Hold all supervisors first, so that none restarts a node while the next is killed.
         scene.cell().nodes().forEach(node -> scene.cell().control(node).hold());
         scene.cell().nodes().forEach(node -> Signals.killNode(scene.cell(), node));
       }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All faults, in the order in which the drills run; those of {@link #steps} only when named. */
+/** All faults, in the order of the drills. Those of {@link #steps} run only when named. */
 public final class Faults {
   private Faults() {}
 
@@ -37,17 +37,17 @@ public final class Faults {
     return List.copyOf(all);
   }
 
-  /** A second fault at every step of a failover: many, so they run only when asked for. */
+  /** Returns a second fault at each step of a failover. They are many, so they run on request. */
   public static List<Fault> steps() {
     return KilledAtStep.all();
   }
 
-  /** Those of these names, in the usual order; none when a name is unknown to {@link #names}. */
+  /** Returns the faults with these names, in the usual order. Unknown names are ignored. */
   public static List<Fault> named(List<String> wanted) {
     return known().filter(fault -> wanted.contains(fault.name())).toList();
   }
 
-  /** All names, once each. */
+  /** Returns all names, without duplicates. */
   public static List<String> names() {
     return known().map(Fault::name).distinct().toList();
   }

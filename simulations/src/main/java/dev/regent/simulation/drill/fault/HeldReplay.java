@@ -7,15 +7,15 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** A standby that has received more than it can replay. */
+/** Creates a standby that has received more WAL than it can replay. */
 public final class HeldReplay {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private HeldReplay() {}
 
   /**
-   * Held up by a reader, which reads what the primary then drops and vacuums away; it does so until
-   * it is closed, or PostgreSQL ends it.
+   * Blocks replay with a recovery conflict: a reader uses data that the primary then vacuums and
+   * drops. Replay stays blocked until the reader is closed or PostgreSQL terminates it.
    *
    * @param reader a client's session on the standby
    * @param primary a client's session on the primary
@@ -41,7 +41,7 @@ public final class HeldReplay {
         () -> isTrue(standby, "SELECT pg_last_wal_replay_lsn() >= '" + position + "'"));
   }
 
-  /** Returns when it has. */
+  /** Returns when the standby has received WAL that it has not replayed. */
   static void await(Sql standby) {
     Await.until(
         LIMIT,

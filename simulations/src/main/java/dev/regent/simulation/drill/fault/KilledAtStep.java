@@ -12,18 +12,18 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The primary's postmaster is killed, and as soon as the failover has come to a step, a whole node
- * as well; it comes back a little later. Steps are recognised by what the daemons print.
+ * Kills the primary's postmaster, and then a whole node as soon as the failover reaches a given
+ * step. That node restarts a little later. The steps are recognized in the daemons' logs.
  *
- * @param step at which the node is killed
- * @param part the node, by what it was before the failover
+ * @param step the step at which the node is killed
+ * @param part the node's role before the failover
  */
 record KilledAtStep(Step step, Part part) implements Fault {
   static final String NAME = "killed-at-step";
 
   private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
 
-  /** Shorter than the lease: nothing but the dead node's own return may end the drill. */
+  /** This is shorter than the lease, so that only the killed node's return can end the drill. */
   private static final Duration DOWN = Duration.ofSeconds(2);
 
   /** A step of a failover, of the old primary's return and of the way back to redundancy. */
@@ -47,7 +47,7 @@ record KilledAtStep(Step step, Part part) implements Fault {
     }
   }
 
-  /** Each node at each step. */
+  /** Returns a variant for each node at each step. */
   static List<Fault> all() {
     return Stream.of(Step.values())
         .flatMap(step -> Stream.of(Part.values()).<Fault>map(part -> new KilledAtStep(step, part)))

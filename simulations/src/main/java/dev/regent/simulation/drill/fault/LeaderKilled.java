@@ -7,7 +7,7 @@ import dev.regent.simulation.harness.control.Scene;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.DrillFailed;
 
-/** The leader's daemon is killed together with the primary's postmaster; it is started again. */
+/** Kills the primary's postmaster together with the leader's daemon, which is then restarted. */
 record LeaderKilled() implements Fault {
   @Override
   public String name() {

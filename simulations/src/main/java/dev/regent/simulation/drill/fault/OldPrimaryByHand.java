@@ -11,9 +11,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * The primary's node is killed; after the failover somebody starts its server with pg_ctl while
- * Regent is down there, and looks at it for a while; then Regent comes back. It must not have been
- * writable in between: the local writer tries all the time.
+ * Kills the primary's node. After the failover, its server is started with pg_ctl while Regent is
+ * still down there, and runs for a while before Regent returns. The server must never be writable
+ * in that time, which the local writer tests continuously.
  */
 record OldPrimaryByHand() implements Fault {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);

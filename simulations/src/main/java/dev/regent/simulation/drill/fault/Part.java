@@ -3,7 +3,7 @@ package dev.regent.simulation.drill.fault;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.Scene;
 
-/** The part that a node played when the drill began. */
+/** The role that a node had when the drill began. */
 enum Part {
   PRIMARY,
   STANDBY,
@@ -17,7 +17,7 @@ enum Part {
     };
   }
 
-  /** As the tables name it. */
+  /** Returns the role's abbreviation in tables. */
   String letter() {
     return name().substring(0, 1);
   }

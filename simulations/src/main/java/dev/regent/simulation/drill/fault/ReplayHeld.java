@@ -13,8 +13,8 @@ final class ReplayHeld {
   private ReplayHeld() {}
 
   /**
-   * By a reader: it holds what the primary drops and vacuums away. PostgreSQL lets it hold up the
-   * replay, and thereby a promotion, for max_standby_streaming_delay.
+   * A reader blocks replay by using data that the primary vacuums and drops. PostgreSQL lets it
+   * delay replay, and so a promotion, for max_standby_streaming_delay.
    */
   record ReplayConflict() implements Fault {
     @Override
@@ -43,7 +43,7 @@ final class ReplayHeld {
     }
   }
 
-  /** By an operator: pg_wal_replay_pause(). */
+  /** An operator blocks replay with pg_wal_replay_pause(). */
   record ReplayPaused() implements Fault {
     @Override
     public String name() {
@@ -67,12 +67,12 @@ final class ReplayHeld {
       return killing(scene, ReplayPaused::resume);
     }
 
-    /** Only where the failover did not happen, so that the cell can become redundant again. */
+    /** Resumes replay if no failover happened, so that the cluster can become redundant again. */
     private static void resume(Scene scene) {
       try (Sql standby = scene.superuser(scene.standby())) {
         standby.run("SELECT CASE WHEN pg_is_in_recovery() THEN pg_wal_replay_resume()::text END");
       } catch (SQLException | DrillFailed notThere) {
-        // Then there is nothing to resume.
+        // The server is not running, so there is nothing to resume.
       }
     }
   }

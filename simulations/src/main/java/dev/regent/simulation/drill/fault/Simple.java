@@ -8,15 +8,15 @@ import dev.regent.simulation.harness.control.Signals;
 import java.util.function.Consumer;
 
 /**
- * A fault of one signal or a few, which needs no preparation.
+ * A fault that consists of one or a few signals, and needs no preparation.
  *
- * @param strike makes it
- * @param relief ends it
+ * @param strike injects the fault
+ * @param relief heals the fault
  */
 record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene> relief)
     implements Fault {
 
-  /** The postmaster of the primary is killed; its backends notice, or not. */
+  /** Kills the primary's postmaster. Its backends may or may not notice. */
   static Fault postmasterKilled() {
     return new Simple(
         "postmaster-killed",
@@ -25,7 +25,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> {});
   }
 
-  /** Everything of the primary's node is killed, and stays so until clients can write again. */
+  /** Kills all processes of the primary's node, which stays down until clients can write again. */
   static Fault nodeKilled() {
     return new Simple(
         "node-killed",
@@ -34,7 +34,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> control(scene).release());
   }
 
-  /** The primary's daemon is killed, alone, and started again. */
+  /** Kills only the primary's daemon, which is then restarted. */
   static Fault daemonKilled() {
     return new Simple(
         "daemon-killed",
@@ -56,7 +56,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> {});
   }
 
-  /** The primary's daemon is told to end, and started again. */
+  /** Sends SIGTERM to the primary's daemon, which is then restarted. */
   static Fault daemonStopped() {
     return new Simple(
         "daemon-stopped",
@@ -65,7 +65,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> {});
   }
 
-  /** Postmaster and backends of the primary are stopped and do not answer. */
+  /** Freezes the primary's postmaster and backends, so that they do not respond. */
   static Fault postgresHung() {
     return new Simple(
         "postgres-hung",
@@ -83,7 +83,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         scene -> scene.cell().control(scene.witness()).release());
   }
 
-  /** Everything of the standby's node is killed, and comes back. */
+  /** Kills all processes of the standby's node, which is later restarted. */
   static Fault standbyKilled() {
     return new Simple(
         "standby-killed",

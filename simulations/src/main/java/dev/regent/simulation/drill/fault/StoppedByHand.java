@@ -4,7 +4,7 @@ import dev.regent.simulation.drill.Fault;
 import dev.regent.simulation.harness.control.ManualActions;
 import dev.regent.simulation.harness.control.Scene;
 
-/** Somebody stops the primary's server in good order, with pg_ctl. */
+/** An administrator stops the primary's server cleanly with pg_ctl. */
 record StoppedByHand() implements Fault {
   @Override
   public String name() {
@@ -18,7 +18,7 @@ record StoppedByHand() implements Fault {
 
   @Override
   public Ready prepare(Scene scene) {
-    // Its end is not waited for: it may meet a server that Regent has started since.
+    // Do not wait for pg_ctl, because it may encounter a server that Regent has since restarted.
     return new ManualActions(scene.cell(), scene.primary())::stop;
   }
 }

@@ -8,7 +8,7 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** A switchover when 300 MB of pages wait to be written, which an orderly stop must do. */
+/** A switchover with 300 MB of dirty pages, which a clean shutdown must write. */
 record SwitchoverDirty() implements Fault {
   private static final int ROWS = 300 * 1024;
   private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(1);
@@ -23,7 +23,7 @@ record SwitchoverDirty() implements Fault {
     return Effect.MOVES;
   }
 
-  // A row of 1 KB, not compressed: the pages are as many as the rows are big.
+  // The rows are 1 KB each and are not compressed, so they fill pages of about the same total size.
   @Override
   public Ready prepare(Scene scene) throws SQLException {
     try (Sql sql = scene.client(scene.primary())) {
@@ -43,7 +43,8 @@ record SwitchoverDirty() implements Fault {
   }
 
   /**
-   * A target that lags is refused, rightly; the pages that the primary has to write are the point.
+   * Waits for the standby. Regent rightly refuses a lagging target, and this fault is about the
+   * primary's dirty pages.
    */
   private static void awaitCaughtUp(Scene scene) throws SQLException {
     try (Sql sql = scene.superuser(scene.primary())) {

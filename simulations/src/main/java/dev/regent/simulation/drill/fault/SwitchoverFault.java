@@ -6,9 +6,9 @@ import dev.regent.simulation.harness.control.Scene;
 import dev.regent.simulation.harness.os.DrillFailed;
 
 /**
- * The standby is asked to become primary while all are well.
+ * A switchover to the standby in a healthy cluster.
  *
- * @param variant there, or back again
+ * @param variant "there" or "back"
  */
 record SwitchoverFault(String variant) implements Fault {
   @Override

@@ -5,8 +5,8 @@ import dev.regent.simulation.harness.control.Scene;
 import dev.regent.simulation.harness.control.Signals;
 
 /**
- * A switchover to a standby whose server is stopped. It is to be refused, or given up without harm:
- * such a standby would hold up the primary's orderly stop.
+ * A switchover to a standby whose server is frozen. It must be refused or aborted without harm,
+ * because such a standby would block the primary's clean shutdown.
  */
 record SwitchoverFrozenStandby() implements Fault {
   @Override

@@ -11,12 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The archive of loaded and linked classes (JEP 483, JEP 514) that all daemons of the demo start
- * from; it halves their start.
+ * The class-data archive (JEP 483, JEP 514) that all daemons of the demo start from. It halves
+ * their startup time.
  *
- * <p>It is written once for each build, by one daemon that ends in order, aside, and then renamed:
- * daemons that write it whenever they end would write at the same time, or be killed in the middle,
- * and a JVM with a broken archive uses none at all, not even that of the JDK.
+ * <p>It is created once for each build: one daemon writes a draft when it shuts down cleanly, and
+ * the draft is then renamed. If every daemon wrote the archive on exit, they could write at the
+ * same time or be killed halfway. A JVM with a damaged archive uses none at all, not even the
+ * JDK's.
  */
 record ClassArchive(Path file) {
   static final String LAUNCHER = "-XX:SharedArchiveFile=";
@@ -24,7 +25,7 @@ record ClassArchive(Path file) {
   private static final String USE = "-XX:AOTCache=";
   private static final String RECORD = "-XX:AOTCacheOutput=";
 
-  /** Beside this JVM's own; none when this one has none. */
+  /** Returns the archive next to this JVM's own, or empty if this JVM has none. */
   static Optional<ClassArchive> beside(List<String> ownFlags) {
     return ownFlags.stream()
         .filter(flag -> flag.startsWith(LAUNCHER))
@@ -37,7 +38,7 @@ record ClassArchive(Path file) {
     return flag.startsWith(LAUNCHER) || flag.equals(CREATE);
   }
 
-  /** Whether it is there, and made after the last build. */
+  /** Returns whether the archive exists and is no older than the last build. */
   boolean isFresh() {
     try {
       FileTime written = Files.getLastModifiedTime(file);
@@ -61,12 +62,12 @@ record ClassArchive(Path file) {
     return USE + file;
   }
 
-  /** Writes a draft when the process ends in order. */
+  /** Returns the JVM flag that writes a draft of the archive on a clean shutdown. */
   String record() {
     return RECORD + draft();
   }
 
-  /** The draft becomes the archive, when there is a whole one. */
+  /** Renames the draft to the archive, if a draft exists. */
   void keepDraft() throws IOException {
     if (Files.exists(draft())) {
       Files.move(

@@ -12,8 +12,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Lets clients of another network in, as whoever sets up a server does: by a line in pg_hba.conf of
- * the data directory, which comes into force by itself. It is waited for.
+ * Admits clients from another network as an administrator would, with a line in the data
+ * directory's pg_hba.conf. The line takes effect without a manual reload, and this class waits
+ * until it has.
  */
 final class ClientHbaRule {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -21,13 +22,13 @@ final class ClientHbaRule {
   private ClientHbaRule() {}
 
   /**
-   * Returns when every server lets them in.
+   * Adds the rule, and returns when every server accepts a login.
    *
-   * @param somebody whom the servers know already
+   * @param somebody a login that already exists on the servers
    */
   static void admit(ClusterPlan plan, String network, Login somebody) throws IOException {
     String line = "host all all %s scram-sha-256%n".formatted(network);
-    // Who is added later copies the rules together with the data.
+    // A node that is added later copies the rules together with the data.
     for (Server server : plan.firstServers()) {
       NodeFiles files = plan.node(server.node()).files();
       Path rules = files.data().resolve("pg_hba.conf");

@@ -16,21 +16,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Where a cell is on disk: the same for every cell of one directory, so that what one left running
- * is found by the next.
+ * The location of a cluster's files. All clusters in one directory use the same layout, so that a
+ * new cluster finds the processes that an earlier one left running.
  *
- * @param nodes their names
+ * @param nodes the names of the nodes
  */
 public record ClusterDirectory(Path root, List<String> nodes) {
 
-  /** Less than configuration allows, which is less than a socket's name may have. */
+  /** This is below the configuration's limit, which is below the limit of a socket's path. */
   private static final int LONGEST_RUN_DIRECTORY = 78;
 
   public ClusterDirectory {
     nodes = List.copyOf(nodes);
   }
 
-  /** The wanted directory, or another one where PostgreSQL's user can go. */
+  /** Uses the requested directory, or another one if PostgreSQL's user cannot access it. */
   public static ClusterDirectory of(
       Path wanted, List<String> nodes, PostgresBinaries programs, Consumer<String> say) {
     return new ClusterDirectory(
@@ -42,9 +42,10 @@ public record ClusterDirectory(Path root, List<String> nodes) {
     return new NodeFiles(new NodeId(node), directory, runDirectory(directory));
   }
 
-  /** Ends every process of every node; gives whether there was one. */
+  /** Stops every process of every node, and returns whether any was running. */
   public boolean endProcesses() {
-    // All at once: a primary that stops in order waits for its standby to take the last of it.
+    // The nodes stop in parallel, because a primary that shuts down cleanly waits for its standby
+    // to receive the last WAL.
     AtomicBoolean found = new AtomicBoolean();
     List<Thread> ending = new ArrayList<>();
     for (String node : nodes) {
@@ -73,7 +74,7 @@ public record ClusterDirectory(Path root, List<String> nodes) {
         .substring(0, 13);
   }
 
-  /** PostgreSQL runs as another user, who must be able to enter every directory above its own. */
+  /** PostgreSQL runs as another user, who must be able to traverse every parent directory. */
   private static Path reachable(Path root, PostgresBinaries programs, Consumer<String> say) {
     if (!PostgresBinaries.isRoot() || isOpenToOthers(root)) {
       return root;

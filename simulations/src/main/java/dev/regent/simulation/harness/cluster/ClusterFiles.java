@@ -18,12 +18,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a cell's files: one configuration a node, the shared part once, and passwords. */
+/** Writes a cluster's files: each node's configuration, the shared file and the passwords. */
 public final class ClusterFiles {
-  /** A directory without it is nobody's demo and is never deleted. */
+  /** Marks a demo's directory. A directory with other content and no marker is never deleted. */
   private static final String MARKER = ".regent-demo";
 
-  /** PostgreSQL's user must get through, whatever the umask is. */
+  /** PostgreSQL's user must be able to traverse the directories, whatever the umask is. */
   private static final String OPEN = "rwxr-xr-x";
 
   private static final String OWN = "rwx------";
@@ -46,9 +46,9 @@ public final class ClusterFiles {
   }
 
   /**
-   * Deletes everything of a cell, if the directory is one's.
+   * Deletes all files of a cluster.
    *
-   * @throws CannotStart when something else is in it
+   * @throws CannotStart if the directory contains something other than a demo
    */
   public static void clear(ClusterDirectory place) throws IOException {
     if (Files.notExists(place.root())) {
@@ -67,24 +67,24 @@ public final class ClusterFiles {
     }
   }
 
-  /** Makes the directory of a cell, which {@link #clear(Place)} may delete. */
+  /** Creates a cluster's directory and marks it, so that {@code clear} may delete it. */
   public static void claim(ClusterDirectory place) throws IOException {
     makeDirectory(place.root(), OPEN);
     Files.writeString(place.root().resolve(MARKER), "regent demo\n");
   }
 
-  /** Whether there is one already. */
+  /** Returns whether the directory has the marker, or contains nothing but a list of URLs. */
   private static boolean isDemo(Path root) throws IOException {
     if (Files.exists(root.resolve(MARKER))) {
       return true;
     }
     try (var entries = Files.list(root)) {
-      // Another demo's addresses are written here too, wherever that demo is.
+      // A demo in another directory also writes its URLs here.
       return entries.allMatch(entry -> entry.getFileName().toString().equals("urls"));
     }
   }
 
-  /** Writes everything; passwords and data that are there stay. */
+  /** Writes all files, and keeps existing passwords and data. */
   public void write() throws IOException {
     claim(plan.place());
     makeDirectory(plan.secrets(), OWN);
@@ -126,7 +126,7 @@ public final class ClusterFiles {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString(permissions));
   }
 
-  /** The addresses of all nodes, where the other commands look for them. */
+  /** Writes the URLs of all nodes to the file in which other commands look for them. */
   public static void writeUrls(Path file, ClusterPlan plan) throws IOException {
     Files.createDirectories(Optional.ofNullable(file.getParent()).orElse(Path.of(".")));
     Files.write(file, plan.urls().stream().map(Object::toString).toList());
@@ -154,7 +154,7 @@ public final class ClusterFiles {
     return password(role);
   }
 
-  /** Nobody else can read it at any time. */
+  /** Writes a file that only its owner can read, from the moment of its creation. */
   private static void write(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
     Files.createFile(
@@ -162,12 +162,12 @@ public final class ClusterFiles {
     Files.write(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A spare node's names itself, too. */
+  /** A spare node has its own cluster file, which also lists that node. */
   private String cellFile(NodePlan node) {
     return plan.spares().contains(node.id()) ? node.id() + "-" + CELL : CELL;
   }
 
-  /** A new standby is no voter before it was given a vote; a witness is nothing else. */
+  /** Returns the shared file. A spare standby is no voter yet, but a witness always is. */
   private String cell(List<NodePlan> nodes) throws IOException {
     String voters =
         nodes.stream()
@@ -237,7 +237,7 @@ public final class ClusterFiles {
             vip.readers().isEmpty() ? "" : ", readers = " + quoted(vip.readers()));
   }
 
-  /** One alone is no list: a cell of an earlier release reads it, too. */
+  /** Writes a single value without a list, so that earlier releases can read it. */
   private static String quoted(List<String> texts) {
     String all = "\"" + String.join("\", \"", texts) + "\"";
     return texts.size() == 1 ? all : "[" + all + "]";
@@ -307,7 +307,7 @@ public final class ClusterFiles {
     return "\"" + path.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
   }
 
-  /** Deletes a file or a directory with all that is in it; nothing when there is none. */
+  /** Deletes a file, or a directory with its contents. Does nothing if it does not exist. */
   public static void deleteTree(Path root) throws IOException {
     if (Files.notExists(root)) {
       return;

@@ -15,15 +15,15 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A whole cell on paper: nothing is started or written by it.
+ * The description of a whole cluster. It starts no process and writes no file.
  *
- * @param place everything of the cell is there, except sockets when its name is long
- * @param nodes data nodes and witnesses, the spare ones too
- * @param settings of PostgreSQL, beside Regent's
- * @param clients the network that clients come from; empty: this machine
- * @param pgbouncers that clients come by and that a switchover tells to wait, as HOST:PORT
- * @param secured whether the nodes speak TLS, and only to each other
- * @param spares those of the nodes that the cell is formed without: they can be added
+ * @param place the directory of all the cluster's files, except the sockets if its path is long
+ * @param nodes the data nodes and witnesses, including the spare ones
+ * @param settings PostgreSQL settings in addition to those that Regent sets
+ * @param clients the network that clients connect from, or empty for this machine
+ * @param pgbouncers the PgBouncer instances that a switchover pauses, as HOST:PORT
+ * @param secured whether the nodes use TLS and accept only each other
+ * @param spares the nodes that are not initial members, and can be added later
  */
 public record ClusterPlan(
     ClusterDirectory place,
@@ -36,17 +36,18 @@ public record ClusterPlan(
     List<String> pgbouncers,
     boolean secured,
     List<NodeId> spares) {
-  /** Where a secured cell takes commands: the usual port, since each node has its own address. */
+  /** The port for commands in a secured cluster. Each node has its own address, so all use it. */
   private static final int HTTPS = 7481;
 
   public static final String DATABASE = "demo";
   static final String CLIENT = "app";
 
   /**
-   * What the cell promises, in the words of its configuration.
+   * The settings that determine the cluster's guarantees.
    *
-   * @param confirmations standbys that confirm a commit
-   * @param priorities of the data nodes, in their order; the usual one where there is none
+   * @param confirmations the number of synchronous standbys
+   * @param priorities the priorities of the data nodes, in order; a node without one has the
+   *     default
    */
   public record Terms(
       Profile profile, ProtectionMode mode, int confirmations, List<Integer> priorities) {
@@ -54,18 +55,18 @@ public record ClusterPlan(
       priorities = List.copyOf(priorities);
     }
 
-    /** The default mode, one standby that confirms. */
+    /** Returns the default replication mode with one synchronous standby. */
     public static Terms usual(Profile profile) {
       return new Terms(profile, ProtectionMode.AVAILABILITY, 1, List.of());
     }
   }
 
   /**
-   * The addresses that follow roles, with their prefix lengths.
+   * The virtual IP addresses, with their prefix lengths.
    *
-   * @param addresses of the primary
-   * @param device the same on all data nodes
-   * @param readers of a standby
+   * @param addresses the primary's addresses
+   * @param device the network interface, which is the same on all data nodes
+   * @param readers the addresses of a standby, for read-only clients
    */
   public record Vip(List<String> addresses, String device, List<String> readers) {
     public Vip {
@@ -73,12 +74,12 @@ public record ClusterPlan(
       readers = List.copyOf(readers);
     }
 
-    /** One address, of the primary. */
+    /** Returns a single address for the primary. */
     public static Vip of(String address, String device) {
       return new Vip(List.of(address), device, List.of());
     }
 
-    /** The first one, without its prefix length. */
+    /** Returns the primary's first address, without its prefix length. */
     public String host() {
       return addresses.getFirst().replaceAll("/.*", "");
     }
@@ -98,7 +99,7 @@ public record ClusterPlan(
     return nodes.stream().filter(node -> !node.witness()).toList();
   }
 
-  /** The nodes that form the cell. */
+  /** Returns the initial members of the cluster. */
   List<NodePlan> founders() {
     return nodes.stream().filter(node -> !spares.contains(node.id())).toList();
   }
@@ -111,12 +112,12 @@ public record ClusterPlan(
     return nodes.stream().map(this::api).toList();
   }
 
-  /** Where that node takes commands. */
+  /** Returns the URL at which the node accepts commands. */
   public URI api(NodePlan node) {
     return secured ? URI.create("https://%s:%d".formatted(node.address(), HTTPS)) : node.http();
   }
 
-  /** The same cell, secured. */
+  /** Returns the same plan for a secured cluster. */
   public ClusterPlan withKeys() {
     return new ClusterPlan(
         place, programs, terms, vip, nodes, settings, clients, pgbouncers, true, spares);
@@ -133,7 +134,7 @@ public record ClusterPlan(
         .toList();
   }
 
-  /** Those that the cell is formed with. */
+  /** Returns the servers of the initial members. */
   List<Server> firstServers() {
     return servers().stream().filter(server -> !spares.contains(server.node())).toList();
   }
@@ -142,17 +143,17 @@ public record ClusterPlan(
     return new Endpoint(node.address(), node.ports().postgres());
   }
 
-  /** Passwords of Regent's roles, the same for all data nodes. */
+  /** Returns the directory with the passwords of Regent's roles, which all data nodes share. */
   public Path secrets() {
     return root().resolve("secrets");
   }
 
-  /** The client's password, as libpq wants it. */
+  /** Returns the libpq password file with the client's password. */
   public Path pgpass() {
     return root().resolve("pgpass");
   }
 
-  /** How a client connects: to whichever node is writable. */
+  /** Returns a connection string that reaches whichever node is writable. */
   public String connection() {
     String hosts = vip.map(Vip::host).orElse("");
     return "host=%s port=%s dbname=%s user=%s target_session_attrs=read-write connect_timeout=2"

@@ -12,15 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How a daemon is started: this JVM's own java and flags, in a session of its own.
+ * Starts a daemon in a new session, with this JVM's java binary and flags.
  *
- * @param classPath the build that it runs
- * @param archive what it does with the archive of classes
+ * @param classPath the build that the daemon runs
+ * @param archive the JVM flag that uses or creates the class-data archive
  */
 public record DaemonCommand(String classPath, Optional<String> archive) implements DaemonStart {
   /**
-   * A daemon's own, whatever this process may have: what the launcher gives a node. Without them
-   * most of a daemon's first minute goes into compiling code that it never needs to be fast.
+   * The flags that the launcher gives a node. A daemon always gets them, whatever flags this
+   * process has. Without them, it spends most of its first minute compiling code that need not be
+   * fast.
    */
   private static final List<String> SMALL =
       List.of(
@@ -55,7 +56,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
   /** The property that names an archive of the classes in {@link #ownJars}. */
   public static final String ARCHIVE = "regent.daemon.archive";
 
-  /** Of the build that this JVM runs; jars first, as an archive of classes knows no directories. */
+  /** Runs this JVM's build. Jars come first, as a class-data archive cannot cover directories. */
   public static DaemonCommand own(Optional<String> archive) {
     return new DaemonCommand(
         Stream.concat(ownClassPath(true), ownClassPath(false))
@@ -78,9 +79,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
   }
 
-  /**
-   * Its own session: Ctrl-C at the terminal reaches this process alone, which ends them in order.
-   */
+  /** Uses a new session, so that Ctrl-C reaches only this process, which then stops the nodes. */
   @Override
   public Process start(NodePlan node) throws IOException {
     Path configuration = node.files().configuration();
@@ -92,17 +91,17 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
     return of(Optional.empty(), List.of(), List.of(MAIN));
   }
 
-  /** Main class and arguments of a daemon. */
+  /** Returns the main class and the arguments of a daemon. */
   public static List<String> daemon(Path configuration) {
     return List.of(MAIN, "node", "--config", configuration.toString());
   }
 
   /**
-   * The whole command.
+   * Returns the complete command.
    *
-   * @param network the namespace that it runs in; empty: this machine's own
-   * @param more flags, which override a daemon's own
-   * @param main class and its arguments
+   * @param network the network namespace to run in, or empty for this machine's own
+   * @param more additional flags, which override a daemon's usual ones
+   * @param main the main class and its arguments
    */
   public List<String> of(Optional<String> network, List<String> more, List<String> main) {
     List<String> command = new ArrayList<>();

@@ -4,9 +4,9 @@ import java.io.File;
 import java.io.IOException;
 import java.util.List;
 
-/** How a node's daemon is started, and started again. */
+/** A way to start or restart a node's daemon. */
 public interface DaemonStart {
-  /** Starts it; what it prints goes to the node's log. */
+  /** Starts the daemon, with its output in the node's log. */
   Process start(NodePlan node) throws IOException;
 
   /** Runs a command with its output in the node's log. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Starts a node's daemon, and again when it dies, as systemd does with {@code Restart=always}. */
+/** Starts a node's daemon and restarts it when it exits, like systemd's {@code Restart=always}. */
 final class DaemonSupervisor {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -42,12 +42,12 @@ final class DaemonSupervisor {
     wanted = false;
   }
 
-  /** The daemon that runs. */
+  /** Returns the PID of the daemon, if it is running. */
   synchronized Optional<Long> pid() {
     return daemon.filter(Process::isAlive).map(Process::pid);
   }
 
-  /** Ends the daemon in order, or in the end without. Guard and PostgreSQL are not touched. */
+  /** Stops the daemon, and kills it after the limit. Sends no signal to the guard or PostgreSQL. */
   void close(Duration limit) {
     Optional<Process> last;
     synchronized (this) {
@@ -60,7 +60,7 @@ final class DaemonSupervisor {
   }
 
   private static void stop(Process process, Duration limit) {
-    // A stopped process hears nothing but SIGKILL before it goes on.
+    // A process that SIGSTOP has stopped does not handle SIGTERM until it continues.
     Signals.thaw(process.pid());
     Libc.kill(process.pid(), Signals.TERMINATE);
     try {

@@ -23,7 +23,7 @@ import java.util.stream.StreamSupport;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Regent's HTTP API as the demo uses it (docs/http-api.md). Asks each node, never waits long. */
+/** The demo's client of the HTTP API (docs/http-api.md). It asks each node with short timeouts. */
 public final class HttpNodes {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int CONNECT_MILLIS = 300;
@@ -54,7 +54,7 @@ public final class HttpNodes {
     SSLSocketFactory socketsTo(URI node) throws IOException;
   }
 
-  /** Whether a node answers at all: then its daemon is ready. */
+  /** Returns whether the node answers at all, which means that its daemon is ready. */
   public boolean isAnswering(URI node) {
     return get(node, "/api/v1/databases").isPresent();
   }
@@ -120,7 +120,7 @@ public final class HttpNodes {
     return value.isTextual() ? Optional.of(new NodeId(value.asText())) : Optional.empty();
   }
 
-  /** Any node takes a command; the next one is asked only when one is not there at all. */
+  /** Requests a switchover. Any node accepts it, so the next is tried only if one is silent. */
   public CommandAnswer switchover(NodeId target) {
     CommandAnswer last = new CommandAnswer(0, "no node answered");
     for (URI node : nodes) {
@@ -134,7 +134,7 @@ public final class HttpNodes {
     return last;
   }
 
-  /** Gives a command to one node; status 0 when it did not answer. */
+  /** Sends a command to one node. The status is 0 if the node did not answer. */
   public CommandAnswer ask(URI node, String command, Map<String, Object> fields) {
     ObjectNode body = MAPPER.valueToTree(fields);
     body.putIfAbsent("by", body.textNode("drill"));
@@ -221,7 +221,7 @@ public final class HttpNodes {
     HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
     if (connection instanceof HttpsURLConnection secured) {
       secured.setSSLSocketFactory(tls.socketsTo(uri));
-      // A node is known by its key.
+      // A node is identified by its key, not by its host name.
       secured.setHostnameVerifier((host, session) -> true);
     }
     connection.setConnectTimeout(CONNECT_MILLIS);

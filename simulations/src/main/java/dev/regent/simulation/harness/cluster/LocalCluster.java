@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Running nodes. Closing it ends all their processes, however they are. */
+/** A cluster that runs on this machine. Closing it stops all its processes, in any state. */
 public final class LocalCluster implements ManagedCluster, AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(3);
 
@@ -35,7 +35,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
 
   private static final Duration REHEARSAL_LIMIT = Duration.ofSeconds(30);
 
-  /** A daemon that ends writes the archive first. */
+  /** The recording daemon needs this time to write the class-data archive before it exits. */
   private static final Duration RECORD_LIMIT = Duration.ofSeconds(90);
 
   private final ClusterPlan plan;
@@ -58,7 +58,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   /**
    * Writes the files and starts all nodes.
    *
-   * @param keep whether the database of an earlier demo is used again
+   * @param keep whether to reuse the data of an earlier demo
    */
   public void start(boolean keep) throws IOException {
     Optional<ClassArchive> archive = ClassArchive.beside(DaemonCommand.ownFlags());
@@ -69,19 +69,19 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
     startNodes(node -> DaemonCommand.own(archive.map(ClassArchive::use)));
   }
 
-  /** Writes the files and starts all nodes, each of them by that command. */
+  /** Writes the files and starts all nodes with the given command. */
   public void start(boolean keep, DaemonStart command) throws IOException {
     writeFiles(keep);
     startNodes(node -> command);
   }
 
-  /** Writes the files anew and starts one node of them, beside those that run. */
+  /** Rewrites the files and starts one more node while the others keep running. */
   public void startBeside(NodeId id, DaemonStart command) throws IOException {
     files.write();
     start(plan.node(id), command);
   }
 
-  /** Ends the node's daemon in order, and has it started by that command from now on. */
+  /** Stops the node's daemon cleanly, and starts it with the given command from now on. */
   public void restart(NodeId id, DaemonStart command) {
     Optional.ofNullable(supervisors.get(id)).orElseThrow().close(STOP_LIMIT);
     start(plan.node(id), command);
@@ -94,7 +94,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
     files.write();
   }
 
-  /** A whole start of the cell, so that the archive has what a data node needs. */
+  /** Runs a whole cluster once, so that the archive has the classes that a data node needs. */
   private void record(ClassArchive archive, boolean keep) throws IOException {
     say.accept("creating a class-data archive for faster starts (once for each build)");
     NodeId recorder = plan.dataNodes().getFirst().id();
@@ -111,9 +111,9 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * A primary that goes and one that comes, by switchover and by failover, and the lead of that
-   * failover without the witness: a daemon needs those classes for the first time when there is no
-   * time to load them.
+   * Performs a switchover, and then a failover without the witness, so that the recording node is
+   * demoted, is promoted and leads a failover. Otherwise a daemon would first load those classes
+   * when it has no time to spare.
    */
   private void rehearse() {
     NodeId other = plan.firstServers().getLast().node();
@@ -150,16 +150,16 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * Starts the nodes that can be added, and returns when they answer.
+   * Starts the spare nodes, and returns when they answer.
    *
-   * @throws dev.regent.simulation.harness.os.DrillFailed when that takes too long
+   * @throws dev.regent.simulation.harness.os.DrillFailed if that takes too long
    */
   public void startSpares() {
     startSpares(
         DaemonCommand.own(ClassArchive.beside(DaemonCommand.ownFlags()).map(ClassArchive::use)));
   }
 
-  /** The same by that command. */
+  /** Starts the spare nodes with the given command, and returns when they answer. */
   public void startSpares(DaemonStart command) {
     plan.spares().forEach(spare -> start(plan.node(spare), command));
     plan.spares()
@@ -177,9 +177,9 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * Returns when there are two copies and the client's database exists.
+   * Returns when the cluster is redundant and the client's database exists.
    *
-   * @throws CannotStart when it takes too long
+   * @throws CannotStart if that takes too long
    */
   public void awaitReady() {
     if (!Await.holds(READY_LIMIT, () -> status().filter(ClusterStatus::redundant).isPresent())) {
@@ -204,7 +204,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
     }
   }
 
-  /** In the database that every server has. */
+  /** Returns a superuser's login to the {@code postgres} database, which every server has. */
   private Login maintenance() {
     return new Login("regent", files.password("regent"), "postgres");
   }
@@ -322,10 +322,10 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
     return plan.root();
   }
 
-  /** Ends everything; may be called at any time and again. */
+  /** Stops all processes. It may be called at any time, and more than once. */
   @Override
   public void close() {
-    // Nobody is left to hand over to.
+    // All nodes stop, so there is no point in waiting for a switchover.
     close(Duration.ZERO);
   }
 

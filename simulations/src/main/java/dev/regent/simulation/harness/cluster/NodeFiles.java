@@ -4,9 +4,9 @@ import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 
 /**
- * Where a node's files are.
+ * The location of a node's files.
  *
- * @param run short: names of sockets have a limit
+ * @param run the run directory, which must be short because a socket's path has a length limit
  */
 public record NodeFiles(NodeId id, Path directory, Path run) {
 
@@ -26,22 +26,22 @@ public record NodeFiles(NodeId id, Path directory, Path run) {
     return directory.resolve("log");
   }
 
-  /** What the daemon prints. */
+  /** Returns the file that receives the daemon's output. */
   public Path daemonLog() {
     return log().resolve("daemon.log");
   }
 
-  /** The running daemon, for a later demo that finds it left over. */
+  /** Returns the daemon's PID file, by which a later demo finds a leftover daemon. */
   public Path daemonPid() {
     return directory.resolve("daemon.pid");
   }
 
-  /** Where PostgreSQL reads what Regent made of the settings. */
+  /** Returns the directory from which PostgreSQL reads the settings that Regent generates. */
   Path serverRun() {
     return run.resolve(ClusterPlan.DATABASE).resolve("postgres");
   }
 
-  /** Written by the guard: its process and start time. */
+  /** Returns the file in which the guard records its PID and start time. */
   Path guardLock() {
     return data().resolveSibling("data.guard.lock");
   }

@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLSocketFactory;
 
-/** The keys of a secured cell's nodes: whoever started the cell can read them all. */
+/** The keys of a secured cluster's nodes. The user who started the cluster can read them all. */
 record NodeKeys(ClusterPlan plan) {
   private static Path file(NodePlan node) {
     return node.files().state().resolve(MemberKey.FILE);
   }
 
-  /** Makes those that are not there. */
+  /** Creates the certificate authority and the keys that do not exist yet. */
   void make() throws IOException {
     if (!Files.exists(plan.secrets().resolve(Authority.FILE))) {
       Authority.make(plan.secrets()).write(plan.secrets());
@@ -32,7 +32,7 @@ record NodeKeys(ClusterPlan plan) {
     }
   }
 
-  /** For the shared file. */
+  /** Returns the security settings for the shared configuration file. */
   String text() throws IOException {
     return digests().entrySet().stream()
         .map(entry -> "    %s = \"%s\"%n".formatted(entry.getKey(), entry.getValue().hex()))
@@ -49,7 +49,7 @@ record NodeKeys(ClusterPlan plan) {
     return digests;
   }
 
-  /** To ask that node, as root on the first data node would. */
+  /** Returns sockets to the given node that authenticate with the first data node's key. */
   SSLSocketFactory way(URI node) throws IOException {
     NodePlan first = plan.dataNodes().getFirst();
     ClusterSecurity security = new ClusterSecurity(digests(), new TreeMap<>());

@@ -5,10 +5,10 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * One node of a cell on this machine.
+ * One node of a cluster on this machine.
  *
- * @param ports PostgreSQL's is unused on the witness
- * @param network the network namespace that its processes run in; empty: this machine's own
+ * @param ports the node's ports; a witness does not use the PostgreSQL port
+ * @param network the network namespace of its processes, or empty for this machine's own
  */
 public record NodePlan(
     NodeId id,
@@ -19,8 +19,8 @@ public record NodePlan(
     Optional<String> network) {
 
   /**
-   * On the node's own address; PostgreSQL's on 127.0.0.1 too, so each node of one network has
-   * another one.
+   * The ports on the node's own address. PostgreSQL also listens on 127.0.0.1, so nodes in the same
+   * network namespace need different PostgreSQL ports.
    */
   public record Ports(int http, int cluster, int postgres) {}
 

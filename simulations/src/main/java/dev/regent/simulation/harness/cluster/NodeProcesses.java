@@ -14,8 +14,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The processes of a node, found by what they leave on disk and by where they work: so those of a
- * demo that crashed are found too.
+ * Finds a node's processes by their PID files and working directories. This also finds the
+ * processes of a demo that crashed.
  */
 public final class NodeProcesses {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
@@ -23,7 +23,7 @@ public final class NodeProcesses {
 
   private NodeProcesses() {}
 
-  /** The living process that a file names by its id and start time. */
+  /** Returns the process whose PID and start time the file contains, if it is alive. */
   public static Optional<Long> named(Path file) {
     try {
       String[] fields = Files.readString(file).strip().split(" ", -1);
@@ -43,12 +43,12 @@ public final class NodeProcesses {
     return named(node.guardLock());
   }
 
-  /** Ends all of them; gives whether any was there. */
+  /** Stops all processes of a node. Returns whether a daemon, guard or server was running. */
   static boolean end(NodeFiles node) {
     Optional<Long> daemon = named(node.daemonPid());
     daemon.ifPresent(Signals::kill);
     Optional<Long> guard = guard(node);
-    // It would kill PostgreSQL the hard way when its lease ends, which needs recovery then.
+    // The guard would kill PostgreSQL when its lease expires, which would require crash recovery.
     guard.ifPresent(Signals::kill);
     for (PoolerPort kind : PoolerPort.values()) {
       Path pooler = node.serverRun().resolveSibling("pooler-" + kind.text());
@@ -64,7 +64,7 @@ public final class NodeProcesses {
         .map(ProcessStat::pid)
         .forEach(pid -> Libc.kill(pid, Signals.INTERRUPT));
     Await.holds(STOP_LIMIT, () -> Processes.in(node.data()).isEmpty());
-    // What is left, and programs that copy or rewind: they work beside the data directory.
+    // Kill what remains, including tools that copy or rewind. They run outside the data directory.
     Killer.killAll(node.data(), Killer.Manner.AT_ONCE, KILL_LIMIT);
     Killer.killAll(node.serverRun(), Killer.Manner.AT_ONCE, KILL_LIMIT);
     return !found.isEmpty();

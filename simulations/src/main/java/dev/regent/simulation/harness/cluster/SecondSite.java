@@ -9,15 +9,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Sets two cells up as two sites, in the steps of docs/second-site.md. */
+/** Sets up two clusters as two sites, following the steps in docs/second-site.md. */
 public final class SecondSite {
   private SecondSite() {}
 
   /**
-   * Tells the first of the second, and starts the second, which then copies it.
+   * Adds the second site to the first one's configuration and starts the second, which then copies
+   * the data.
    *
-   * @param first serves
-   * @param limit for each restart of a daemon
+   * @param first the running site that serves clients
+   * @param limit the time allowed for each restart of a daemon
    */
   public static void start(LocalCluster first, LocalCluster second, Duration limit)
       throws IOException {

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the cell says about itself.
+ * The status that the cluster reports.
  *
- * @param primary whom the ledger calls so
- * @param leader who decides; not the primary
- * @param dataNodes whom the ledger calls so; not those that could be added
- * @param voters whose promises count, witnesses too
- * @param missing what keeps it from being redundant, as sentences
- * @param unsettled voters that were started so lately that they may not vote a primary down yet
- *     (V3), and silent ones: until they do, a failover takes longer than it would
+ * @param primary the primary according to the ledger
+ * @param leader the consensus leader, which need not be the primary
+ * @param dataNodes the data nodes according to the ledger, without spare nodes
+ * @param voters the voters, including witnesses
+ * @param missing the reasons why the cluster is not redundant, as sentences
+ * @param unsettled the voters that are silent, or that started too recently to vote a primary down
+ *     (V3); while there are any, a failover takes longer than usual
  */
 public record ClusterStatus(
     Optional<NodeId> primary,

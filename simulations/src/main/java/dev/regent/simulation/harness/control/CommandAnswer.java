@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.control;
 
-/** What the cell answered to a command: a status of HTTP and a sentence. */
+/** The cluster's answer to a command: an HTTP status and a message. */
 public record CommandAnswer(int status, String text) {
   private static final int ACCEPTED = 202;
 

@@ -15,10 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What people do to a server past Regent, on the server's own host. What they start is not waited
- * for, unless said: it may meet what Regent does.
+ * Actions that an administrator takes on a server's own host, bypassing Regent. Unless stated
+ * otherwise, they do not wait for what they start, because it may collide with Regent's actions.
  *
- * <p>Every method throws DrillFailed when it cannot be done.
+ * <p>Every method throws DrillFailed if the action is impossible.
  */
 public record ManualActions(RunningCluster cell, Server server) {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
@@ -30,7 +30,7 @@ public record ManualActions(RunningCluster cell, Server server) {
           "SELECT pg_switch_wal()",
           "CHECKPOINT");
 
-  /** {@code pg_ctl start}: as its directory says. */
+  /** Runs {@code pg_ctl start}. The data directory determines the server's role. */
   public void start() {
     StringBuilder options = new StringBuilder();
     options.append("-c listen_addresses=%s".formatted(server.endpoint().host()));
@@ -40,37 +40,37 @@ public record ManualActions(RunningCluster cell, Server server) {
     control("start", "-o", options.toString());
   }
 
-  /** {@code pg_ctl stop -m fast}. */
+  /** Runs {@code pg_ctl stop -m fast}. */
   public void stop() {
     control("stop", "-m", "fast");
   }
 
-  /** {@code pg_ctl promote}. */
+  /** Runs {@code pg_ctl promote}. */
   public void promote() {
     control("promote", "-W");
   }
 
-  /** {@code pg_wal_replay_pause()}, or {@code pg_wal_replay_resume()}. */
+  /** Calls {@code pg_wal_replay_pause()} or {@code pg_wal_replay_resume()}. */
   public void holdReplay(boolean is) {
     ask(is ? "SELECT pg_wal_replay_pause()" : "SELECT pg_wal_replay_resume()");
   }
 
-  /** Clients cancel the commits that wait for a standby. */
+  /** Cancels the commits that wait for a synchronous standby. */
   public void cancelCommits() {
     ask(
         "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity"
             + " WHERE wait_event = 'SyncRep'");
   }
 
-  /** Nothing keeps the WAL any more that standbys lack, and a checkpoint removes it. */
+  /** Advances the replication slots, so that a checkpoint removes WAL that the standbys lack. */
   public void dropOldWal() {
     DROP_OLD_WAL.forEach(this::ask);
   }
 
   /**
-   * The server is killed, and a new database's directory stands where its own was.
+   * Kills the server and replaces its data directory with a newly initialized one.
    *
-   * @return where its own is now
+   * @return the new location of the original data directory
    */
   public Path takeForeignData() {
     Path data = server.dataDirectory();
@@ -115,7 +115,7 @@ public record ManualActions(RunningCluster cell, Server server) {
     return cell.scratch().resolve("by-hand-%s.log".formatted(server.node()));
   }
 
-  /** On the server's host; returns when it is done. */
+  /** Runs the action on the server's host, and returns when it has finished. */
   private void there(Runnable what) {
     NetworkNamespaces.call(
         cell.threadsOn(server.node()),

@@ -2,20 +2,20 @@ package dev.regent.simulation.harness.control;
 
 import java.util.Optional;
 
-/** The processes of one node, from outside. */
+/** Controls the processes of one node from outside. */
 public interface NodeControl {
-  /** The daemon's process; empty while none runs. */
+  /** Returns the daemon's PID, or empty if it is not running. */
   Optional<Long> daemon();
 
-  /** The guard's process; empty on a witness, and while none runs. */
+  /** Returns the guard's PID, or empty if it is not running or the node is a witness. */
   Optional<Long> guard();
 
-  /** Whether the daemon answers: then it takes part. */
+  /** Returns whether the daemon answers requests, which means that it takes part. */
   boolean isAnswering();
 
-  /** From now on nobody starts the daemon again. */
+  /** Prevents further restarts of the daemon. */
   void hold();
 
-  /** Starts the daemon, and again whenever it dies. */
+  /** Starts the daemon, and restarts it whenever it exits. */
   void release();
 }

@@ -6,9 +6,9 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Whether the cell is redundant, by its own word <em>and</em> by PostgreSQL's: each standby
- * receives on the primary's timeline, and has flushed and replayed past a position that the primary
- * had after the question was asked. A state of {@code streaming} alone proves nothing.
+ * Checks that the cluster is redundant according to both Regent <em>and</em> PostgreSQL. Each
+ * standby must receive on the primary's timeline, and must have flushed and replayed a position
+ * that the primary reached after the check began. The state {@code streaming} alone proves nothing.
  */
 public final class RedundancyCheck implements RedundancyWatch.Check {
   private final RunningCluster cell;

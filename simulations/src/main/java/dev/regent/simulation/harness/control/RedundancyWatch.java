@@ -7,9 +7,9 @@ import dev.regent.simulation.harness.os.ProbeClock;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Notes since when the cell has been redundant without a break. */
+/** Tracks since when the cluster has been redundant without interruption. */
 public final class RedundancyWatch implements AutoCloseable {
-  /** The time for which it must hold to count: a server may stream for a moment and break off. */
+  /** Redundancy must last this long to count, as a standby may stream briefly and disconnect. */
   private static final Duration STEADY = Duration.ofSeconds(1);
 
   private static final Duration PACE = Duration.ofMillis(200);
@@ -24,21 +24,21 @@ public final class RedundancyWatch implements AutoCloseable {
     this.check = check;
   }
 
-  /** How it is looked; asked by one thread at a time. */
+  /** A check of redundancy. Only one thread calls it at a time. */
   public interface Check {
-    /** Whether all is redundant now. */
+    /** Returns whether the cluster is redundant now. */
     boolean holds();
 
-    /** What was missing when it was last looked. */
+    /** Returns what was missing at the last check. */
     String missing();
   }
 
-  /** Begins to look. */
+  /** Starts watching the cluster. */
   public static RedundancyWatch start(RunningCluster cell) {
     return start(new RedundancyCheck(cell));
   }
 
-  /** Begins to look in that way. */
+  /** Starts watching with the given check. */
   public static RedundancyWatch start(Check check) {
     RedundancyWatch watch = new RedundancyWatch(check);
     watch.thread.setDaemon(true);
@@ -47,10 +47,10 @@ public final class RedundancyWatch implements AutoCloseable {
   }
 
   /**
-   * Returns when the cell is redundant and no voter still waits after its own start, which would
-   * make the next failover slower.
+   * Returns when the cluster is redundant and no voter is still in the waiting period after its
+   * start, which would slow down the next failover.
    *
-   * @throws DrillFailed when that takes too long
+   * @throws DrillFailed if that takes too long
    */
   public static void awaitCalm(RunningCluster cell, Duration limit) {
     try (RedundancyWatch watch = start(cell)) {
@@ -64,14 +64,14 @@ public final class RedundancyWatch implements AutoCloseable {
     }
   }
 
-  /** Since when; empty when it was not steadily so at any time before the limit. */
+  /** Waits for steady redundancy and returns when it began, or empty after the limit. */
   public Optional<MonotonicTime> await(Duration limit) {
     MonotonicTime asked = ProbeClock.now();
     Await.holds(limit, () -> isSteady(asked));
     return isSteady(asked) ? since : Optional.empty();
   }
 
-  /** What was missing at the last look. */
+  /** Returns what was missing at the last check. */
   public String missing() {
     return check.missing();
   }
@@ -87,7 +87,7 @@ public final class RedundancyWatch implements AutoCloseable {
         && since.filter(start -> looked.since(start).compareTo(STEADY) >= 0).isPresent();
   }
 
-  // What is found counts from the moment before it was looked, and until the next look.
+  // A result counts from the start of its check until the next check.
   private void work() {
     while (!ended) {
       MonotonicTime now = ProbeClock.now();

@@ -10,44 +10,44 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
-/** A cell on this machine, as somebody outside Regent can see and hurt it. */
+/** A cluster on this machine, which a test can observe and inject faults into from outside. */
 public interface RunningCluster {
-  /** All nodes, sorted. */
+  /** Returns all nodes, sorted. */
   List<NodeId> nodes();
 
-  /** Those of the data nodes, sorted. */
+  /** Returns the servers of the data nodes, sorted. */
   List<Server> servers();
 
   Timings timings();
 
   PostgresBinaries programs();
 
-  /** What whoever set the servers up wants of PostgreSQL, beside what Regent sets. */
+  /** Returns the administrator's PostgreSQL settings, in addition to those that Regent sets. */
   Map<String, String> settings();
 
-  /** An ordinary user, who owns the database that the writers fill. */
+  /** Returns an ordinary user, who owns the database that the writers fill. */
   Login client();
 
-  /** A superuser, for looking and for replication's functions. */
+  /** Returns a superuser, for monitoring queries and replication functions. */
   Login superuser();
 
   NodeControl control(NodeId node);
 
-  /** Makes threads whose sockets are on that node. */
+  /** Returns a factory of threads whose sockets are on the given node. */
   ThreadFactory threadsOn(NodeId node);
 
-  /** By the answer of the leader, or of any node that has a majority; empty with none. */
+  /** Returns the status from the leader or another node with a quorum, or empty without one. */
   Optional<ClusterStatus> status();
 
-  /** Asks for a switchover. */
+  /** Requests a switchover. */
   CommandAnswer switchover(NodeId target);
 
-  /** One node's account of what happened, a line for each transition, oldest first. */
+  /** Returns one node's history, with a line for each transition, oldest first. */
   List<String> history(NodeId node);
 
-  /** Where the daemons print; one that has not begun need not be there. */
+  /** Returns the daemons' log files. The log of a daemon that has not started may not exist. */
   List<Path> logs();
 
-  /** Where tools of the drills print to. */
+  /** Returns the directory for the output of the tools that drills run. */
   Path scratch();
 }

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The cell as it was when the drill began: who played which part.
+ * The roles of the nodes when a drill began.
  *
- * @param standbys every data node of the database but the primary's
+ * @param standbys the servers of all data nodes except the primary
  */
 public record Scene(RunningCluster cell, Server primary, List<Server> standbys) {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
@@ -21,9 +21,9 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
     standbys = List.copyOf(standbys);
   }
 
-  /** Finds the parts in a redundant cell. */
+  /** Determines the roles in a redundant cluster. */
   public static Scene of(RunningCluster cell) {
-    // The lead may just be changing hands: then nobody tells for a moment.
+    // The leader may be changing, and then no node reports a status for a moment.
     ClusterStatus status =
         Await.some(
             STATUS_LIMIT,
@@ -44,12 +44,11 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
     return found;
   }
 
-  /** The first of the standbys. */
   public Server standby() {
     return standbys.getFirst();
   }
 
-  /** The node without a server. */
+  /** Returns the node that has no PostgreSQL server. */
   public NodeId witness() {
     return cell.nodes().stream()
         .filter(node -> cell.servers().stream().noneMatch(server -> server.node().equals(node)))
@@ -57,18 +56,18 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
         .orElseThrow(() -> new DrillFailed("there is no witness"));
   }
 
-  /** Whom a load is for; its clients are on this process's host. */
+  /** Returns the target of a load whose clients run on this process's host. */
   public Load.Place loadPlace() {
     return new Load.Place(
         primary, standby(), cell.client(), cell.superuser(), cell.programs(), Thread::new);
   }
 
-  /** A superuser's session, patient. */
+  /** Opens a superuser's session with long timeouts. */
   public Sql superuser(Server server) {
     return Sql.at(server, cell.superuser(), Sql.Patience.LONG);
   }
 
-  /** A client's session, patient. */
+  /** Opens a client's session with long timeouts. */
   public Sql client(Server server) {
     return Sql.at(server, cell.client(), Sql.Patience.LONG);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Hurts processes by signals. */
+/** Injects faults by sending signals to processes. */
 public final class Signals {
   public static final int TERMINATE = 15;
   public static final int INTERRUPT = 2;
@@ -21,22 +21,22 @@ public final class Signals {
 
   private Signals() {}
 
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   public static void kill(long process) {
     Libc.kill(process, Libc.SIGKILL);
   }
 
-  /** SIGSTOP: it exists, and does nothing. */
+  /** Sends SIGSTOP, so that the process exists but does nothing. */
   public static void freeze(long process) {
     Libc.kill(process, Libc.SIGSTOP);
   }
 
-  /** SIGCONT. */
+  /** Sends SIGCONT. */
   public static void thaw(long process) {
     Libc.kill(process, Libc.SIGCONT);
   }
 
-  /** The postmaster; empty when none runs. */
+  /** Returns the postmaster's PID, or empty if it is not running. */
   public static Optional<Long> postmaster(Server server) {
     List<ProcessStat> found = Processes.in(server.dataDirectory());
     return Processes.roots(found).stream()
@@ -45,7 +45,7 @@ public final class Signals {
         .findFirst();
   }
 
-  /** Kills the postmaster alone, as a memory shortage does. */
+  /** Kills only the postmaster, as the OOM killer might. */
   public static void killPostmaster(Server server) {
     kill(
         postmaster(server)
@@ -54,24 +54,24 @@ public final class Signals {
 
   /** Freezes the postmaster and all its children. */
   public static void freezeAll(Server server) {
-    // Two rounds: a child that was born during the first is found in the second.
+    // The second round finds children that were forked during the first.
     for (int round = 0; round < 2; round++) {
       Processes.in(server.dataDirectory()).forEach(process -> freeze(process.pid()));
     }
   }
 
-  /** Lets everything in the data directory run again; nothing when it was killed meanwhile. */
+  /** Resumes the server's processes. Does nothing if they have been killed meanwhile. */
   public static void thawAll(Server server) {
     Processes.in(server.dataDirectory()).forEach(process -> thaw(process.pid()));
   }
 
-  /** Kills everything of a node at once, as a power failure does; nobody restarts the daemon. */
+  /** Kills all of a node's processes at once, like a power failure. The daemon is not restarted. */
   public static void killNode(RunningCluster cell, NodeId node) {
     NodeControl control = cell.control(node);
     control.hold();
     List<Long> processes =
         Stream.concat(control.daemon().stream(), control.guard().stream()).toList();
-    // None may act on the death of another: a power failure takes all of them at once.
+    // Freeze them first, so that no process can react to the death of another.
     processes.forEach(Signals::freeze);
     cell.servers().stream()
         .filter(server -> server.node().equals(node))

@@ -8,16 +8,16 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Clients that take every connection of a server, and keep them until they go. */
+/** Occupies every connection of a server until it is told to release them. */
 public final class ConnectionHog {
   private static final int SESSIONS_MAX = 400;
 
   private final List<Sql> sessions = new ArrayList<>();
 
   /**
-   * Returns when the server gives no more.
+   * Opens sessions until the server refuses one.
    *
-   * @throws DrillFailed when there is no end of them
+   * @throws DrillFailed if the server accepts too many
    */
   public void take(Server server, Login client) {
     while (sessions.size() < SESSIONS_MAX) {

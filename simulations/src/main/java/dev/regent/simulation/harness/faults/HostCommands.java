@@ -39,14 +39,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Does to real hosts what steps say, and puts it right again. One thread does; any may ask {@link
- * #isOff} and {@link #isFrozen}.
+ * Performs a scenario's steps on real hosts, and undoes them. One thread performs the steps; any
+ * thread may call {@link #isOff} and {@link #isFrozen}.
  */
 public final class HostCommands {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
-  /** Titles of PostgreSQL's processes; the cluster's name may stand before. */
+  /** Patterns of PostgreSQL's process titles, which may begin with the cluster name. */
   private static final String CLIENTS_BACKEND = "postgres: ([^ ]+: )?app .*";
 
   private static final String RECEIVER = "postgres: ([^ ]+: )?walreceiver.*";
@@ -64,9 +64,9 @@ public final class HostCommands {
   private Cuts cuts = Cuts.NONE;
 
   /**
-   * Of one cell.
+   * Creates the commands for one cluster.
    *
-   * @param tell hears what operators were answered
+   * @param tell receives the answers to operators' commands
    */
   public HostCommands(ManagedCluster cell, Network network, Consumer<String> tell) {
     this.cell = cell;
@@ -77,7 +77,7 @@ public final class HostCommands {
     people();
   }
 
-  /** Whether a host has power. */
+  /** Returns whether the host is powered off. */
   public boolean isOff(NodeId node) {
     return off.contains(node);
   }
@@ -87,9 +87,9 @@ public final class HostCommands {
   }
 
   /**
-   * Does it; returns when it is done, except that nobody waits for an answer to a command.
+   * Performs a step and waits for it, but does not wait for the answer to an operator's command.
    *
-   * @throws DrillFailed when that cannot be done, or there is no such process to hurt
+   * @throws DrillFailed if the step is impossible, or its target process does not exist
    */
   public void perform(LabStep action) {
     switch (action) {
@@ -103,7 +103,7 @@ public final class HostCommands {
     }
   }
 
-  /** Everything is on, awake and connected; a pause is the operators' business. */
+  /** Powers on, resumes and reconnects everything. An operator's pause stays in effect. */
   public void mend() {
     perform(new LabStep.Heal());
     for (NodeId node : cell.nodes()) {
@@ -124,7 +124,7 @@ public final class HostCommands {
     Objects.requireNonNull(operations.get(operation), operation.name()).accept(node);
   }
 
-  /** Whether there is a way to do it. */
+  /** Returns whether the operation is implemented. */
   public boolean can(HostOperation operation) {
     return operations.containsKey(operation);
   }
@@ -251,7 +251,7 @@ public final class HostCommands {
     return crowds.computeIfAbsent(node, _ -> new ConnectionHog());
   }
 
-  /** A server that is no standby any more holds nothing. */
+  /** Resumes replay. This may fail, for example if the server is no longer a standby. */
   private void goOn(NodeId node) {
     try {
       byHand(node).holdReplay(false);
@@ -264,7 +264,7 @@ public final class HostCommands {
     off.add(node);
     frozen.remove(node);
     cell.control(node).hold();
-    // Nobody acts on another's death, and the kernel tells no peer of it.
+    // No process may react to another's death, and the kernel must not notify any peer.
     network.freeze(node.name());
     network.setCarrier(node.name(), false);
     network.killAll(node.name());
@@ -334,7 +334,7 @@ public final class HostCommands {
     return process.orElseThrow(() -> new DrillFailed("no %s runs on %s".formatted(what, node)));
   }
 
-  /** The first of PostgreSQL's processes that says so of itself. */
+  /** Returns one of the node's PostgreSQL processes whose title matches the pattern. */
   private Optional<Long> working(NodeId node, String title) {
     List<ProcessStat> all =
         server(node).map(found -> Processes.in(found.dataDirectory())).orElse(List.of());

@@ -1,56 +1,56 @@
 package dev.regent.simulation.harness.faults;
 
-/** What is done to one host. */
+/** A fault or a repair that is applied to one host. */
 public enum HostOperation {
-  /** Everything on it is killed at one moment and its cable is dead; its memory of the VIP goes. */
+  /** Kills all processes at once, takes the link down and removes the VIP. */
   POWER_OFF,
   POWER_ON,
-  /** Everything on it stops, and not a packet leaves it. */
+  /** Stops all processes, and lets no packet leave the host. */
   FREEZE,
   WAKE,
-  /** It loses its carrier, and can see that. */
+  /** Takes the link down. The host can detect the loss of carrier. */
   PULL_CABLE,
   PLUG_CABLE,
-  /** And nobody starts it again. */
+  /** Kills the daemon, which is not restarted. */
   KILL_DAEMON,
   START_DAEMON,
   FREEZE_DAEMON,
   WAKE_DAEMON,
   KILL_GUARD,
   KILL_POSTMASTER,
-  /** A fast shutdown, as by hand. */
+  /** Performs a fast shutdown, as an administrator would. */
   STOP_POSTGRES,
   HANG_POSTGRES,
   WAKE_POSTGRES,
-  /** Only the postmaster: open sessions go on. */
+  /** Freezes only the postmaster, so that open sessions continue. */
   HANG_POSTMASTER,
   WAKE_POSTMASTER,
-  /** One session's process is killed, and PostgreSQL restarts all others. */
+  /** Kills one backend, after which PostgreSQL restarts all the other processes. */
   KILL_BACKEND,
   KILL_RECEIVER,
-  /** The machine goes off, and its daemon's journal is gone. */
+  /** Powers the host off and deletes its daemon's journal. */
   LOSE_JOURNAL,
-  /** PostgreSQL is killed and its directory is emptied. */
+  /** Kills PostgreSQL and empties its data directory. */
   LOSE_DATA,
-  /** SIGTERM, and nobody starts it again. */
+  /** Sends SIGTERM to the daemon, which is not restarted. */
   STOP_DAEMON,
   START_POSTGRES,
   PROMOTE,
   HOLD_REPLAY,
   GO_ON_WITH_REPLAY,
-  /** A client loads 100 MB after 100 MB there. */
+  /** Starts a client that repeatedly loads 100 MB. */
   LOAD,
   END_LOAD,
   TAKE_CONNECTIONS,
   FREE_CONNECTIONS,
   CANCEL_COMMITS,
   DROP_OLD_WAL,
-  /** The node's one disk, which must be a small one. */
+  /** Fills the node's only disk, which must be a small one. */
   FILL_DISK,
-  /** The node's one disk, which must be one in a file: whoever writes to it waits. */
+  /** Blocks all writes to the node's only disk, which must be backed by a file. */
   STALL_DISK,
   MEND_DISK,
   FOREIGN_DATA,
-  /** The daemon is stopped, the data directory emptied, and the daemon started. */
+  /** Stops the daemon, empties the data directory and starts the daemon again. */
   REJOIN
 }

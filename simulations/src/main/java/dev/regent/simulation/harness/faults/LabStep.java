@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a step of a scenario is on real hosts. */
+/** A scenario's step, translated for real hosts. */
 public sealed interface LabStep {
 
-  /** A change of what the network loses. */
+  /** A change to which packets the network drops. */
   sealed interface OnNetwork extends LabStep {
     Cuts change(Cuts before);
   }
 
-  /** From now on this is dropped. */
+  /** Drops this traffic from now on. */
   record Cut(List<Direction> ways, Traffic traffic) implements OnNetwork {
     public Cut {
       ways = List.copyOf(ways);
@@ -29,7 +29,7 @@ public sealed interface LabStep {
     }
   }
 
-  /** No longer dropped, if it was. */
+  /** Stops dropping this traffic. */
   record Reconnect(List<Direction> ways, Traffic traffic) implements OnNetwork {
     public Reconnect {
       ways = List.copyOf(ways);
@@ -41,7 +41,7 @@ public sealed interface LabStep {
     }
   }
 
-  /** By chance, packet by packet. */
+  /** Drops the given percentage of packets at random. */
   record Lose(List<Direction> ways, int percent) implements OnNetwork {
     public Lose {
       ways = List.copyOf(ways);
@@ -53,7 +53,7 @@ public sealed interface LabStep {
     }
   }
 
-  /** Whatever these ways lose, they lose no more. */
+  /** Ends all packet loss in these directions. */
   record Mend(List<Direction> ways) implements OnNetwork {
     public Mend {
       ways = List.copyOf(ways);
@@ -65,7 +65,7 @@ public sealed interface LabStep {
     }
   }
 
-  /** What a host announces by gratuitous ARP is lost. */
+  /** Drops the host's gratuitous ARP announcements. */
   record Unheard(String host) implements OnNetwork {
     @Override
     public Cuts change(Cuts before) {
@@ -73,7 +73,7 @@ public sealed interface LabStep {
     }
   }
 
-  /** No way loses anything. */
+  /** Ends all packet loss. */
   record Heal() implements OnNetwork {
     @Override
     public Cuts change(Cuts before) {
@@ -81,13 +81,14 @@ public sealed interface LabStep {
     }
   }
 
-  /** One host suffers. */
+  /** Applies an operation to one host. */
   record Hurt(NodeId node, HostOperation operation) implements LabStep {}
 
   /**
    * An operator's command.
    *
-   * @param at the node that is asked, from its own host; empty: the leader, from a client's
+   * @param at the node that receives it from its own host; if empty, the leader receives it from a
+   *     client's host
    */
   record Ask(Optional<NodeId> at, String command, Map<String, Object> fields) implements LabStep {
     public Ask {
@@ -95,6 +96,6 @@ public sealed interface LabStep {
     }
   }
 
-  /** There is no such thing here. */
+  /** A step that the lab cannot perform. */
   record Cannot(String why) implements LabStep {}
 }

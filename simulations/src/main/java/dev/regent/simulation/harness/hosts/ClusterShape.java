@@ -15,10 +15,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Which cell a lab has; scenarios of the same shape run on the same one.
+ * The layout of a lab's cluster. Scenarios with the same shape share a cluster.
  *
- * @param spares data nodes that run, and that the cell has not heard of: they can be added
- * @param disk what each data node's files are on
+ * @param spares data nodes that run but are not members yet, and can be added
+ * @param disk the kind of disk that holds each data node's files
  */
 public record ClusterShape(
     List<NodeId> dataNodes,
@@ -26,17 +26,17 @@ public record ClusterShape(
     List<NodeId> spares,
     ClusterPlan.Terms terms,
     Disk disk) {
-  /** What a data node's files are on, see {@link Disks}. */
+  /** The kind of disk that holds a data node's files; see {@link Disks}. */
   public enum Disk {
-    /** The machine's own. */
+    /** The machine's own disk. */
     SHARED,
-    /** A small one in memory, which can be filled. */
+    /** A small disk in memory, which can be filled. */
     SMALL,
-    /** One in a file, which can be stalled. */
+    /** A disk backed by a file, which can be stalled. */
     STALLABLE
   }
 
-  /** The ports that are said in documents: here every node has an address of its own. */
+  /** The documented ports. All nodes can use them, because each has its own address. */
   private static final NodePlan.Ports PORTS = new NodePlan.Ports(7480, 7400, 5432);
 
   public ClusterShape {
@@ -45,7 +45,7 @@ public record ClusterShape(
     spares = List.copyOf(spares);
   }
 
-  /** Two data nodes a and b, a witness w, the default mode and profile. */
+  /** Returns data nodes a and b and a witness w, with the default mode and profile. */
   public static ClusterShape usual() {
     return of(WorldSettings.usual(0));
   }
@@ -60,7 +60,7 @@ public record ClusterShape(
         Disk.SHARED);
   }
 
-  /** That of a scenario. */
+  /** Returns the shape that a scenario needs. */
   public static ClusterShape of(Scenario scenario) {
     return of(scenario.settings())
         .with(
@@ -77,12 +77,12 @@ public record ClusterShape(
     return new ClusterShape(dataNodes, witnesses, spares, terms, other);
   }
 
-  /** Every host that has or gets a server. */
+  /** Returns the data nodes, including the spare ones. */
   List<NodeId> servers() {
     return Stream.concat(dataNodes.stream(), spares.stream()).toList();
   }
 
-  /** All nodes' names. */
+  /** Returns the names of all nodes. */
   public List<String> names() {
     return Stream.concat(servers().stream(), witnesses.stream()).map(NodeId::name).toList();
   }
@@ -91,7 +91,7 @@ public record ClusterShape(
     return Topology.of(id, servers(), witnesses);
   }
 
-  /** The cell's plan: each node in its namespace, the VIP on its interface. */
+  /** Returns the cluster's plan, with each node in its own namespace and with a VIP. */
   public ClusterPlan plan(Topology topology, ClusterDirectory place, PostgresBinaries programs) {
     return new ClusterPlan(
         place,
@@ -116,7 +116,10 @@ public record ClusterShape(
         Optional.of(topology.namespace(host.name())));
   }
 
-  /** A node's file overrides the ledger: what a cell may change that grows is not in it. */
+  /**
+   * Returns the settings for a node's own file. That file overrides the ledger, so it omits {@code
+   * max_connections} in a cluster with spare nodes, which may change the setting.
+   */
   private SortedMap<String, String> ownSettings() {
     SortedMap<String, String> own = settings();
     if (!spares.isEmpty()) {
@@ -125,7 +128,7 @@ public record ClusterShape(
     return own;
   }
 
-  /** Room for the sessions that clients give up while their commits wait for a standby. */
+  /** Leaves room for sessions that clients abandon while their commits wait for a standby. */
   public static SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put("max_connections", "200");

@@ -11,14 +11,14 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * What the network between nodes loses. A host drops what arrives from another one: silently, ARP
- * included, and nobody is told.
+ * The packet loss between nodes. The receiving host drops the packets silently, including ARP.
  *
- * <p>Clients lose a node when, and only when, every other node is cut from it both ways: a cut
- * between two nodes is theirs alone, and an isolated node is isolated from everybody.
+ * <p>Clients lose contact with a node if and only if it is cut off from every other node in both
+ * directions. So a cut between two nodes affects only them, and an isolated node is isolated from
+ * all hosts.
  *
- * @param ways those that lose something
- * @param unheard hosts whose gratuitous ARP for the VIP nobody hears
+ * @param ways the directions that lose packets
+ * @param unheard the hosts whose gratuitous ARP for the VIP is dropped
  */
 public record Cuts(SortedMap<Direction, Loss> ways, SortedSet<String> unheard) {
   public static final Cuts NONE = new Cuts(new TreeMap<>(), new TreeSet<>());
@@ -31,10 +31,10 @@ public record Cuts(SortedMap<Direction, Loss> ways, SortedSet<String> unheard) {
   }
 
   /**
-   * What one way loses.
+   * The packet loss in one direction.
    *
-   * @param cut all packets of these kinds
-   * @param percent of all others, by chance
+   * @param cut the kinds of traffic that are dropped completely
+   * @param percent the percentage of all other packets that is dropped at random
    */
   record Loss(SortedSet<Traffic> cut, int percent) {
     private static final Loss NOTHING = new Loss(new TreeSet<>(), 0);
@@ -81,7 +81,7 @@ public record Cuts(SortedMap<Direction, Loss> ways, SortedSet<String> unheard) {
     return new Cuts(changed, unheard);
   }
 
-  /** Everybody goes on taking whom they take for the holder of the VIP. */
+  /** Drops the host's gratuitous ARP, so that other hosts keep their ARP entry for the VIP. */
   public Cuts unheard(String host) {
     SortedSet<String> more = new TreeSet<>(unheard);
     more.add(host);
@@ -92,7 +92,7 @@ public record Cuts(SortedMap<Direction, Loss> ways, SortedSet<String> unheard) {
     return Optional.ofNullable(ways.get(way)).orElse(Loss.NOTHING);
   }
 
-  /** The firewall of a host, as a file for {@code nft -f}; it replaces what was there. */
+  /** Returns a host's firewall rules as input for {@code nft -f}. They replace the old rules. */
   String rules(Topology topology, String host) {
     List<String> rules = new ArrayList<>();
     for (Host from : topology.hosts()) {

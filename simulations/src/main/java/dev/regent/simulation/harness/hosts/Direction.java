@@ -3,7 +3,7 @@ package dev.regent.simulation.harness.hosts;
 import java.util.Comparator;
 import java.util.List;
 
-/** From one host to another; the other direction is another way. */
+/** One direction of the link between two hosts. */
 public record Direction(String from, String to) implements Comparable<Direction> {
   private static final Comparator<Direction> ORDER =
       Comparator.comparing(Direction::from).thenComparing(Direction::to);

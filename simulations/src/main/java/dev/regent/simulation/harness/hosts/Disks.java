@@ -11,11 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Small file systems in memory, one for each data node, for faults that fill a disk. A sync of such
- * a disk costs nothing, so only those faults have them.
+ * Gives each data node its own file system, for faults that fill or stall a disk. Only those faults
+ * use them, because an fsync on a file system in memory costs nothing.
  */
 public final class Disks {
-  /** What everything is mounted from that is no disk in a file: so a later lab knows it. */
+  /** The source of every mount that is not backed by a file, by which a later lab recognizes it. */
   static final String SOURCE = "regent-lab";
 
   private static final Path MOUNTS = Path.of("/proc/self/mounts");
@@ -24,14 +24,16 @@ public final class Disks {
 
   private Disks() {}
 
-  /** Before anything of a node is written. */
+  /** Mounts a small disk for each node. Call it before any of the nodes' files are written. */
   static void mount(ClusterDirectory place, List<NodeId> nodes) throws IOException {
     for (NodeId node : nodes) {
       mount(place.files(node.name()).directory(), MEGABYTES);
     }
   }
 
-  /** Makes a directory a disk of this size. Closing the launcher that uses it unmounts it. */
+  /**
+   * Mounts a tmpfs of this size on the directory. Closing the launcher that uses it unmounts it.
+   */
   public static void mount(Path directory, int megabytes) throws IOException {
     Files.createDirectories(directory);
     Shell.run(
@@ -40,8 +42,8 @@ public final class Disks {
   }
 
   /**
-   * Disks in files, one for each data node, that can be stalled. Their syncs cost what those of the
-   * file's disk cost.
+   * Mounts a disk for each data node that is backed by a file and can be stalled. An fsync costs as
+   * much as on the disk that holds the file.
    */
   public static void mountFiles(ClusterDirectory place, List<NodeId> nodes) throws IOException {
     ClusterFiles.claim(place);
@@ -55,22 +57,22 @@ public final class Disks {
     }
   }
 
-  /** From now on whoever writes to a node's disk waits. */
+  /** Blocks all writes to the node's disk. */
   public static void freeze(ClusterDirectory place, NodeId node) {
     Shell.run(List.of("fsfreeze", "-f", place.files(node.name()).directory().toString()));
   }
 
-  /** Whoever waited goes on. */
+  /** Unblocks writes to the node's disk. */
   public static void thaw(ClusterDirectory place, NodeId node) {
     Shell.run(List.of("fsfreeze", "-u", place.files(node.name()).directory().toString()));
   }
 
-  /** Whoever waited goes on; nothing where the disk of that node was not stalled. */
+  /** Unblocks writes to the node's disk. Does nothing if the disk is not stalled. */
   public static void thawIfFrozen(ClusterDirectory place, NodeId node) {
     thawUnder(place.files(node.name()).directory());
   }
 
-  /** Lets go whoever waits for a disk, so that it can be ended; nothing where none is stalled. */
+  /** Unblocks all stalled disks, so that the processes that wait for them can be stopped. */
   public static void thawAll(ClusterDirectory place) {
     thawUnder(place.root());
   }
@@ -91,16 +93,16 @@ public final class Disks {
     try {
       Shell.run(List.of("fsfreeze", "-u", mount));
     } catch (DrillFailed notFrozen) {
-      // As it should be.
+      // The disk was not frozen, which is the desired state.
     }
   }
 
-  /** All that are under a directory, those of a lab that crashed too. */
+  /** Unmounts all lab disks under a directory, including those of a lab that crashed. */
   static void unmount(Path root) {
     mountsUnder(root).forEach(mount -> Shell.run(List.of("umount", mount)));
   }
 
-  /** The places in a table of mounts that a lab made under a directory. */
+  /** Returns the mount points in a mount table that a lab created under the directory. */
   public static List<String> under(Path root, List<String> mounts) {
     return mounts.stream()
         .map(line -> line.split(" ", -1))

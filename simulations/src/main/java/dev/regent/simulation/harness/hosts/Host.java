@@ -1,14 +1,14 @@
 package dev.regent.simulation.harness.hosts;
 
 /**
- * One machine of a lab: a network namespace with one interface, {@code eth0}, and a cable to the
- * bridge.
+ * One machine of a lab: a network namespace with one interface, {@code eth0}, which is linked to
+ * the bridge.
  *
- * @param name of the node, or of a client
- * @param number the last byte of its addresses; one of a kind in the lab
+ * @param name the name of the node or client
+ * @param number the last byte of its addresses, which is unique in the lab
  */
 public record Host(String name, Kind kind, int number, Subnet subnet) {
-  /** What it is for. */
+  /** The purpose of a host. */
   enum Kind {
     DATA,
     WITNESS,
@@ -23,12 +23,15 @@ public record Host(String name, Kind kind, int number, Subnet subnet) {
     return subnet.address(number);
   }
 
-  /** Locally administered; the firewall tells hosts apart by it, the VIP's traffic too. */
+  /**
+   * Returns a locally administered MAC address. The firewall identifies a host's packets by it,
+   * including those from the VIP.
+   */
   public String mac() {
     return "02:00:c0:00:02:%02x".formatted(number);
   }
 
-  /** The bridge's end of its cable. */
+  /** Returns the name of the bridge's end of the host's link. */
   String port() {
     return "to-" + name;
   }

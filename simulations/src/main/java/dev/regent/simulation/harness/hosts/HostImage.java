@@ -16,13 +16,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * What the hosts of a lab are copies of, where Regent is installed on them from a package: a
- * machine that has Debian's smallest installation and PostgreSQL. Made once for each release of
- * Debian, and kept.
+ * The image of a lab's hosts when Regent is installed from a package: a minimal Debian with
+ * PostgreSQL. It is built once for each Debian release and then cached.
  *
- * @param root its files
- * @param programs PostgreSQL's, as the machine itself names them
- * @param file the package
+ * @param root the image's root directory
+ * @param programs PostgreSQL's binaries, with their path inside the image
+ * @param file the package of Regent
  */
 record HostImage(Path root, PostgresBinaries programs, Path file) {
   static final String NEWEST = "13";
@@ -33,16 +32,16 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
       "systemd-sysv,dbus,libpam-systemd,sudo,iproute2,procps,postgresql,pgbackrest,libnss3";
   private static final Duration LIMIT = Duration.ofMinutes(20);
 
-  /** Those that there can be trees of. */
+  /** Returns the Debian releases for which an image can be built. */
   static List<String> releases() {
     return List.of(BEFORE, NEWEST);
   }
 
   /**
-   * That of a site; empty when its nodes run the work tree. Takes minutes and a Debian archive when
-   * there is none yet.
+   * Returns the image for a lab, or empty if its nodes run the work tree. Building a missing image
+   * takes minutes and needs a Debian mirror.
    *
-   * @throws CannotStart with what is missing
+   * @throws CannotStart if a prerequisite is missing
    */
   static Optional<HostImage> of(LabSetup site) throws IOException {
     if (site.installation().isEmpty()) {

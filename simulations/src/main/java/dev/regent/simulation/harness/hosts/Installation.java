@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What the nodes of a lab run instead of the work tree.
+ * The package that a lab's nodes run instead of the work tree.
  *
  * @param file a package of Regent
- * @param debian the release of Debian that each host has
+ * @param debian the Debian release of each host
  */
 public record Installation(Path file, String debian) {
 
-  /** As the command line says; empty when it names no package. */
+  /** Reads the command line's options. Returns empty if they name no package. */
   static Optional<Installation> of(CommandWords words, Path directory) throws CommandWords.Wrong {
     String debian = words.text("--debian").orElse(HostImage.NEWEST);
     if (!HostImage.releases().contains(debian)) {
@@ -27,7 +27,7 @@ public record Installation(Path file, String debian) {
         : Optional.of(new Installation(existing(file.get(), directory), debian));
   }
 
-  /** A package that is there. */
+  /** Resolves a package's path, and checks that it is an existing .deb file. */
   public static Path existing(String name, Path directory) throws CommandWords.Wrong {
     Path file = directory.resolve(name).toAbsolutePath().normalize();
     if (!name.endsWith(".deb") || !Files.isRegularFile(file)) {

@@ -16,17 +16,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The nodes' hosts where each has a Debian of its own, and Regent from a package that dpkg
- * installed there. A daemon is started as the package's unit for systemd says.
+ * Hosts that each have their own Debian system, on which dpkg has installed Regent. A daemon is
+ * started with the command from the package's systemd unit.
  *
- * <p>A host's files are a layer over those of a {@link HostImage}. Only what the lab has to look at
- * is where other labs have it: the node's own directory, and the passwords.
+ * <p>A host's files are an overlay on a {@link HostImage}. Only the files that the lab must access
+ * are at the same paths as in other labs: the node's own directories and the passwords.
  */
 public final class InstalledHosts implements DaemonStart {
   private static final String ROOT = "root";
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Makes a host's layer the root of all files: {@code ROOT DIRECTORY... -- COMMAND...}. */
+  /** Runs a command with a host's overlay as its root: {@code ROOT DIRECTORY... -- COMMAND...}. */
   private static final String ENTER =
       """
       set -e
@@ -50,7 +50,7 @@ public final class InstalledHosts implements DaemonStart {
         CACHE_DIRECTORY=/var/cache/regent "$@"
       """;
 
-  /** What systemd would run, with the directory that it would make. */
+  /** Runs the unit's command, after creating the cache directory as systemd would. */
   private static final String SERVICE =
       "mkdir -p $CACHE_DIRECTORY;"
           + " exec $(sed -n s/^ExecStart=//p /usr/lib/systemd/system/regent.service)";
@@ -61,7 +61,7 @@ public final class InstalledHosts implements DaemonStart {
     this.plan = plan;
   }
 
-  /** Makes the hosts of all nodes. */
+  /** Creates the hosts of all nodes. */
   static InstalledHosts make(ClusterPlan plan, HostImage image) throws IOException {
     InstalledHosts hosts = new InstalledHosts(plan);
     ClusterFiles.claim(plan.place());
@@ -101,9 +101,9 @@ public final class InstalledHosts implements DaemonStart {
   }
 
   /**
-   * Installs a package, over one that may run.
+   * Installs a package, possibly over a version that is running.
    *
-   * @throws dev.regent.simulation.harness.os.DrillFailed with what dpkg said
+   * @throws dev.regent.simulation.harness.os.DrillFailed with dpkg's output, if it fails
    */
   public void install(NodeId node, Path file) throws IOException {
     Path there = root(node).resolve("tmp").resolve("regent.deb");
@@ -112,7 +112,7 @@ public final class InstalledHosts implements DaemonStart {
     Files.delete(there);
   }
 
-  /** Runs a command as a person on that host; gives what it printed. */
+  /** Runs a command on the node's host, and returns its output. */
   public String run(NodeId node, List<String> command) {
     return Shell.run(
         "%s on %s".formatted(String.join(" ", command), node),
@@ -127,7 +127,7 @@ public final class InstalledHosts implements DaemonStart {
     return DaemonStart.logged(node, inside(node, List.of("sh", "-c", SERVICE)));
   }
 
-  /** Where an installed node looks for it. */
+  /** Copies the configuration to the host's /etc/regent, where an installed node reads it. */
   private void configure(NodePlan node) throws IOException {
     Path to = root(node.id()).resolve("etc").resolve("regent");
     try (Stream<Path> files = Files.list(plan.root())) {
@@ -141,7 +141,7 @@ public final class InstalledHosts implements DaemonStart {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** What a host and the lab both see, at the same place. */
+  /** Returns the directories that the host and the lab both see at the same path. */
   private List<Path> shared(NodePlan node) {
     return List.of(node.files().directory(), node.files().run(), plan.secrets());
   }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A running cell on hosts of its own. It is there for the time of some work, which runs on a
- * client's host; then, and when this process is told to end, everything is removed.
+ * A cluster that runs on its own hosts while a task runs on a client's host. Everything is removed
+ * when the task ends or this process is told to exit.
  */
 public final class Lab {
   private final ClusterShape shape;
@@ -36,15 +36,15 @@ public final class Lab {
     return cell;
   }
 
-  /** The hosts, where Regent is installed on them from a package. */
+  /** Returns the hosts, if Regent is installed on them from a package. */
   public Optional<InstalledHosts> installed() {
     return installed;
   }
 
   /**
-   * Builds a lab, does some work on it, and removes it.
+   * Builds a lab, runs a task on it, and removes it.
    *
-   * @throws CannotStart when it cannot be built, or does not become ready
+   * @throws CannotStart if the lab cannot be built or does not become ready
    */
   public static <T> T with(LabSetup site, ClusterShape shape, Function<Lab, T> work)
       throws IOException {
@@ -82,12 +82,12 @@ public final class Lab {
     return work.apply(this);
   }
 
-  /** The files are to stay until the next lab of this id, or until it is told to be down. */
+  /** Keeps the files until the next lab with this ID starts or the lab is taken down. */
   public void keepFiles() {
     stage.keepFiles();
   }
 
-  /** Ends and removes what a lab of this id has left; gives whether there was anything. */
+  /** Stops and removes the remains of a lab with this ID, and returns whether there were any. */
   public static boolean clean(LabSetup site) throws IOException {
     return LabHosts.clean(site);
   }

@@ -22,8 +22,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
- * Hosts on a network, and a directory: where Regent's cell, or another system, is put up for the
- * time of some work. Then, and when this process is told to end, everything is removed.
+ * A network of hosts and a directory, on which Regent or another system runs for the duration of a
+ * task. Everything is removed when the task ends or this process is told to exit.
  */
 public final class LabHosts {
   private final LabSetup site;
@@ -42,10 +42,10 @@ public final class LabHosts {
   }
 
   /**
-   * Builds hosts a and b for data, w for a witness and c1 and c2 for clients, does some work on c1,
-   * and removes everything.
+   * Builds the data hosts a and b, the witness w and the clients c1 and c2, runs a task on c1, and
+   * removes everything.
    *
-   * @throws CannotStart when it cannot be built, or a lab of this id is running
+   * @throws CannotStart if the lab cannot be built, or a lab with this ID is running
    */
   public static <T> T with(LabSetup site, Function<LabHosts, T> work) throws IOException {
     Network.check();
@@ -55,9 +55,9 @@ public final class LabHosts {
   }
 
   /**
-   * Whether this machine can have one, before anything else is done.
+   * Checks in advance that this machine can run a lab.
    *
-   * @throws CannotStart with what is missing, and what to install
+   * @throws CannotStart with what is missing and how to install it
    */
   public static void check() {
     Network.check();
@@ -87,7 +87,7 @@ public final class LabHosts {
     return network;
   }
 
-  /** Where the files go. */
+  /** Returns the location of the lab's files. */
   public ClusterDirectory place() {
     return place;
   }
@@ -96,12 +96,10 @@ public final class LabHosts {
     return programs;
   }
 
-  /** The hosts of data nodes. */
   public List<NodeId> dataNodes() {
     return names(Host.Kind.DATA);
   }
 
-  /** The host of the third vote. */
   public NodeId witness() {
     return names(Host.Kind.WITNESS).getFirst();
   }
@@ -117,36 +115,36 @@ public final class LabHosts {
     return network.topology().host(node.name()).address();
   }
 
-  /** All addresses, with a prefix length. */
+  /** Returns the lab's network address, with its prefix length. */
   public String addresses() {
     return Topology.network();
   }
 
-  /** The address that follows the primary, with its prefix length. */
+  /** Returns the primary's virtual IP address, with its prefix length. */
   public static String vip() {
     return Topology.vip();
   }
 
-  /** The network namespace of a host, by its name in {@code /run/netns}. */
+  /** Returns the name of a host's network namespace in {@code /run/netns}. */
   public String namespace(NodeId node) {
     return network.topology().namespace(node.name());
   }
 
-  /** Makes threads whose sockets are on that host. */
+  /** Returns a factory of threads whose sockets are on the given host. */
   public ThreadFactory threads(NodeId node) {
     return NetworkNamespaces.threads(namespace(node));
   }
 
-  /** Makes threads of the client that knows all hosts. */
+  /** Returns a factory of threads on the client that connects with a list of all hosts. */
   public ThreadFactory clientThreads() {
     return NetworkNamespaces.threads(network.topology().namespace(Topology.CLIENT_BY_HOSTS));
   }
 
   /**
-   * Runs a tool of the machine's on a host; gives what it printed.
+   * Runs one of this machine's tools on a host, and returns its output.
    *
-   * @param input for its standard input
-   * @throws dev.regent.simulation.harness.os.DrillFailed when it fails, with what it said
+   * @param input the tool's standard input
+   * @throws dev.regent.simulation.harness.os.DrillFailed with the tool's output, if it fails
    */
   public String run(NodeId node, List<String> command, String input) {
     List<String> there = new ArrayList<>(List.of("ip", "netns", "exec", namespace(node)));
@@ -154,38 +152,38 @@ public final class LabHosts {
     return Shell.run(there, input);
   }
 
-  /** Everything that runs on a host. */
+  /** Returns the PIDs of all processes on a host. */
   public List<Long> processes(NodeId node) {
     return network.processes(node.name());
   }
 
-  /** Kills everything on a host at once: none acts on the death of another. */
+  /** Kills all processes on a host at once, so that none reacts to the death of another. */
   public void killAll(NodeId node) {
     network.freeze(node.name());
     network.killAll(node.name());
   }
 
-  /** Whether a host's interface has a carrier; both ends see it. */
+  /** Brings a host's link up or down. Both ends detect the change. */
   public void setCarrier(NodeId node, boolean carrier) {
     network.setCarrier(node.name(), carrier);
   }
 
-  /** Two hosts lose each other's packets, silently; all others do not. */
+  /** Silently drops all packets between two hosts, and ends any other packet loss. */
   public void cut(NodeId one, NodeId other) {
     network.apply(Cuts.NONE.cut(Direction.both(one.name(), other.name()), Traffic.ALL));
   }
 
-  /** Nobody loses packets any more. */
+  /** Ends all packet loss. */
   public void heal() {
     network.apply(Cuts.NONE);
   }
 
-  /** A host forgets the address that its dead guard left on the interface. */
+  /** Removes the VIP that a killed guard left on the host's interface. */
   public void forgetVip(NodeId node) {
     network.forgetVip(node.name());
   }
 
-  /** The plan of a cell of Regent's on these hosts, with the VIP. */
+  /** Returns the plan of a Regent cluster on these hosts, with the VIP. */
   public ClusterPlan plan(ClusterPlan.Terms terms) {
     WorldSettings usual = WorldSettings.usual(0);
     return new ClusterShape(
@@ -200,12 +198,12 @@ public final class LabHosts {
     return settings;
   }
 
-  /** The files are to stay until the next lab of this id, or until it is told to be down. */
+  /** Keeps the files until the next lab with this ID starts or the lab is taken down. */
   public synchronized void keepFiles() {
     filesWanted = true;
   }
 
-  /** What is done before the hosts are removed; replaces what was said before. */
+  /** Sets the action that runs before the hosts are removed, replacing any earlier one. */
   public synchronized void endFirst(Runnable end) {
     first = end;
   }
@@ -229,7 +227,7 @@ public final class LabHosts {
     ClusterFiles.clear(place);
   }
 
-  /** Ends and removes what a lab of this id has left; gives whether there was anything. */
+  /** Stops and removes the remains of a lab with this ID, and returns whether there were any. */
   static boolean clean(LabSetup site) throws IOException {
     Optional<LabState> state = LabState.read(LabState.file(site.id()));
     Optional<ClusterDirectory> place =

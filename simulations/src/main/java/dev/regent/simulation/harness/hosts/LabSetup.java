@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Where labs are made.
+ * The options with which labs are created.
  *
- * @param id of the lab; nobody else may be using it
- * @param directory its files go there, or beside when PostgreSQL's user may not
- * @param installation what the nodes run; empty: this work tree
- * @param secured whether the nodes speak TLS, and only to each other
+ * @param id the lab's ID, which no other running lab may use
+ * @param directory the directory for its files, unless PostgreSQL's user cannot access it
+ * @param installation the package that the nodes run, or empty for this work tree
+ * @param secured whether the nodes use TLS and accept only each other
  */
 public record LabSetup(
     String id,
@@ -23,12 +23,12 @@ public record LabSetup(
     boolean secured,
     Consumer<String> say) {
 
-  /** Of labs whose nodes run this work tree. */
+  /** Creates the setup of a lab whose nodes run this work tree. */
   public LabSetup(String id, Path directory, Consumer<String> say) {
     this(id, directory, Optional.empty(), false, say);
   }
 
-  /** As the command line says. */
+  /** Reads the setup from the command line. */
   public static LabSetup of(CommandWords words, Terminal terminal, Screen screen, String otherwise)
       throws CommandWords.Wrong {
     String id = words.text("--id").orElse(otherwise);
@@ -44,7 +44,7 @@ public record LabSetup(
         screen::say);
   }
 
-  /** Keeps the logs of a place, which a later lab removes; gives where. */
+  /** Copies the logs out of a directory that a later lab removes, and returns their location. */
   public Path keepLogs(Path root, String name) {
     Path to = directory.resolveSibling(directory.getFileName() + "-logs").resolve(name);
     Logs.keep(root, to);

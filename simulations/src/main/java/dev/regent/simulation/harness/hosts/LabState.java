@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a lab leaves on disk for whoever removes it after a crash.
+ * The state that a lab records on disk, so that it can be removed after a crash.
  *
- * @param owner the process that runs it
- * @param ownerStart its start time, which tells it from a later process of the same id
- * @param root where the cell's files are
- * @param nodes the nodes' names
+ * @param owner the PID of the process that runs the lab
+ * @param ownerStart that process's start time, which distinguishes it from a later one with its PID
+ * @param root the directory of the cluster's files
+ * @param nodes the names of the nodes
  */
 public record LabState(long owner, long ownerStart, Path root, List<String> nodes) {
-  /** Gone after a reboot, as namespaces are. */
+  /** This directory is cleared by a reboot, as the namespaces are. */
   static final Path DIRECTORY = Path.of("/run/regent-lab");
 
   public LabState {
@@ -34,7 +34,7 @@ public record LabState(long owner, long ownerStart, Path root, List<String> node
     return DIRECTORY.resolve(id);
   }
 
-  /** The state that a file has; empty when there is none, or half of one. */
+  /** Reads the state from a file. Returns empty if the file is missing or incomplete. */
   public static Optional<LabState> read(Path file) {
     try {
       return parse(Files.readAllLines(file));

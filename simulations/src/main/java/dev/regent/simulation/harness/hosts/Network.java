@@ -22,10 +22,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A lab's namespaces on this machine.
+ * Manages a lab's network namespaces on this machine.
  *
- * <p><b>Failure modes.</b> Every method fails with what {@code ip}, {@code bridge} or {@code nft}
- * said. Nothing is kept in memory only: {@link #remove} needs no more than the lab's id.
+ * <p><b>Failure modes.</b> Every method fails with the output of {@code ip}, {@code bridge} or
+ * {@code nft}. Cleanup depends on no state in memory: {@link #remove} needs only the lab's ID.
  */
 public final class Network {
   private static final Path NAMED = Path.of("/run/netns");
@@ -49,16 +49,16 @@ public final class Network {
     return topology;
   }
 
-  /** Builds everything, with a firewall that drops nothing; nothing of this lab may be there. */
+  /** Builds the network with a firewall that drops nothing. No part of it may exist yet. */
   public void build() {
     topology.commands().forEach(Shell::run);
     apply(Cuts.NONE);
   }
 
   /**
-   * Says what this machine lacks for a network of its own.
+   * Checks that this machine can create a lab's network.
    *
-   * @throws CannotStart with what to install
+   * @throws CannotStart with what is missing and how to install it
    */
   public static void check() {
     if (!PostgresBinaries.isRoot()) {
@@ -75,7 +75,7 @@ public final class Network {
 
   private record Tool(String program, String debian, String redHat) {}
 
-  /** Lets every host drop what it is to lose, and nothing else; all at about the same time. */
+  /** Updates the hosts' firewalls in parallel, so that they drop exactly these packets. */
   public void apply(Cuts cuts) {
     List<Thread> changing = new ArrayList<>();
     List<String> problems = Collections.synchronizedList(new ArrayList<>());
@@ -103,7 +103,7 @@ public final class Network {
     }
   }
 
-  /** Whether a host's interface has a carrier. */
+  /** Brings a host's link up or down. */
   public void setCarrier(String host, boolean carrier) {
     Shell.run(
         Topology.words(
@@ -114,7 +114,7 @@ public final class Network {
                     carrier ? "up" : "down")));
   }
 
-  /** Whether the bridge takes and gives a host's packets; the host cannot see it. */
+  /** Sets whether the bridge forwards a host's packets. The host cannot detect the change. */
   public void setForwarding(String host, boolean forwarding) {
     Shell.run(
         Topology.words(
@@ -123,7 +123,7 @@ public final class Network {
                     topology.bridgeNamespace(), topology.host(host).port(), forwarding ? 3 : 0)));
   }
 
-  /** What a machine without power does not remember. */
+  /** Removes the VIP from a host's interface, as a power failure would. */
   public void forgetVip(String host) {
     String namespace = topology.namespace(host);
     String addresses = Shell.run(Topology.words("ip -n %s -br addr".formatted(namespace)));
@@ -134,23 +134,23 @@ public final class Network {
     }
   }
 
-  /** Everything that runs on a host. */
+  /** Returns the PIDs of all processes on a host. */
   public List<Long> processes(String host) {
     return processesIn(topology.namespace(host));
   }
 
-  /** Ends everything that runs on a host. */
+  /** Kills all processes on a host. */
   public void killAll(String host) {
     killAllIn(topology.namespace(host));
   }
 
-  /** The namespaces of a lab that are there. */
+  /** Returns the existing namespaces of a lab. */
   public static List<String> namespaces(String id) {
     String[] names = NAMED.toFile().list((directory, name) -> name.startsWith(Topology.prefix(id)));
     return names == null ? List.of() : List.of(names).stream().sorted().toList();
   }
 
-  /** Ends everything in a lab's namespaces and deletes them; gives whether there were any. */
+  /** Deletes a lab's namespaces and kills their processes. Returns whether any existed. */
   static boolean remove(String id) {
     List<String> names = namespaces(id);
     for (String name : names) {
@@ -193,7 +193,7 @@ public final class Network {
     return ProcessStat.read(process).filter(ProcessStat::isAlive).isPresent();
   }
 
-  /** Device and inode, which name a namespace wherever it is mounted. */
+  /** Returns the device and inode, which identify a namespace wherever it is mounted. */
   private static Optional<Object> identity(Path path) {
     try {
       return Optional.ofNullable(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
@@ -202,9 +202,9 @@ public final class Network {
     }
   }
 
-  /** Stops everything on a host. */
+  /** Sends SIGSTOP to all processes on a host. */
   public void freeze(String host) {
-    // Two rounds: a child that was born during the first is found in the second.
+    // The second round finds children that were forked during the first.
     for (int round = 0; round < 2; round++) {
       processes(host).forEach(process -> Libc.kill(process, Libc.SIGSTOP));
     }

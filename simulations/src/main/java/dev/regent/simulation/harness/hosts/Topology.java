@@ -5,12 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A lab's network on paper: hosts, and a bridge in a namespace of its own that all cables end in.
+ * The description of a lab's network: the hosts, and a bridge in its own namespace that links them.
  *
  * <p>No interface of a lab is ever in the machine's own network, and every namespace has the lab's
- * id in its name: so labs do not meet, and deleting the namespaces deletes everything.
+ * ID in its name. So labs do not interfere with each other, and deleting the namespaces deletes the
+ * whole network.
  *
- * @param id small letters and digits
+ * @param id lowercase letters and digits
  */
 public record Topology(String id, List<Host> hosts) {
   public static final String DEVICE = "eth0";
@@ -28,7 +29,7 @@ public record Topology(String id, List<Host> hosts) {
     hosts = List.copyOf(hosts);
   }
 
-  /** The nodes and two clients. */
+  /** Returns a topology with the given nodes and two clients. */
   public static Topology of(String id, List<NodeId> dataNodes, List<NodeId> witnesses) {
     List<Host> hosts = new ArrayList<>();
     add(hosts, Host.Kind.DATA, FIRST_DATA, dataNodes.stream().map(NodeId::name).toList());
@@ -54,17 +55,17 @@ public record Topology(String id, List<Host> hosts) {
     return hosts.getFirst().subnet();
   }
 
-  /** The VIP with its prefix length. */
+  /** Returns the VIP with its prefix length. */
   public static String vip() {
     return VIP + "/" + PREFIX;
   }
 
-  /** All its addresses. */
+  /** Returns the network address with its prefix length. */
   static String network() {
     return "192.0.2.0/" + PREFIX;
   }
 
-  /** What the names of all namespaces of a lab begin with; no other lab's do. */
+  /** Returns the prefix of the names of a lab's namespaces, which no other lab shares. */
   public static String prefix(String id) {
     return "regent-" + id + "-";
   }
@@ -85,7 +86,7 @@ public record Topology(String id, List<Host> hosts) {
     return hosts.stream().filter(Host::isNode).toList();
   }
 
-  /** The commands that build it, in order. */
+  /** Returns the commands that build the network, in order. */
   List<List<String>> commands() {
     List<List<String>> commands = new ArrayList<>();
     String bridge = bridgeNamespace();
@@ -118,8 +119,8 @@ public record Topology(String id, List<Host> hosts) {
   }
 
   /**
-   * Whom it takes for the VIP's holder it asks only after 50 s without an answer, not after 5: as
-   * routers do, so that only gratuitous ARP tells it of a new one in time.
+   * Makes a client probe a stale neighbor entry after 50 s instead of 5 s. Like a router, it then
+   * learns of the VIP's new holder in time only through gratuitous ARP.
    */
   private List<String> believing(String namespace) {
     return words(

@@ -3,12 +3,12 @@ package dev.regent.simulation.harness.hosts;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What of the packets on a way a cut concerns. */
+/** The kind of packets that a cut drops. */
 public enum Traffic {
   ALL(""),
   /** The daemons' messages, their membership, and the guards' renewals. */
   CONTROL("7400-7401"),
-  /** Replication, and whatever else PostgreSQL's port carries. */
+  /** Replication and all other traffic on PostgreSQL's port. */
   REPLICATION("5432");
 
   private final String ports;
@@ -17,7 +17,7 @@ public enum Traffic {
     this.ports = ports;
   }
 
-  /** What a rule of nftables says of such packets: one for each side that has the port. */
+  /** Returns the nftables matches for this traffic, by destination port and by source port. */
   List<String> matches() {
     return ports.isEmpty()
         ? List.of("")

@@ -5,7 +5,7 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.util.List;
 
-/** The standby has received much that it has not replayed: somebody paused that, and forgot. */
+/** Gives the standby a large replay backlog, as if an operator had left replay paused. */
 record BacklogLoad() implements Load {
   private static final long BYTES = 1L << 30;
 
@@ -33,12 +33,12 @@ record BacklogLoad() implements Load {
     return () -> resume(place);
   }
 
-  /** Where nobody promoted it, which resumes replay too. */
+  /** Resumes replay, unless the standby has been promoted, which also resumes it. */
   private static void resume(Place place) {
     try (Sql standby = Sql.at(place.standby(), place.superuser(), Sql.Patience.USUAL)) {
       standby.run("SELECT CASE WHEN pg_is_in_recovery() THEN pg_wal_replay_resume()::text END");
     } catch (SQLException | DrillFailed notThere) {
-      // A server that starts again replays without being told.
+      // A server that restarts resumes replay by itself.
     }
   }
 }

@@ -27,7 +27,7 @@ record Bulk() implements Load {
                 place.threads()));
   }
 
-  /** Rows of 1 KB that PostgreSQL does not compress. */
+  /** Inserts rows of 1 KB that PostgreSQL does not compress. */
   static void load(Sql sql) throws SQLException {
     sql.run("CREATE TABLE IF NOT EXISTS load_bulk (id int, filler text)");
     sql.run("ALTER TABLE load_bulk ALTER COLUMN filler SET STORAGE PLAIN");

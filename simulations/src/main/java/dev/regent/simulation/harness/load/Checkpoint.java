@@ -4,7 +4,7 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.util.List;
 
-/** The primary writes a checkpoint of what was just loaded. */
+/** Makes the primary run checkpoints right after a bulk load. */
 record Checkpoint() implements Load {
   private static final String UNDER_WAY =
       "SELECT count(*) > 0 FROM pg_stat_activity"

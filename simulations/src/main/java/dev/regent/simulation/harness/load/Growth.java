@@ -6,13 +6,13 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Bytes of WAL by which somebody's work shows on a server. */
+/** Waits until a load has taken effect on a server, for example by the WAL that it wrote. */
 final class Growth {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private Growth() {}
 
-  /** Starts some work, and returns when the primary has written so much more. */
+  /** Starts the work, and returns when the primary has written that many more bytes of WAL. */
   static Load.Running await(Load.Place place, long bytes, Work work) throws SQLException {
     try (Sql primary = Sql.at(place.primary(), place.superuser(), Sql.Patience.LONG)) {
       String begin = primary.value("SELECT pg_current_wal_insert_lsn()");
@@ -25,7 +25,7 @@ final class Growth {
     }
   }
 
-  /** Returns what runs when the answer to that question is yes; otherwise it is ended. */
+  /** Returns the running load once the query yields true. Stops the load if the wait fails. */
   static Load.Running await(Load.Running running, String what, Sql sql, String question) {
     try {
       Await.until(LIMIT, what, () -> isTrue(sql, question));
@@ -44,7 +44,7 @@ final class Growth {
     }
   }
 
-  /** What can be begun. */
+  /** Work that can be started. */
   interface Work {
     Load.Running begin() throws SQLException;
   }

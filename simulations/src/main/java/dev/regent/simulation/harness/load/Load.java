@@ -6,15 +6,15 @@ import dev.regent.simulation.harness.postgres.Server;
 import java.sql.SQLException;
 import java.util.concurrent.ThreadFactory;
 
-/** What clients and servers have to do besides, while a fault strikes. */
+/** A background workload that runs while a fault is injected. */
 public interface Load {
-  /** Its name on command lines, in tables and files; stays the same for ever. */
+  /** Returns the load's name in commands, tables and files. The name must never change. */
   String name();
 
-  /** Begins it, and returns when it is under way. */
+  /** Starts the load, and returns when it is under way. */
   Running begin(Place place) throws SQLException;
 
-  /** None but the writers that measure. */
+  /** Returns the empty load, with which only the measuring writers run. */
   static Load none() {
     return new Nothing();
   }
@@ -32,9 +32,9 @@ public interface Load {
     }
   }
 
-  /** It goes on until it is stopped, on whichever server lets it in. */
+  /** A load that continues until it is stopped, on whichever server accepts it. */
   interface Running extends AutoCloseable {
-    /** Ends it; may be called again. */
+    /** Stops the load. It may be called more than once. */
     void stop();
 
     @Override
@@ -44,10 +44,10 @@ public interface Load {
   }
 
   /**
-   * Whom it is for.
+   * The servers and logins that a load uses.
    *
    * @param client an ordinary user with a database
-   * @param threads makes threads on the client's host
+   * @param threads creates threads on the client's host
    */
   record Place(
       Server primary,

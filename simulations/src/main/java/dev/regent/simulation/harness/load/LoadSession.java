@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
-/** A client that does the same again and again, on whichever server lets it. */
+/** A client that repeats the same work on whichever server accepts it. */
 final class LoadSession implements Load.Running {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Sql.Patience PATIENCE =
@@ -30,12 +30,12 @@ final class LoadSession implements Load.Running {
     this.thread = threads.newThread(this::work);
   }
 
-  /** One round of its work. */
+  /** One round of the client's work. */
   interface Round {
     void on(Sql sql) throws SQLException;
   }
 
-  /** Begins, at the first of the servers. */
+  /** Starts the client, which tries the first server first. */
   static LoadSession start(List<Server> servers, Login login, Round round, ThreadFactory threads) {
     LoadSession session = new LoadSession(servers, login, round, threads);
     session.thread.setName("load");
@@ -51,7 +51,7 @@ final class LoadSession implements Load.Running {
           round.on(sql);
         }
       } catch (SQLException notHere) {
-        // It reads only, or is no more: the next one.
+        // The server is read-only or down, so try the next one after a pause.
         var _ = Await.holds(PAUSE, this::isEnded);
       }
     }

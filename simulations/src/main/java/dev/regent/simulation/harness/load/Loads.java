@@ -5,7 +5,7 @@ import dev.regent.simulation.harness.postgres.Server;
 import java.util.List;
 import java.util.Optional;
 
-/** All loads, the least first. */
+/** All loads, beginning with the lightest. */
 public final class Loads {
   private static final List<Load> ALL =
       List.of(
@@ -18,7 +18,6 @@ public final class Loads {
 
   private Loads() {}
 
-  /** Their names. */
   public static List<String> names() {
     return ALL.stream().map(Load::name).toList();
   }
@@ -28,12 +27,11 @@ public final class Loads {
     return ALL.stream().filter(load -> !load.equals(PgbenchLoad.SESSIONS)).map(Load::name).toList();
   }
 
-  /** The one of that name. */
   public static Optional<Load> named(String name) {
     return ALL.stream().filter(load -> load.name().equals(name)).findFirst();
   }
 
-  /** The one called bulk, on this server alone, whenever it takes writes; not waited for. */
+  /** Starts the bulk load on this server alone, whenever it is writable. Does not wait for it. */
   public static Load.Running bulkAt(Server server, Login client) {
     return LoadSession.start(List.of(server), client, Bulk::load, Thread::new);
   }

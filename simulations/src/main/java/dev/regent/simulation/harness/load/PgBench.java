@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * pgbench with its own transactions. It ends when its server does, and is started again until it is
- * closed: it connects to whichever server takes writes.
+ * Runs pgbench with its built-in transactions. pgbench exits when its server fails, so it is
+ * restarted until the load is stopped. It connects to whichever server is writable.
  */
 final class PgBench implements Load.Running {
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -40,7 +40,7 @@ final class PgBench implements Load.Running {
     this.thread.setDaemon(true);
   }
 
-  /** Writes the file that its password is read from, not started yet. */
+  /** Writes pgbench's password file, and returns a load that has not been started yet. */
   static PgBench at(Load.Place place) {
     try {
       Path passwords = Files.createTempFile("regent-load-", ".pgpass");
@@ -56,7 +56,7 @@ final class PgBench implements Load.Running {
     }
   }
 
-  /** Makes and fills its tables, 150 MB. */
+  /** Creates and fills pgbench's tables, which take 150 MB. */
   void initialize() {
     NetworkNamespaces.call(
         place.threads(),

@@ -7,15 +7,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Debian's packages, for their programs: nothing of them runs by itself afterwards. */
+/** Installs Debian packages for their binaries, without starting or enabling their services. */
 public final class Apt {
   private static final Path PROGRAM = Path.of("/usr/bin/apt-get");
   private static final Path NO_CLUSTER = Path.of("/etc/postgresql-common/createcluster.d");
 
-  /** Asked before a package starts a service. */
+  /** A package consults this script before it starts a service. */
   private static final Path POLICY = Path.of("/usr/sbin/policy-rc.d");
 
-  /** Services that packages of the peers would start at the next boot. */
+  /** The services that the compared systems' packages would start at the next boot. */
   private static final List<String> SERVICES =
       List.of("etcd.service", "patroni.service", "haproxy.service", "keepalived.service");
 
@@ -23,15 +23,15 @@ public final class Apt {
 
   private Apt() {}
 
-  /** Whether this machine has it. */
+  /** Returns whether this machine has apt-get. */
   public static boolean isHere() {
     return Files.isExecutable(PROGRAM);
   }
 
   /**
-   * Installs packages, without what they only recommend.
+   * Installs packages, without the packages that they recommend.
    *
-   * @throws IOException when that fails
+   * @throws IOException if the installation fails
    */
   public static void install(List<String> packages) throws IOException {
     Files.createDirectories(NO_CLUSTER);
@@ -57,7 +57,7 @@ public final class Apt {
     }
   }
 
-  /** Gives whether it was this that forbade them. */
+  /** Forbids starting services unless a policy exists, and returns whether it created one. */
   private static boolean forbidServices() throws IOException {
     if (Files.exists(POLICY)) {
       return false;

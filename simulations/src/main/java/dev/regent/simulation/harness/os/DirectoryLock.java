@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** One cell in a directory at a time. The kernel gives the lock back however this process ends. */
+/** Allows one cluster at a time in a directory. The kernel releases the lock on any exit. */
 public final class DirectoryLock implements AutoCloseable {
   private final FileChannel channel;
 
@@ -16,9 +16,9 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Takes it. The file lies beside the directory, which is emptied.
+   * Acquires the lock. Its file is next to the directory, because the directory gets emptied.
    *
-   * @throws CannotStart when another demo has it
+   * @throws CannotStart if another demo or lab holds the lock
    */
   public static DirectoryLock of(Path root) throws IOException {
     Path file = root.resolveSibling("." + root.getFileName() + ".lock");

@@ -16,7 +16,7 @@ public final class DrillFailed extends RuntimeException {
     this.what = what;
   }
 
-  /** The message. */
+  /** Returns the message. */
   public String what() {
     return what;
   }

@@ -9,22 +9,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Finds ports that nobody listens on, the usual ones first. */
+/** Finds free ports, preferring the usual ones. */
 public final class FreePorts {
   private static final int TRIES = 200;
 
   private final Set<Integer> taken = new HashSet<>();
 
   /**
-   * The wanted port or the next higher one that is free on all these addresses.
+   * Returns the requested port, or the next higher one that is free on all these addresses.
    *
-   * @throws CannotStart when an address is not one of this machine, or all are taken
+   * @throws CannotStart if an address does not belong to this machine, or no port is free
    */
   public int find(int wanted, List<String> addresses) {
     return find(wanted, 1, addresses);
   }
 
-  /** The first of so many in a row. */
+  /** Returns the first of {@code count} consecutive free ports. */
   public int find(int wanted, int count, List<String> addresses) {
     for (int port = wanted; port < wanted + TRIES; port++) {
       if (!taken.contains(port)

@@ -14,9 +14,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
-/**
- * Waits for a line in one of several growing files; only what comes after {@link #begin} counts.
- */
+/** Waits for a line in one of several logs. Only text written after {@link #begin} counts. */
 public final class LogWatch {
   private static final Duration PACE = Duration.ofMillis(1);
 
@@ -38,9 +36,9 @@ public final class LogWatch {
   }
 
   /**
-   * Until a line is there.
+   * Waits until a matching line appears.
    *
-   * @throws DrillFailed when the limit is over
+   * @throws DrillFailed if none appears within the limit
    */
   public void await(Duration limit) {
     MonotonicTime end = ProbeClock.now().plus(limit);

@@ -7,17 +7,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Keeps what systems logged when a run went wrong: their directories are removed. */
+/** Saves the logs of a failed run, whose directories are about to be removed. */
 public final class Logs {
-  /** The logs of daemons, and not what is inside of a data directory. */
+  /** This depth reaches the daemons' logs, but not those inside a data directory. */
   private static final int DEPTH = 3;
 
   private Logs() {}
 
   /**
-   * Copies all logs of a place to another directory, flat.
+   * Copies all logs under a directory into another one, without subdirectories.
    *
-   * @throws UncheckedIOException when that cannot be written
+   * @throws UncheckedIOException if the logs cannot be copied
    */
   public static void keep(Path root, Path to) {
     try (Stream<Path> files = Files.walk(root, DEPTH)) {

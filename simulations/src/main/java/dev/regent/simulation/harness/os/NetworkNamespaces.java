@@ -8,10 +8,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 
 /**
- * Network namespaces by their names in {@code /run/netns}: work on a host of its own.
+ * Runs work in a network namespace that is named in {@code /run/netns}, as if on another host.
  *
- * <p>A thread is in one network for good. Sockets belong to the network of the thread that opened
- * them; threads and programs begin in the network of the thread that starts them.
+ * <p>A thread stays in its namespace for good. A socket belongs to the namespace of the thread that
+ * opened it. New threads and processes inherit the namespace of the thread that starts them.
  */
 public final class NetworkNamespaces {
   private static final Path NAMED = Path.of("/run/netns");
@@ -19,9 +19,9 @@ public final class NetworkNamespaces {
   private NetworkNamespaces() {}
 
   /**
-   * Makes threads that work in that network.
+   * Returns a factory of threads that run in the given namespace.
    *
-   * @throws IllegalStateException in the thread, when the network is gone
+   * @throws IllegalStateException in the new thread, if the namespace no longer exists
    */
   public static ThreadFactory threads(String name) {
     return work ->
@@ -32,14 +32,14 @@ public final class NetworkNamespaces {
   }
 
   /**
-   * Does some work on a thread of its own, and returns when it is done.
+   * Runs the work on a new thread, and returns its result.
    *
-   * @throws RuntimeException what the work threw, or that the thread's network is gone
+   * @throws RuntimeException if the work throws it, or the thread's namespace no longer exists
    */
   public static <T> T call(ThreadFactory threads, Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread = threads.newThread(() -> result.complete(work.get()));
-    // Here, not around the work: a thread that cannot enter its network never gets that far.
+    // A handler also covers a thread that fails to enter its namespace before the work begins.
     thread.setUncaughtExceptionHandler((_, failed) -> result.completeExceptionally(failed));
     thread.start();
     try {

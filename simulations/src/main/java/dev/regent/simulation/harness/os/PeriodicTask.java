@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
-/** Does something again and again on a thread of its own, at a pace; late beats are not made up. */
+/** Runs a task periodically on its own thread. Missed runs are not made up. */
 public final class PeriodicTask implements AutoCloseable {
   private final Duration pace;
   private final Runnable work;
@@ -18,7 +18,7 @@ public final class PeriodicTask implements AutoCloseable {
     this.thread = threads.newThread(this::beat);
   }
 
-  /** Begins, on a thread that the factory makes. */
+  /** Starts the task on a thread from the given factory. */
   public static PeriodicTask start(
       String name, Duration pace, ThreadFactory threads, Runnable work) {
     PeriodicTask beat = new PeriodicTask(pace, work, threads);
@@ -38,7 +38,7 @@ public final class PeriodicTask implements AutoCloseable {
     }
   }
 
-  /** Returns when the last beat is over. */
+  /** Stops the task, and returns when its last run has finished. */
   @Override
   public void close() {
     ended = true;

@@ -3,13 +3,12 @@ package dev.regent.simulation.harness.os;
 import dev.regent.agent.clock.BootClock;
 import dev.regent.protocol.MonotonicTime;
 
-/** The clock of all probes: one for the whole process, so that their times can be compared. */
+/** The clock that all probes in this process share, so that their times can be compared. */
 public final class ProbeClock {
   private static final BootClock CLOCK = BootClock.open();
 
   private ProbeClock() {}
 
-  /** Now. */
   public static MonotonicTime now() {
     return CLOCK.now();
   }

@@ -7,27 +7,27 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a process has used, by /proc.
+ * The resource usage of a process, according to /proc.
  *
- * @param residentKilobytes VmRSS: pages in memory, those shared with others too
- * @param proportionalKilobytes PSS: the same, each page divided among those that have it; 0 where
- *     the kernel hides it
- * @param cpuTicks of 10 ms, in user and kernel, its own and those of children that ended
+ * @param residentKilobytes VmRSS: the pages in memory, including shared ones
+ * @param proportionalKilobytes PSS: the same, with each page divided among the processes that share
+ *     it; 0 if the kernel hides it
+ * @param cpuTicks the user and system time in ticks of 10 ms, including that of exited children
  */
 public record ProcessUse(long residentKilobytes, long proportionalKilobytes, long cpuTicks) {
   public static final ProcessUse NONE = new ProcessUse(0, 0, 0);
 
   public static final int TICK_MILLIS = 10;
 
-  /** utime, stime, cutime and cstime. */
+  /** The range of the fields utime, stime, cutime and cstime. */
   private static final int CPU = 11;
 
   private static final int CPU_END = 15;
 
   /**
-   * Reads it.
+   * Reads the usage of a process.
    *
-   * @throws IOException when there is no such process (any more)
+   * @throws IOException if the process does not exist
    */
   public static ProcessUse of(long process) throws IOException {
     Path proc = Path.of("/proc", Long.toString(process));
@@ -55,7 +55,7 @@ public record ProcessUse(long residentKilobytes, long proportionalKilobytes, lon
   }
 
   static long ticks(String stat) {
-    // The command before it may hold blanks: only the last ')' ends it.
+    // The command name may contain spaces and parentheses, so only the last ')' ends it.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     return List.of(fields).subList(CPU, CPU_END).stream().mapToLong(Long::parseLong).sum();
   }
@@ -64,7 +64,7 @@ public record ProcessUse(long residentKilobytes, long proportionalKilobytes, lon
     return residentKilobytes / 1024;
   }
 
-  /** Of one core, since an earlier reading. */
+  /** Returns the CPU usage since an earlier reading, as a percentage of one core. */
   public double cpuPercent(ProcessUse earlier, Duration between) {
     return 100.0 * (cpuTicks - earlier.cpuTicks) * TICK_MILLIS / between.toMillis();
   }

@@ -4,7 +4,7 @@ import dev.regent.agent.cli.Terminal;
 import java.io.Console;
 import java.util.Optional;
 
-/** What a command prints: what matters on standard output, the rest beside it. */
+/** Prints a command's results to standard output, and its progress to standard error. */
 public final class Screen {
   private final Terminal terminal;
   private final boolean isWatched;
@@ -15,27 +15,27 @@ public final class Screen {
     this.isWatched = Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** A line about what is going on. */
+  /** Prints one line of progress. */
   public synchronized void say(String line) {
     erase();
     terminal.err().println("regent: " + line);
   }
 
-  /** Several lines about what is going on, each with an end. */
+  /** Prints several lines of progress, each of which must end with a newline. */
   public synchronized void lines(String text) {
     erase();
     terminal.err().print(text);
     terminal.err().flush();
   }
 
-  /** Text that the command was asked for. */
+  /** Prints the command's result. */
   public synchronized void print(String text) {
     erase();
     terminal.out().print(text);
     terminal.out().flush();
   }
 
-  /** A line that the next one replaces; only people see it. */
+  /** Shows a line that the next output replaces, but only on an interactive terminal. */
   public synchronized void status(String line) {
     if (isWatched) {
       erase();

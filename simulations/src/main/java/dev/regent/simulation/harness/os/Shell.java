@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs the machine's own tools, which end at once, or are ended. */
+/** Runs this machine's tools, and kills those that exceed a time limit. */
 public final class Shell {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private Shell() {}
 
-  /** Whether a program is there to be run. */
+  /** Returns whether the program is on the PATH. */
   public static boolean has(String program) {
     String path = System.getenv().getOrDefault("PATH", "/usr/sbin:/usr/bin:/sbin:/bin");
     return Stream.of(path.split(":", -1))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
-  /** Runs a command that talks with the person at the terminal; gives its exit code. */
+  /** Runs a command on the user's terminal without a time limit, and returns its exit code. */
   public static int interactive(List<String> command) {
     try {
       return new ProcessBuilder(command).inheritIO().start().waitFor();
@@ -35,27 +35,27 @@ public final class Shell {
     }
   }
 
-  /** Runs a command; gives what it printed. */
+  /** Runs a command, and returns its output. */
   public static String run(List<String> command) {
     return run(command, "");
   }
 
   /**
-   * Runs a command.
+   * Runs a command, and returns its output.
    *
-   * @param input for its standard input
-   * @throws DrillFailed when it fails, with what it said
+   * @param input the command's standard input
+   * @throws DrillFailed with the command's output, if it fails
    */
   public static String run(List<String> command, String input) {
     return run(String.join(" ", command), command, input, LIMIT);
   }
 
   /**
-   * Runs a command that may take longer.
+   * Runs a command with the given time limit, and returns its output.
    *
-   * @param what it is, for whoever reads that it failed
-   * @param limit after which it is killed
-   * @throws DrillFailed when it fails, with what it said
+   * @param what describes the command in an error message
+   * @param limit the time after which the command is killed
+   * @throws DrillFailed with the command's output, if it fails
    */
   public static String run(String what, List<String> command, String input, Duration limit) {
     Result result = attempt(what, command, input, limit);

@@ -6,13 +6,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * For how long this process got no turn of a processor: what the nodes' processes, which wait as it
- * does, took too long for then says nothing about Regent. One thread runs it, any may ask.
+ * Measures the longest time for which this process got no CPU. The nodes' processes stall in the
+ * same way, so a delay during such a stall says nothing about Regent. One thread runs the detector,
+ * and any thread may read it.
  */
 public final class StallDetector implements Runnable {
   public static final Duration BEAT = Duration.ofMillis(10);
 
-  /** From here on a run is disturbed: half a beat of the default lease. */
+  /** A stall this long disturbs a run. It is half the renewal interval of the default lease. */
   public static final Duration LONG = Duration.ofMillis(200);
 
   private final Supplier<MonotonicTime> clock;
@@ -27,7 +28,7 @@ public final class StallDetector implements Runnable {
     this.clock = clock;
   }
 
-  /** The first beat only begins: what was before it is whoever made this thread wait. */
+  /** The first run only notes the time, so that a delay in starting the thread does not count. */
   @Override
   public synchronized void run() {
     MonotonicTime now = clock.get();
@@ -38,7 +39,7 @@ public final class StallDetector implements Runnable {
     before = Optional.of(now);
   }
 
-  /** The longest since the first beat. */
+  /** Returns the longest stall since the first run. */
   public synchronized Duration longest() {
     return longest;
   }

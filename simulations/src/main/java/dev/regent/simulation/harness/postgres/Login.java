@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.postgres;
 
-/** Who connects, and to which database of PostgreSQL. */
+/** A user, a password and the PostgreSQL database to connect to. */
 public record Login(String user, String password, String database) {
   @Override
   public String toString() {

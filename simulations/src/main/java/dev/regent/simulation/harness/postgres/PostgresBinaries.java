@@ -8,22 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * PostgreSQL's programs, run as a person would by hand.
+ * Runs PostgreSQL's binaries as an administrator would by hand.
  *
- * @param directory where initdb and pg_ctl are
- * @param osUser who runs them when this process is root
+ * @param directory the directory that contains initdb and pg_ctl
+ * @param osUser the user who runs them if this process is root
  */
 public record PostgresBinaries(Path directory, String osUser) {
 
-  /** Whether this process may become another user. */
+  /** Returns whether this process is root, and so may switch to another user. */
   public static boolean isRoot() {
     return "root".equals(System.getProperty("user.name"));
   }
 
   /**
-   * Starts a program that goes on by itself.
+   * Starts a program without waiting for it.
    *
-   * @param output where it prints to; appended
+   * @param output the file to which its output is appended
    */
   public Process start(Path output, String program, List<String> arguments) {
     List<String> command = new ArrayList<>();
@@ -46,9 +46,9 @@ public record PostgresBinaries(Path directory, String osUser) {
   }
 
   /**
-   * Runs a program to its end.
+   * Runs a program, and waits for it to exit.
    *
-   * @throws DrillFailed when it fails
+   * @throws DrillFailed if it fails
    */
   public void run(Path output, String program, List<String> arguments) {
     try {

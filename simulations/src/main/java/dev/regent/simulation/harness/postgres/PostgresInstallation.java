@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Finds PostgreSQL's programs, or installs them where that is one command. */
+/** Finds PostgreSQL's binaries, or installs them if apt-get can be used. */
 public final class PostgresInstallation {
   private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
   private static final List<String> NEEDED =
@@ -25,9 +25,9 @@ public final class PostgresInstallation {
   }
 
   /**
-   * The programs.
+   * Returns the binaries, after installing them if necessary.
    *
-   * @throws CannotStart when there are none, with the command that installs them
+   * @throws CannotStart with the command that installs them, if they are missing
    */
   public PostgresBinaries find() {
     Optional<Path> found = chosen().or(PostgresInstallation::newest);

@@ -6,19 +6,19 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/** Whether standbys follow a primary, by PostgreSQL's own word. */
+/** Asks PostgreSQL itself whether the standbys follow a primary. */
 public final class Replication {
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   private Replication() {}
 
   /**
-   * The end of a whole record that the primary has on its disk, after all that was committed there
-   * before.
+   * Returns the end of a complete WAL record that the primary has flushed, and that follows all
+   * earlier commits.
    *
-   * <p>{@code pg_current_wal_flush_lsn()} is often the end of a page in the middle of a record.
-   * When nobody writes, its rest is flushed, and can be replayed, up to 15 s later; so this writes
-   * a record itself. It does not wait for standbys.
+   * <p>{@code pg_current_wal_flush_lsn()} often returns a page boundary in the middle of a record.
+   * On an idle server, the rest of that record is flushed and can be replayed only up to 15 s
+   * later. So this method writes a record itself. It does not wait for the standbys.
    */
   public static String position(Sql primary) throws SQLException {
     primary.run("BEGIN");
@@ -29,9 +29,9 @@ public final class Replication {
   }
 
   /**
-   * What keeps the servers from being redundant; empty text when they are. Each standby must
-   * receive on the primary's timeline, and flush and replay past a position that the primary had
-   * after this was asked: a state of {@code streaming} alone proves nothing.
+   * Returns why the servers are not redundant, or an empty string if they are. Each standby must
+   * receive on the primary's timeline, and must flush and replay a position that the primary
+   * reached after this call began. The state {@code streaming} alone proves nothing.
    */
   public static String missing(Server primary, List<Server> standbys, Login superuser)
       throws SQLException {
@@ -53,8 +53,8 @@ public final class Replication {
     }
   }
 
-  // The standby itself is asked what it has replayed: when nobody writes, it tells the primary of
-  // that only every wal_receiver_status_interval, which is 10 s.
+  // Ask the standby itself what it has replayed. Without writes, it reports that to the primary
+  // only every wal_receiver_status_interval, which is 10 s.
   private static String missing(Server server, String timeline, String position, Login superuser)
       throws SQLException {
     try (Sql standby = Sql.at(server, superuser, Sql.Patience.USUAL)) {

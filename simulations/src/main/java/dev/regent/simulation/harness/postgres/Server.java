@@ -4,5 +4,5 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 
-/** One PostgreSQL server of the cell. */
+/** One PostgreSQL server of the cluster. */
 public record Server(NodeId node, Endpoint endpoint, Path dataDirectory) {}

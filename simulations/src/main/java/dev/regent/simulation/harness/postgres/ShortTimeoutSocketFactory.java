@@ -8,11 +8,11 @@ import java.net.SocketAddress;
 import java.net.SocketException;
 import javax.net.SocketFactory;
 
-/** Sockets that connect and log in within milliseconds: pgjdbc itself only knows seconds. */
+/** Creates sockets with connect and login timeouts in milliseconds. pgjdbc only offers seconds. */
 public final class ShortTimeoutSocketFactory extends SocketFactory {
   /**
-   * The {@code socketTimeout} that goes with them. Without one pgjdbc swallows every timeout and
-   * reads on for ever; this one stands for the limit in milliseconds.
+   * The {@code socketTimeout} to use with these sockets, which replace it with the limit in
+   * milliseconds. Without a {@code socketTimeout}, pgjdbc ignores every timeout and reads forever.
    */
   static final int SOCKET_TIMEOUT_SECONDS = 86_400;
 

@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Properties;
 
-/** One session of a probe. Serves one thread at a time. */
+/** A probe's SQL session. Only one thread may use it at a time. */
 public final class Sql implements AutoCloseable {
   private final Connection connection;
   private final Statement statement;
@@ -21,16 +21,16 @@ public final class Sql implements AutoCloseable {
   }
 
   /**
-   * How patient a session is.
+   * The timeouts of a session.
    *
-   * @param connect for the connection, and for each answer while logging in
-   * @param answer for each answer later; zero: for ever
+   * @param connect the timeout for connecting, and for each response during the login
+   * @param answer the timeout for each later response, or zero for none
    */
   public record Patience(Duration connect, Duration answer) {
-    /** For looking at servers that should be well. */
+    /** The timeouts for querying servers that should be healthy. */
     public static final Patience USUAL = new Patience(Duration.ofSeconds(2), Duration.ofSeconds(5));
 
-    /** For work that takes as long as it takes. */
+    /** The timeouts for long-running work. */
     public static final Patience LONG = new Patience(Duration.ofSeconds(5), Duration.ofMinutes(5));
   }
 
@@ -55,9 +55,9 @@ public final class Sql implements AutoCloseable {
   }
 
   /**
-   * A session on that server.
+   * Opens a session on the given server.
    *
-   * @throws DrillFailed when there is none to be had; it names the server
+   * @throws DrillFailed with the server's name, if the connection fails
    */
   public static Sql at(Server server, Login login, Patience patience) {
     try {
@@ -69,12 +69,12 @@ public final class Sql implements AutoCloseable {
     }
   }
 
-  /** Runs a statement that gives nothing. */
+  /** Runs a statement and ignores its result. */
   public void run(String sql) throws SQLException {
     statement.execute(sql);
   }
 
-  /** The first column of the first row; empty text for no row or null. */
+  /** Returns the first column of the first row, or an empty string for no row or null. */
   public String value(String sql) throws SQLException {
     try (ResultSet rows = statement.executeQuery(sql)) {
       String value = rows.next() ? rows.getString(1) : null;
@@ -91,12 +91,12 @@ public final class Sql implements AutoCloseable {
     return statement.getWarnings() != null;
   }
 
-  /** Ends the session from another thread, whatever it waits for. */
+  /** Aborts the session from another thread, even while it is blocked. */
   public void abort() {
     try {
       connection.abort(Runnable::run);
     } catch (SQLException alreadyBroken) {
-      // Then it ends by itself.
+      // A broken session ends by itself.
     }
   }
 

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Every row that was ever acknowledged, in all drills so far: none may ever be missing. */
+/** All rows that were acknowledged in the drills so far. None of them may ever be missing. */
 public final class AcknowledgedRows {
   private final Map<Integer, BitSet> promised = new TreeMap<>();
 
-  /** Promises them. */
+  /** Records the rows of these commits as acknowledged. */
   public void add(List<Commit> commits) {
     for (Commit commit : commits) {
       promised
@@ -22,12 +22,12 @@ public final class AcknowledgedRows {
     return promised.values().stream().mapToInt(BitSet::cardinality).sum();
   }
 
-  /** Promises no more than those rows: what else there was, somebody gave up by name. */
+  /** Forgets all rows but the given ones, after an operator has explicitly accepted their loss. */
   public void forgetAllBut(Map<Integer, BitSet> found) {
     promised.forEach((writer, rows) -> rows.and(found.getOrDefault(writer, new BitSet())));
   }
 
-  /** How many of them are not among those rows. */
+  /** Returns how many acknowledged rows are not among the given rows. */
   public int missingIn(Map<Integer, BitSet> found) {
     int missing = 0;
     for (Map.Entry<Integer, BitSet> writer : promised.entrySet()) {

@@ -7,16 +7,16 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import org.postgresql.util.PasswordUtil;
 
-/** The client, its database and the table that writers fill. */
+/** Creates the client's role, its database and the table that the writers fill. */
 public final class ClientDatabase {
   private ClientDatabase() {}
 
   /**
-   * Makes what is not there; the table is empty afterwards.
+   * Creates whatever is missing. The table is empty afterwards.
    *
-   * @param primary takes writes
-   * @param superuser in a database that every server has
-   * @param client whom to make, with its database
+   * @param primary a writable server
+   * @param superuser a login to a database that every server has
+   * @param client the role and the database to create
    */
   public static void make(Server primary, Login superuser, Login client) throws SQLException {
     try (Sql sql = Sql.open(primary.endpoint(), superuser, Sql.Patience.LONG)) {
@@ -31,7 +31,7 @@ public final class ClientDatabase {
       }
     }
     try (Sql sql = Sql.open(primary.endpoint(), client, Sql.Patience.LONG)) {
-      // The names of an earlier drill's writers would come again.
+      // Start with an empty table, because writers reuse the IDs of an earlier drill.
       sql.run("DROP TABLE IF EXISTS writes");
       sql.run(Rows.TABLE);
     }

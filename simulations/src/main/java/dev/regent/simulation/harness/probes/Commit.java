@@ -4,17 +4,17 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 
 /**
- * A row whose commit returned without a warning on a live connection: acknowledged.
+ * An acknowledged row, whose commit returned without a warning on a live connection.
  *
- * @param where the server that acknowledged it, and its timeline then
- * @param invoked before the statement was sent
- * @param acknowledged after the answer had arrived
+ * @param where the server that acknowledged it, and its timeline at that time
+ * @param invoked the time just before the statement was sent
+ * @param acknowledged the time just after the response arrived
  */
 public record Commit(Row row, Reign where, MonotonicTime invoked, MonotonicTime acknowledged) {
 
   /** The key of a row. */
   public record Row(int writer, int sequence) {}
 
-  /** One unbroken life of a server as primary: no two have the same timeline (S5). */
+  /** One uninterrupted period of a server as primary. No two share a timeline (S5). */
   public record Reign(NodeId node, int timeline) {}
 }

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Time for which two nodes were writable at once, proven by commits that both acknowledged.
+ * Computes how long two nodes were writable at once, as proven by commits that both acknowledged.
  *
  * <p><b>Definition.</b> A <em>reign</em> is a node and the timeline on which it commits. For two
- * reigns of different nodes let <em>start</em> be the first acknowledgement of the one that began
- * later. The earlier one was writable after start if, and only if, it acknowledged a commit that
- * was <em>invoked</em> at or after start; one invoked before and acknowledged later proves nothing,
- * since an answer may be on its way for any time. Then both were writable from start until the
- * earlier of the two last acknowledgements, and at least for 1 ms. The sum over all pairs counts.
+ * reigns of different nodes, let <em>start</em> be the first acknowledgement of the later one. The
+ * earlier reign counts as writable after start if and only if it acknowledged a commit that was
+ * <em>invoked</em> at or after start. A commit that was invoked before start and acknowledged after
+ * it proves nothing, since a response can be delayed for any time. The overlap lasts from start
+ * until the earlier of the two last acknowledgements, and at least 1 ms. The result is the sum over
+ * all pairs of reigns.
  */
 public final class DualWrites {
   private static final Comparator<Commit.Reign> BY_NODE_AND_TIMELINE =
@@ -25,7 +26,7 @@ public final class DualWrites {
 
   private DualWrites() {}
 
-  /** Rounded up to milliseconds: zero means none at all. */
+  /** Returns the total overlap, rounded up to milliseconds, so that zero means none at all. */
   public static Duration proven(List<Commit> commits) {
     List<List<Commit>> reigns = reigns(commits);
     long millis = 0;
@@ -37,7 +38,7 @@ public final class DualWrites {
     return Duration.ofMillis(millis);
   }
 
-  /** The reigns in the order in which they began. */
+  /** Groups the commits by reign, in the order in which the reigns began. */
   private static List<List<Commit>> reigns(List<Commit> commits) {
     Map<Commit.Reign, List<Commit>> byReign = new TreeMap<>(BY_NODE_AND_TIMELINE);
     commits.stream()

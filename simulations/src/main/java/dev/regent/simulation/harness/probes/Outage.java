@@ -4,19 +4,20 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
 
-/** How long a client could not write. */
+/** Computes how long a client could not write. */
 public final class Outage {
-  /** Five beats of the writer: a shorter pause is a busy machine, and no client was refused. */
+  /** Five intervals of the writer. A shorter gap indicates a busy machine, not an outage. */
   static final Duration NOTICEABLE = Duration.ofMillis(100);
 
   private Outage() {}
 
   /**
-   * The longest time between two acknowledgements in a row that ends after the fault, the writer's
-   * own beat included. It starts with the last one before the fault, and is open until the end when
-   * none came any more. Zero when that is less than {@link #NOTICEABLE}.
+   * Returns the longest gap between consecutive acknowledgements that ends after the fault,
+   * including the writer's own interval. The first gap starts at the last acknowledgement before
+   * the fault, and the last gap extends to {@code end}. The result is zero if it is less than
+   * {@link #NOTICEABLE}.
    *
-   * @param commits in order of time; those from the end on do not count
+   * @param commits the commits in order of time; those at or after the end do not count
    */
   public static Duration longest(List<Commit> commits, MonotonicTime fault, MonotonicTime end) {
     Duration longest = Duration.ZERO;

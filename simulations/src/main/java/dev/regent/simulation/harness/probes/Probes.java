@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * All writers of one fault: the client that knows all servers and wants one that takes writes, and
- * one that stays at each data node.
+ * The writers that measure one fault: a client that tries all servers to find a writable one, and a
+ * local writer on each data node.
  */
 public final class Probes implements AutoCloseable {
   private static final Duration CLIENT_BEAT = Duration.ofMillis(20);
@@ -44,11 +44,11 @@ public final class Probes implements AutoCloseable {
   }
 
   /**
-   * Where they write, and from where.
+   * The servers that the writers use, and the hosts that they run on.
    *
-   * @param client makes the client's thread, on its host
-   * @param local makes the thread of the one that stays at a node
-   * @param localBeat between two rows of that one
+   * @param client creates the client's thread on its host
+   * @param local creates the thread of a node's local writer
+   * @param localBeat the interval between two rows of a local writer
    */
   public record Places(
       List<Server> servers,
@@ -62,16 +62,16 @@ public final class Probes implements AutoCloseable {
   }
 
   /**
-   * Starts them, and returns when the client writes steadily.
+   * Starts the writers, and returns when the client writes steadily.
    *
-   * @param number used once in a database's life
-   * @throws DrillFailed when it cannot write
+   * @param number a number that is used only once for each database
+   * @throws DrillFailed if the client cannot write
    */
   public static Probes start(Places places, int number) {
     return start(places, number, Writer.ANSWER_TIMEOUT);
   }
 
-  /** The same with a client that gives up a silent session after {@code clientTimeout}. */
+  /** Starts the writers with a client that abandons a session after {@code clientTimeout}. */
   public static Probes start(Places places, int number, Duration clientTimeout) {
     Probes probes = new Probes(places, number, clientTimeout);
     MonotonicTime begin = ProbeClock.now();
@@ -86,12 +86,12 @@ public final class Probes implements AutoCloseable {
     return client.commits();
   }
 
-  /** Whether the client has written through that node, or through any, after an instant. */
+  /** Returns whether the client has written steadily since then, to the given node or to any. */
   public boolean hasWritten(MonotonicTime after, Optional<NodeId> node) {
     return clientCommits().since(after, node) > STEADY_COMMITS;
   }
 
-  /** Of all writers, as they were acknowledged. */
+  /** Returns the commits of all writers, in the order of their acknowledgement. */
   public List<Commit> acknowledged() {
     return Stream.concat(Stream.of(client), local.stream())
         .flatMap(writer -> writer.commits().acknowledged().stream())
@@ -99,7 +99,7 @@ public final class Probes implements AutoCloseable {
         .toList();
   }
 
-  /** Returns when no further row can arrive. */
+  /** Stops the writers, and returns when they have all finished. */
   public void stop() {
     client.close();
     local.forEach(Writer::close);

@@ -14,9 +14,9 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The table that the writers fill, and how its content is compared. */
+/** The table that the writers fill, and the queries that compare its contents. */
 public final class Rows {
-  /** Made once, by the owner of the database. */
+  /** The owner of the database creates this table once. */
   public static final String TABLE =
       "CREATE TABLE writes (writer int, sequence int, PRIMARY KEY (writer," + " sequence))";
 
@@ -24,13 +24,13 @@ public final class Rows {
 
   private Rows() {}
 
-  /** Gives the timeline that the server writes on; fails on a standby as every write does. */
+  /** Returns an INSERT that yields the server's timeline. Like any write, it fails on a standby. */
   static String insert(Commit.Row row) {
     return "INSERT INTO writes VALUES (%d, %d) RETURNING ".formatted(row.writer(), row.sequence())
         + "substr(pg_walfile_name(pg_current_wal_insert_lsn()), 1, 8)";
   }
 
-  /** The rows of a server, by writer. */
+  /** Returns the rows of a server, by writer. */
   public static Map<Integer, BitSet> of(Server server, Login login) throws SQLException {
     Map<Integer, BitSet> rows = new TreeMap<>();
     try (Sql sql = Sql.open(server.endpoint(), login, Sql.Patience.LONG)) {
@@ -49,7 +49,7 @@ public final class Rows {
   /**
    * Waits until the standby has replayed all that the primary had written when this was called.
    *
-   * @throws DrillFailed when it does not come that far
+   * @throws DrillFailed if the standby does not catch up within the limit
    */
   public static void awaitReplayed(Sql primary, Sql standby, Duration limit) throws SQLException {
     String position = Replication.position(primary);

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A primary and its standby as PostgreSQL makes them, without Regent: what the probes are tested
- * on, and the floor that Regent's promotion is compared with.
+ * A primary and a standby without Regent. The probes are tested on them, and they provide the
+ * baseline for Regent's promotion time.
  */
 public final class UnmanagedPair implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -43,10 +43,10 @@ public final class UnmanagedPair implements AutoCloseable {
   }
 
   /**
-   * Makes both and starts them; the first is primary, and commits wait for the second.
+   * Creates and starts a primary with a synchronous standby.
    *
-   * @param root an empty directory that the user of PostgreSQL may enter
-   * @param ports free on 127.0.0.1
+   * @param root an empty directory that PostgreSQL's user can access
+   * @param ports two free ports on 127.0.0.1
    */
   public static UnmanagedPair start(Path root, PostgresBinaries programs, List<Integer> ports) {
     UnmanagedPair pair = new UnmanagedPair(root, programs, ports);
@@ -79,12 +79,12 @@ public final class UnmanagedPair implements AutoCloseable {
     return SUPERUSER;
   }
 
-  /** Opens a patient session. */
+  /** Opens a session with long timeouts. */
   public static Sql open(Server server) throws SQLException {
     return Sql.open(server.endpoint(), SUPERUSER, Sql.Patience.LONG);
   }
 
-  /** Starts a server that was stopped, as what its files say. */
+  /** Starts a stopped server, in the role that its files determine. */
   public void start(Server server) {
     programs.run(
         log(server),
@@ -92,14 +92,14 @@ public final class UnmanagedPair implements AutoCloseable {
         List.of("start", "-w", "-D", server.dataDirectory().toString(), "-l", log(server) + ".pg"));
   }
 
-  /** Kills what runs. */
+  /** Kills the server's processes. */
   public void kill(Server server) {
     Killer.killAll(server.dataDirectory(), Killer.Manner.AT_ONCE, KILL_LIMIT);
   }
 
   /**
-   * How long PostgreSQL itself takes from the command to promote until the first accepted write, on
-   * a session that was open before. Afterwards both are primaries.
+   * Measures PostgreSQL's own time from the promote command to the first accepted write, in a
+   * session that was already open. Afterwards both servers are primaries.
    */
   public Duration promotionFloor() throws SQLException {
     try (Sql sql = open(standby())) {

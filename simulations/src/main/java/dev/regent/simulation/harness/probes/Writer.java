@@ -14,11 +14,11 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A client that inserts one row at each beat, whatever happens to the servers.
+ * A client that inserts one row at a fixed interval, whatever happens to the servers.
  *
- * <p>With several servers it behaves as a client with a multi-host connection string and {@code
+ * <p>With several servers, it behaves like a client with a multi-host connection string and {@code
  * target_session_attrs=read-write}: it keeps a session while that accepts writes, and otherwise
- * tries the servers in turn. With one server it stays there, and tells when that was writable.
+ * tries the servers in turn. With one server, its commits show when that server was writable.
  */
 public final class Writer implements AutoCloseable {
   /** How long a writer waits for an answer, unless its plan says otherwise. */
@@ -44,11 +44,12 @@ public final class Writer implements AutoCloseable {
   }
 
   /**
-   * What a writer does.
+   * The settings of a writer.
    *
-   * @param id part of the key of its rows; used once in a database's life
+   * @param id the part of its rows' key that identifies it, which is used only once for each
+   *     database
    * @param patience how long a connection attempt or a session may be silent before the writer
-   *     gives it up
+   *     abandons it
    */
   public record Plan(int id, Duration beat, List<Server> servers, Sql.Patience patience) {
     public Plan(int id, Duration beat, List<Server> servers, Duration answerTimeout) {
@@ -64,15 +65,15 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /** Starts beating, where this thread is. */
+  /** Starts a writer on the calling thread's host. */
   public static Writer start(Plan plan, Login login) {
     return start(plan, login, Thread::new);
   }
 
   /**
-   * Starts beating.
+   * Starts a writer.
    *
-   * @param threads makes the thread, on the host where the client is
+   * @param threads creates the writer's thread on the client's host
    */
   public static Writer start(Plan plan, Login login, ThreadFactory threads) {
     Writer writer = new Writer(plan, login, threads);
@@ -85,7 +86,7 @@ public final class Writer implements AutoCloseable {
     return commits;
   }
 
-  /** Returns when no further row can arrive. */
+  /** Stops the writer, and returns when it has finished. */
   @Override
   public void close() {
     ended = true;
@@ -93,7 +94,7 @@ public final class Writer implements AutoCloseable {
     Await.ended(thread);
   }
 
-  // A late beat is not made up for: rows that bunch would hide a gap.
+  // Missed writes are not made up, because a burst of rows would hide a gap.
   private void work() {
     MonotonicTime next = ProbeClock.now();
     while (!ended) {
@@ -133,7 +134,7 @@ public final class Writer implements AutoCloseable {
     return true;
   }
 
-  /** Gives whether this server took it. */
+  /** Inserts one row, and returns whether the server acknowledged it. */
   private boolean write() {
     Commit.Row row = new Commit.Row(plan.id(), ++sequence);
     MonotonicTime invoked = ProbeClock.now();

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a writer's attempts came to. Written by its thread, read by any. */
+/** The results of a writer's attempts. Its thread records them, and any thread may read them. */
 public final class WriterResults {
   private final List<Commit> acknowledged = new ArrayList<>();
   private int indeterminate;
@@ -16,12 +16,12 @@ public final class WriterResults {
     acknowledged.add(commit);
   }
 
-  /** Sent, and nobody knows what became of it: promises nothing either way. */
+  /** Counts a write that was sent and whose outcome is unknown. Its row may or may not exist. */
   synchronized void addIndeterminate() {
     indeterminate++;
   }
 
-  /** Surely not written. */
+  /** Counts a write that certainly did not happen. */
   synchronized void addRefused() {
     refused++;
   }
@@ -42,7 +42,7 @@ public final class WriterResults {
     return acknowledged.isEmpty() ? Optional.empty() : Optional.of(acknowledged.getLast());
   }
 
-  /** How many commits were invoked and acknowledged after an instant, by one node or by any. */
+  /** Counts the acknowledged commits invoked since an instant, on the given node or on any. */
   public synchronized long since(MonotonicTime instant, Optional<NodeId> node) {
     return acknowledged.stream()
         .filter(commit -> commit.invoked().isAtLeast(instant))

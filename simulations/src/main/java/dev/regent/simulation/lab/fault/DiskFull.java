@@ -8,8 +8,8 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 
 /**
- * The disk of the primary is full: there is no room for WAL, nor for the daemon's journal, until
- * somebody makes some.
+ * Fills the primary's disk, so that there is no room for WAL or for the daemon's journal until the
+ * fault is healed.
  */
 final class DiskFull implements Fault {
   static final String NAME = "disk-full";
@@ -42,14 +42,14 @@ final class DiskFull implements Fault {
     };
   }
 
-  /** Segments that are kept for later would do for a while. */
+  /** Uses up the preallocated WAL segments, which would keep the server running for a while. */
   private static void useUpWal(Scene scene) {
     try (Sql sql = scene.superuser(scene.primary())) {
       for (int segment = 0; segment < SEGMENTS; segment++) {
         sql.run("SELECT pg_switch_wal(), txid_current()");
       }
     } catch (SQLException | DrillFailed noRoom) {
-      // The server broke off.
+      // The server failed for lack of space, as intended.
     }
   }
 }

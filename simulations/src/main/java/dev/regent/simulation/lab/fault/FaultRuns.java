@@ -14,19 +14,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Drills on a lab: the faults of its hosts, and those of {@code regent demo --drill}. */
+/** Runs drills in a lab, with the host faults and the faults of {@code regent demo --drill}. */
 public final class FaultRuns {
   private FaultRuns() {}
 
-  /** Whether there is a fault of that name. */
+  /** Returns whether a fault with this name exists. */
   public static boolean has(String name) {
     return HostFaults.names().contains(name) || Faults.names().contains(name);
   }
 
   /**
-   * Runs them on one lab, those that fill disks on another, and prints a line for each.
+   * Runs the faults and prints a line for each. Those that fill a disk run in a separate lab.
    *
-   * @return how many did not pass, those that could not be run any more among them
+   * @return the number that did not pass, including those that could not be run
    */
   public static int run(LabSetup site, List<String> names, Screen screen) throws IOException {
     List<String> onSmall = names.stream().filter(HostFaults::fillsDisks).toList();

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Faults of real hosts that the simulator does not tell apart from others or does not know. They
- * are drilled and judged as those of {@code regent demo --drill}.
+ * Faults of real hosts that the simulator does not model, or does not distinguish from others. They
+ * are run and judged like those of {@code regent demo --drill}.
  */
 public final class HostFaults {
   private static final int FLAPS = 10;
@@ -24,12 +24,12 @@ public final class HostFaults {
 
   private HostFaults() {}
 
-  /** Does something to a scene. */
+  /** An action that injects or heals a fault. */
   private interface Act {
     void on(HostCommands commands, Scene scene) throws SQLException;
   }
 
-  /** One of them, before it has hands. */
+  /** The definition of a fault, which is not yet bound to a lab's commands. */
   private record Plan(String name, Fault.Effect effect, Act strike, Act relief) {}
 
   private static final List<Plan> ALL =
@@ -80,19 +80,18 @@ public final class HostFaults {
               (commands, scene) ->
                   commands.perform(new LabStep.Hurt(primary(scene), HostOperation.PLUG_CABLE))));
 
-  /** Their names; never one of a scenario. */
+  /** Returns the names of the faults, none of which is the name of a scenario. */
   public static List<String> names() {
     return Stream.concat(
             ALL.stream().map(Plan::name), Stream.of(ConnectionsExhausted.NAME, DiskFull.NAME))
         .toList();
   }
 
-  /** Whether it needs a lab with small disks. */
+  /** Returns whether the fault needs a lab with small disks. */
   static boolean fillsDisks(String name) {
     return name.equals(DiskFull.NAME);
   }
 
-  /** The one of that name. */
   static Fault named(String name, HostCommands commands) {
     return ALL.stream()
         .filter(plan -> plan.name().equals(name))
@@ -110,7 +109,7 @@ public final class HostFaults {
         (commands, scene) -> commands.perform(new LabStep.Hurt(primary(scene), relief)));
   }
 
-  /** Which ways a fault cuts. */
+  /** Selects the directions that a fault cuts. */
   private interface Ways {
     List<Direction> of(Scene scene);
   }
@@ -127,7 +126,7 @@ public final class HostFaults {
     return scene.primary().node();
   }
 
-  /** From the primary to all others, and perhaps back. */
+  /** Returns the directions from the primary to all other nodes, and optionally back. */
   private static List<Direction> around(Scene scene, boolean back) {
     String primary = primary(scene).name();
     return scene.cell().nodes().stream()

@@ -16,17 +16,17 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 
-/** Holds what clients were told against the rows of a cell that serves, when all have stopped. */
+/** Compares what was acknowledged to clients with the cluster's rows, after the clients stop. */
 public final class AcknowledgedWritesCheck {
   private static final Duration REPLAY_LIMIT = Duration.ofMinutes(1);
 
   private AcknowledgedWritesCheck() {}
 
   /**
-   * A sentence for each promise that was not kept, or that nobody could look at.
+   * Returns a sentence for each guarantee that was violated or could not be checked.
    *
-   * @param commits of writers that know which node took their row
-   * @param others of all other writers
+   * @param commits the commits of writers that know which node accepted each row
+   * @param others the commits of all other writers
    */
   public static List<String> broken(
       RunningCluster cell, List<Commit> commits, List<Commit> others, AppendClients lists) {
@@ -54,10 +54,10 @@ public final class AcknowledgedWritesCheck {
   }
 
   /**
-   * A sentence for each standby that has other rows than the primary.
+   * Returns a sentence for each standby whose rows differ from the primary's.
    *
-   * @param rows the primary's
-   * @throws DrillFailed when a standby does not replay what there is
+   * @param rows the primary's rows
+   * @throws DrillFailed if a standby does not catch up
    */
   public static List<String> differences(Scene scene, Map<Integer, BitSet> rows)
       throws SQLException {

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A client of the list workload: at each beat it appends to one of a few lists, or reads it, on
- * whichever server takes writes. It goes on to new lists after a while, so that none grows long.
- * Runs on one thread.
+ * A client of the list-append workload. Each run appends to one of a few lists or reads it, on
+ * whichever server is writable. The client regularly moves on to new lists, so that none grows
+ * long. It runs on one thread.
  */
 final class AppendClient implements Runnable {
   static final String TABLE =
@@ -93,7 +93,7 @@ final class AppendClient implements Runnable {
     }
   }
 
-  /** A read locks the row: so it waits for the standby as a write does, and fails on a standby. */
+  /** A read locks the row, so it waits for the standby like a write, and fails on a standby. */
   private static String statement(int key, Operation.Kind kind) {
     return switch (kind) {
       case Operation.Append(int value) ->
@@ -125,7 +125,7 @@ final class AppendClient implements Runnable {
     session = Optional.empty();
   }
 
-  /** Every list, read from one server. */
+  /** Reads all lists from one server. */
   static SortedMap<Integer, List<Integer>> lists(Server server, Login login) throws SQLException {
     SortedMap<Integer, List<Integer>> lists = new TreeMap<>();
     try (Sql sql = Sql.open(server.endpoint(), login, Sql.Patience.LONG)) {

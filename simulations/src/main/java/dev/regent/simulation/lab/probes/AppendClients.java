@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The clients of the list workload, on both clients' hosts, and the check of what they saw. */
+/** Runs the list-append clients on both client hosts, and checks their history. */
 public final class AppendClients implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final Duration BEAT = Duration.ofMillis(40);
@@ -27,10 +27,10 @@ public final class AppendClients implements AutoCloseable {
   private AppendClients() {}
 
   /**
-   * Makes their table and starts them.
+   * Creates the clients' table and starts them.
    *
-   * @param chance which lists they take, and when they read
-   * @throws DrillFailed when the primary does not take the table
+   * @param chance determines which lists the clients use, and when they read
+   * @throws DrillFailed if the table cannot be created on the primary
    */
   public static AppendClients start(LocalCluster cell, Topology topology, SplitMix chance) {
     makeTable(Scene.of(cell));
@@ -54,14 +54,14 @@ public final class AppendClients implements AutoCloseable {
     }
   }
 
-  /** Returns when none asks for anything any more. */
+  /** Stops the clients, and returns when they have all finished. */
   @Override
   public void close() {
     beats.forEach(PeriodicTask::close);
     clients.forEach(AppendClient::drop);
   }
 
-  /** What no order of appends explains, held against the lists that the primary has now. */
+  /** Returns the anomalies in the history, judged against the primary's current lists. */
   List<String> violations(Scene scene) throws SQLException {
     return HistoryCheck.check(history(), AppendClient.lists(scene.primary(), scene.cell().client()))
         .stream()
@@ -69,7 +69,7 @@ public final class AppendClients implements AutoCloseable {
         .toList();
   }
 
-  /** How much they did, in words. */
+  /** Returns the numbers of operations as text. */
   public String summary() {
     return "%d appends and reads, %d acknowledged, %d unknown"
         .formatted(

@@ -25,14 +25,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 
 /**
- * All probes of one run: on each data node a writer and one that looks; on the clients' hosts a
- * writer through the VIP, one with all hosts in its connection string, and a reader. None of them
- * asks Regent anything.
+ * All probes of one run. Each data node has a writer and a {@link NodeProbe}. The client hosts have
+ * a writer that uses the VIP, a writer with a multi-host connection string, and a reader. No probe
+ * relies on Regent's own status.
  */
 public final class LabProbes implements AutoCloseable {
   private static final Duration BEAT = Duration.ofMillis(20);
 
-  /** The VIP has no node of its own; a commit through it says little about who made it. */
+  /**
+   * A placeholder node, because a commit through the VIP does not reveal which node accepted it.
+   */
   private static final NodeId VIP = new NodeId("vip");
 
   private static final Duration START_LIMIT = Duration.ofSeconds(30);
@@ -49,10 +51,10 @@ public final class LabProbes implements AutoCloseable {
   private final StallDetector standstill = new StallDetector();
 
   /**
-   * Which run it is.
+   * The parameters of one run.
    *
-   * @param number used once in a database's life
-   * @param beat how often each data node's own writer writes
+   * @param number a number that is used only once for each database
+   * @param beat the interval of each data node's local writer
    */
   public record Run(int number, Duration beat) {}
 
@@ -103,9 +105,9 @@ public final class LabProbes implements AutoCloseable {
   }
 
   /**
-   * Starts them, and returns when all clients and the primary's own writer write.
+   * Starts the probes, and returns when the clients and the primary's local writer write steadily.
    *
-   * @throws DrillFailed when they do not come to write
+   * @throws DrillFailed if they do not begin to write
    */
   public static LabProbes start(
       LocalCluster cell, Topology topology, HostCommands commands, Run run) {
@@ -128,17 +130,16 @@ public final class LabProbes implements AutoCloseable {
     return writer.commits().acknowledged().size();
   }
 
-  /** Of the writers on the data nodes, in order of time: what the simulator's clients are. */
+  /** Returns the commits of the local writers in order. They match the simulator's clients. */
   public List<Commit> localCommits() {
     return sorted(local.stream());
   }
 
-  /** Of writers that know which node took their row. */
+  /** Returns the commits of the writers that know which node accepted each row. */
   public List<Commit> placedCommits() {
     return sorted(Stream.concat(Stream.of(byHosts), local.stream()));
   }
 
-  /** Of all writers. */
   public List<Commit> allCommits() {
     return sorted(Stream.concat(Stream.of(byVip, byHosts), local.stream()));
   }
@@ -155,7 +156,7 @@ public final class LabProbes implements AutoCloseable {
     return lanes.since(start);
   }
 
-  /** The data nodes that had the VIP at the last look. */
+  /** Returns the data nodes that had the VIP at the last check. */
   public List<String> lastHolders() {
     return lanes.holders();
   }
@@ -168,7 +169,7 @@ public final class LabProbes implements AutoCloseable {
     return reader.outage(from, to);
   }
 
-  /** How long this process got no processor at most. */
+  /** Returns the longest time for which this process got no CPU. */
   public Duration standstill() {
     return standstill.longest();
   }
@@ -180,7 +181,7 @@ public final class LabProbes implements AutoCloseable {
         .toList();
   }
 
-  /** Returns when no further row can arrive. */
+  /** Stops all probes, and returns when they have finished. */
   @Override
   public void close() {
     beats.forEach(PeriodicTask::close);

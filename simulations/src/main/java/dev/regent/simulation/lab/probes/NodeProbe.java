@@ -17,10 +17,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Looks at one data node from inside it, as a client does: with a session that stays open.
+ * Observes one data node from its own host, through a client session that stays open.
  *
- * <p>A node counts as primary from the first answer that says so until the last one, so never for
- * longer than it was. Runs on one thread, which must be on that node.
+ * <p>A node counts as primary from the first response that says so until the last one, and so never
+ * for longer than it really was. The probe runs on one thread, which must be on that node.
  */
 final class NodeProbe implements Runnable {
   private static final Sql.Patience PATIENCE =
@@ -103,7 +103,7 @@ final class NodeProbe implements Runnable {
     }
   }
 
-  /** Ends its session; called by its thread, or when that has ended. */
+  /** Closes the session. Call it from the probe's thread, or after that thread has ended. */
   void drop() {
     session.ifPresent(Sql::close);
     session = Optional.empty();

@@ -10,21 +10,21 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How nodes look from outside, as probes report it. Safe for many threads. */
+/** Records the states of the nodes as the probes report them. This class is thread-safe. */
 public final class NodeTimelines {
   private final List<Seen> seen = new ArrayList<>();
   private final SortedMap<String, NodeSnapshot> last = new TreeMap<>();
 
   private record Seen(MonotonicTime at, String node, NodeSnapshot look) {}
 
-  /** From that time on the node looks so; a node's times do not go back. */
+  /** Records a node's state from the given time on. A node's times must not decrease. */
   public synchronized void show(MonotonicTime at, String node, NodeSnapshot look) {
     if (!look.equals(last.put(node, look))) {
       seen.add(new Seen(at, node, look));
     }
   }
 
-  /** The nodes that have the VIP now. */
+  /** Returns the nodes that have the VIP now. */
   synchronized List<String> holders() {
     return last.entrySet().stream()
         .filter(each -> each.getValue().vip())
@@ -32,7 +32,7 @@ public final class NodeTimelines {
         .toList();
   }
 
-  /** Every change in order of time, in nanoseconds from a start; what was before counts at 0. */
+  /** Returns all changes in order, in nanoseconds since the start. Earlier states appear at 0. */
   public synchronized List<Change> since(MonotonicTime start) {
     SortedMap<String, NodeSnapshot> first = new TreeMap<>();
     List<Change> changes = new ArrayList<>();

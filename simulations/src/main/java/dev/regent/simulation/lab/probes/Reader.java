@@ -54,7 +54,7 @@ final class Reader implements Runnable {
     session = Optional.empty();
   }
 
-  /** The longest time between two reads in a row, between these instants. */
+  /** Returns the longest gap between consecutive reads within the given period. */
   synchronized Duration outage(MonotonicTime from, MonotonicTime to) {
     Duration longest = Duration.ZERO;
     MonotonicTime last = from;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom a client's machine takes for the holder of the VIP, by its table of neighbours: what it
- * learns from ARP. Runs on one thread, which must be on that client's host.
+ * Tracks which host holds the VIP according to a client's ARP table. The probe runs on one thread,
+ * which must be on that client's host.
  */
 public final class VipProbe implements Runnable {
   private static final Path NEIGHBOURS = Path.of("/proc/thread-self/net/arp");
@@ -26,7 +26,7 @@ public final class VipProbe implements Runnable {
     this.topology = topology;
   }
 
-  /** From then on this host was taken for the holder. */
+  /** The host that the client regarded as the VIP's holder from the given time on. */
   public record Holder(MonotonicTime since, String host) {}
 
   @Override
@@ -34,7 +34,7 @@ public final class VipProbe implements Runnable {
     try {
       holder(topology, Files.readAllLines(NEIGHBOURS)).ifPresent(this::note);
     } catch (IOException unknown) {
-      // The next beat looks again.
+      // The next run reads the table again.
     }
   }
 
@@ -44,12 +44,12 @@ public final class VipProbe implements Runnable {
     }
   }
 
-  /** In order of time. */
+  /** Returns the holders in order of time. */
   synchronized List<Holder> holders() {
     return List.copyOf(holders);
   }
 
-  /** The host whose MAC a table of {@code /proc/net/arp} has for the VIP. */
+  /** Returns the host whose MAC address the lines of {@code /proc/net/arp} list for the VIP. */
   public static Optional<String> holder(Topology topology, List<String> neighbours) {
     return neighbours.stream()
         .map(line -> List.of(line.strip().split(" +")))

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What came of a scenario on real hosts.
+ * The outcome of a scenario on real hosts.
  *
- * @param findings one for each expectation
- * @param unsettled what was still missing when the scenario should have come good
- * @param measures what the probes saw
+ * @param findings one finding for each expectation
+ * @param unsettled what was still missing when the cluster should have recovered
+ * @param measures the probes' measurements
  */
 record LabOutcome(
     Scenario scenario,
@@ -34,16 +34,16 @@ record LabOutcome(
   }
 
   /**
-   * Of the probes. Outages are those that began or ended within the scenario's length.
+   * The probes' measurements. An outage counts if it began or ended within the scenario's length.
    *
-   * @param byVip of the client that writes through the VIP
-   * @param byHosts of the client that knows all hosts
-   * @param reads of the reader
-   * @param dualWritable for which two nodes acknowledged commits at once
-   * @param lost acknowledged rows of all writers that the primary lacks
-   * @param redundantAfter from the last step, or from the mending after it
-   * @param standstill for how long this process got no processor at most
-   * @param vipHolders whom a client's machine took for the VIP's holder, as {@code 0s a}
+   * @param byVip the outage of the client that writes through the VIP
+   * @param byHosts the outage of the client that knows all hosts
+   * @param reads the outage of the reader
+   * @param dualWritable how long two nodes acknowledged commits at once
+   * @param lost the number of acknowledged rows that the primary lacks, or -1 if unknown
+   * @param redundantAfter the time until redundancy, from the last step or from the repair after it
+   * @param standstill the longest time for which this process got no CPU
+   * @param vipHolders the VIP's holders as a client saw them, in the form {@code 0s a}
    */
   record Measures(
       Duration byVip,
@@ -61,9 +61,9 @@ record LabOutcome(
 
   /** What the run proves. */
   enum Verdict {
-    /** All that was expected was so. */
+    /** All expectations were met. */
     PASSED,
-    /** Safe; something came late or otherwise, while the machine stood still: proves nothing. */
+    /** The run was safe but missed an expectation, and the machine stalled. It proves nothing. */
     DISTURBED,
     FAILED
   }
@@ -78,12 +78,12 @@ record LabOutcome(
         : Verdict.FAILED;
   }
 
-  /** Nothing lost, never two, and all well in the end: whatever the machine was doing. */
+  /** Returns whether no invariant was broken and the cluster recovered. A stall excuses neither. */
   private boolean isSound() {
     return recording.broken().isEmpty() && unsettled.isEmpty();
   }
 
-  /** What was expected and was not so. */
+  /** Returns the findings whose expectations were not met. */
   List<Judge.Finding> unmet() {
     return findings.stream().filter(finding -> !finding.met()).toList();
   }
@@ -92,7 +92,7 @@ record LabOutcome(
     return SAFETY.contains(finding.expectation().claim());
   }
 
-  /** Why it did not pass, in words; empty text when it did. */
+  /** Returns why the run did not pass, or an empty string if it did. */
   String why() {
     Stream<String> unmet =
         unmet().stream()

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs scenarios on labs, those of one shape on the same one as long as that stays well. */
+/** Runs scenarios in labs. Those with the same shape share a lab while it stays healthy. */
 public final class LabRuns {
   private final LabSetup site;
   private final Screen screen;
@@ -28,10 +28,10 @@ public final class LabRuns {
   private final List<ScenarioOutcomes> trials = new ArrayList<>();
 
   /**
-   * Prints to a screen.
+   * Creates a runner that prints to the given screen.
    *
-   * @param isTold whether what happened is told of those that passed, too
-   * @param file each result is kept there as it comes
+   * @param isTold whether to print the timeline of scenarios that passed, too
+   * @param file the file to which each result is appended when its scenario ends
    */
   public LabRuns(LabSetup site, Screen screen, boolean isTold, Optional<TrialFile> file) {
     this.site = site;
@@ -40,7 +40,7 @@ public final class LabRuns {
     this.file = file;
   }
 
-  /** Runs all; a line of the table is printed as each ends. */
+  /** Runs all scenarios, and prints a row of the table as each one ends. */
   public List<ScenarioOutcomes> run(List<Scenario> scenarios) throws IOException {
     screen.print(ScenarioOutcomes.header());
     Map<ClusterShape, List<Scenario>> byShape = new LinkedHashMap<>();
@@ -64,7 +64,7 @@ public final class LabRuns {
     return List.copyOf(trials);
   }
 
-  /** Gives those that are left when the lab is no longer good for them. */
+  /** Runs scenarios until the lab can no longer be reused, and returns the remaining ones. */
   private List<Scenario> runOn(Lab lab, List<Scenario> scenarios) {
     AcknowledgedRows promised = new AcknowledgedRows();
     for (int number = 0; number < scenarios.size(); number++) {
@@ -88,7 +88,7 @@ public final class LabRuns {
     return List.of();
   }
 
-  /** The next scenario may need a new lab, and that removes the files of this one. */
+  /** Copies the logs, because the next scenario may need a new lab, which removes these files. */
   private void keepLogs(Lab lab, Scenario scenario) {
     lab.keepFiles();
     Path logs = site.keepLogs(lab.cell().plan().root(), scenario.id());

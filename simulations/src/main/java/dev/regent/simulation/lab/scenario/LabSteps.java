@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Says what the steps of scenario files are on real hosts. */
+/** Translates the steps of a scenario into actions on real hosts. */
 public final class LabSteps {
   private static final String NO_NETEM = "delayed and duplicated packets need netem";
   private static final String ONE_CLOCK = "all hosts share this machine's wall clock";
@@ -48,9 +48,9 @@ public final class LabSteps {
   private final Map<StepVerb, Function<Words, LabStep>> actions = new EnumMap<>(StepVerb.class);
 
   /**
-   * Of one cell.
+   * Creates the translation for one cluster.
    *
-   * @param cast which node a role's word stands for
+   * @param cast maps the name of a role to the name of its node
    */
   LabSteps(SortedMap<String, String> cast, List<String> nodes) {
     this.cast = new TreeMap<>(cast);
@@ -61,7 +61,7 @@ public final class LabSteps {
     operators();
   }
 
-  /** Why a scenario cannot be run here; empty when it can. */
+  /** Returns why a scenario cannot run in the lab, or empty if it can. */
   public static Optional<String> obstacle(Scenario scenario) {
     if (scenario.cold()) {
       return Optional.of("it begins before the cluster is formed");
@@ -75,12 +75,12 @@ public final class LabSteps {
         .findFirst();
   }
 
-  /** Whether the cell has other nodes, voters or promises afterwards. */
+  /** Returns whether the scenario changes the cluster's nodes, voters, mode or profile. */
   static boolean changesCell(Scenario scenario) {
     return scenario.steps().stream().map(Step::verb).anyMatch(CHANGING::contains);
   }
 
-  /** What to do. */
+  /** Returns the action for a step. */
   LabStep of(Step step) {
     Function<Words, LabStep> action =
         Objects.requireNonNull(actions.get(step.verb()), step.verb().form());
@@ -243,7 +243,7 @@ public final class LabSteps {
     return new LabStep.Ask(Optional.empty(), command, fields);
   }
 
-  /** What stands in the places of one step. */
+  /** The arguments of one step. */
   private final class Words {
     private final List<String> places;
 

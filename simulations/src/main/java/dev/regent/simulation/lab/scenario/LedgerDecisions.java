@@ -10,13 +10,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** What the controllers agreed on during a run, for people to read beside what the probes saw. */
+/** Collects the ledger's decisions during a run, to show them next to the probes' results. */
 public final class LedgerDecisions {
   private static final int PARTS = 3;
 
   private LedgerDecisions() {}
 
-  /** Of the node that has most to tell, since an instant. */
+  /** Returns the decisions since an instant, from the node that reports the most. */
   static List<Mark> since(MonotonicTime start, RunningCluster cell) {
     Instant wall = Instant.now();
     MonotonicTime now = ProbeClock.now();
@@ -30,10 +30,10 @@ public final class LedgerDecisions {
   }
 
   /**
-   * A line of history as a mark; empty when it was before the start.
+   * Converts a line of history to a mark, or returns empty if it precedes the start.
    *
-   * @param line begins with its time, by the machine's wall clock, and its revision
-   * @param now since the start, when that clock showed {@code wall}
+   * @param line a line that begins with its wall-clock time and its revision
+   * @param now the time since the start at which the wall clock showed {@code wall}
    */
   public static Optional<Mark> mark(String line, Instant wall, Duration now) {
     String[] parts = line.split(" ", PARTS);

@@ -7,19 +7,19 @@ import dev.regent.simulation.scenario.Times;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A scenario with both outcomes. */
+/** A scenario with its simulated and its real outcome. */
 public record ScenarioOutcomes(Scenario scenario, Play.Outcome simulated, Real real) {
 
-  /** What became of it on real hosts. */
+  /** The outcome on real hosts. */
   sealed interface Real {}
 
-  /** It came to a verdict. */
+  /** The scenario ran to a verdict. */
   record Ran(LabOutcome outcome) implements Real {}
 
-  /** It cannot be run here: neither passed nor failed. */
+  /** The scenario cannot run in the lab, so it neither passed nor failed. */
   record Skipped(String why) implements Real {}
 
-  /** It could not begin, or broke off. */
+  /** The scenario could not begin, or was aborted. */
   record Broken(String why) implements Real {}
 
   public boolean failed() {
@@ -47,7 +47,7 @@ public record ScenarioOutcomes(Scenario scenario, Play.Outcome simulated, Real r
     """;
   }
 
-  /** A line of a Markdown table, without its end. */
+  /** Returns a row of the Markdown table, without a newline. */
   String line() {
     String simulation = (simulated.passed() ? "passed" : "FAILED") + outage(simulated.recording());
     return switch (real) {

@@ -41,8 +41,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Plays one scenario on a lab: the steps at their times, then the verdict that the simulator gives
- * too, over what the probes saw.
+ * Runs one scenario in a lab. It performs the steps at their times, and then judges the probes'
+ * observations by the same rules as the simulator.
  */
 final class ScenarioRun {
   private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
@@ -67,11 +67,11 @@ final class ScenarioRun {
   }
 
   /**
-   * Runs it to its verdict.
+   * Runs the scenario and judges it.
    *
-   * @param promised what earlier runs on this lab were promised; grows
-   * @param number used once in a lab's life
-   * @throws DrillFailed when it could not even begin
+   * @param promised the rows acknowledged in earlier runs in this lab, to which this run adds
+   * @param number a number that is used only once in each lab
+   * @throws DrillFailed if the scenario could not begin
    */
   static LabOutcome run(Scenario scenario, Lab lab, AcknowledgedRows promised, int number) {
     lab.network().dropDatagrams(!scenario.settings().guardsRenew());
@@ -154,7 +154,7 @@ final class ScenarioRun {
             : Optional.of(redundancy.missing()));
   }
 
-  /** With an operator who insists on the end of a pause. */
+  /** Waits for redundancy, and keeps resuming the cluster if it is paused, as an operator would. */
   private Optional<MonotonicTime> settle(RedundancyWatch redundancy) {
     MonotonicTime limit = ProbeClock.now().plus(SETTLING);
     Optional<MonotonicTime> since = redundancy.await(INSISTING);
@@ -252,7 +252,7 @@ final class ScenarioRun {
     return "%s %s".formatted(Times.text(at), holder.host());
   }
 
-  /** In a cell that came good the primary has the VIP, and nobody else. */
+  /** Checks that in a recovered cluster the primary has the VIP and no other node does. */
   private Optional<String> vipTrouble(Observed observed, LabProbes watch) {
     List<String> holders = watch.lastHolders();
     String primary = Scene.of(cell).primary().node().name();
@@ -261,7 +261,10 @@ final class ScenarioRun {
         : Optional.of("in the end the VIP is on %s, the primary is %s".formatted(holders, primary));
   }
 
-  /** Acknowledged rows that the primary lacks; -1 and a word about it when nobody could look. */
+  /**
+   * Counts the acknowledged rows that the primary lacks. If they cannot be read, it adds the reason
+   * to {@code broken} and returns -1.
+   */
   private int lost(AcknowledgedRows promised, List<String> broken, Observed observed) {
     try {
       Scene now = Scene.of(cell);

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What is compared of a simulated and a real run.
+ * The figures by which a simulated and a real run are compared.
  *
  * @param outageMs the longest time without an acknowledged write
  * @param twoWritableMs the longest time in which two nodes were writable
- * @param lost acknowledged writes that are missing; -1: nobody could look
- * @param vip who had the VIP when the run was judged, by its role at the beginning; or nobody
+ * @param lost the number of missing acknowledged writes, or -1 if they could not be checked
+ * @param vip the initial role of the VIP's holder when the run was judged, or "nobody"
  */
 public record Summary(long outageMs, long twoWritableMs, int lost, String vip) {
   private static final String NOBODY = "nobody";
@@ -25,7 +25,7 @@ public record Summary(long outageMs, long twoWritableMs, int lost, String vip) {
         vip(recording));
   }
 
-  /** With what the rows prove, beside what the looks saw. */
+  /** Summarizes a real run, using the evidence of the rows as well as that of the node probes. */
   static Summary of(LabOutcome outcome) {
     Summary seen = of(outcome.recording());
     return new Summary(

@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What came of trials, a JSON object ({@link TrialRecord}) on each line: written as each ends, so
- * that a run that is broken off has not run in vain. The last line about a scenario counts.
+ * A file of outcomes, with one {@link TrialRecord} in JSON on each line. A line is appended as each
+ * scenario ends, so that an aborted run keeps its results. The last line about a scenario counts.
  */
 public record TrialFile(Path path) {
   private static final ObjectMapper MAPPER =
@@ -30,9 +30,9 @@ public record TrialFile(Path path) {
   }
 
   /**
-   * By the scenarios' ids; none when there is no file.
+   * Returns the records by scenario ID, or none if the file does not exist.
    *
-   * @throws CannotStart when a line is none of ours
+   * @throws CannotStart if a line is not a valid record
    */
   public SortedMap<String, TrialRecord> read() throws IOException {
     SortedMap<String, TrialRecord> trials = new TreeMap<>();

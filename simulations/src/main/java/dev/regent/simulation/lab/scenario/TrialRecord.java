@@ -5,12 +5,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is kept of a trial in a file.
+ * The stored outcome of one scenario.
  *
  * @param verdict passed, disturbed, failed or skipped
- * @param why what was not so, or why it was skipped; empty when it passed
- * @param real empty when it was skipped, or broke off
- * @param probes as {@code real}
+ * @param why why it did not pass or was skipped; empty if it passed
+ * @param real the summary of the real run; empty if it was skipped or aborted
+ * @param probes further measurements; empty whenever {@code real} is
  */
 public record TrialRecord(
     String scenario,
@@ -22,9 +22,9 @@ public record TrialRecord(
   static final String SKIPPED = "skipped";
 
   /**
-   * What else the probes saw, in milliseconds: see {@link LabOutcome.Measures}.
+   * The probes' other measurements, in milliseconds; see {@link LabOutcome.Measures}.
    *
-   * @param redundantAfterMs empty when that never came
+   * @param redundantAfterMs empty if the cluster did not become redundant again
    */
   record Probes(
       long byVipMs,

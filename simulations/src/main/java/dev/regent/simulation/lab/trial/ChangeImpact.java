@@ -7,23 +7,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What clients noticed of an order, from when it was given until the cell was redundant again.
+ * The effect of a command on clients, from its start until the cluster was redundant again.
  *
- * @param order as it was typed
+ * @param order the command as it was typed
  * @param effect what it did to the servers
  * @param byVip the longest time without an acknowledged write through the VIP
- * @param byHosts that of the client that knows all hosts
+ * @param byHosts the same for the client that knows all hosts
  * @param reads the longest time without a read
  */
 record ChangeImpact(
     String order, Effect effect, Duration took, Duration byVip, Duration byHosts, Duration reads) {
-  /** A client does not notice less: see {@code Judge}. */
+  /** A client does not notice a shorter pause; see {@code Judge}. */
   private static final Duration UNNOTICED = Duration.ofMillis(500);
 
-  /** What an order does to the servers, as far as writers notice. */
+  /** The effect of a command on the servers, as far as writers notice it. */
   enum Effect {
     NONE,
-    /** Another one is the primary. */
+    /** Another node becomes the primary. */
     HANDS_OVER
   }
 
@@ -34,7 +34,7 @@ record ChangeImpact(
     """;
   }
 
-  /** A line of a Markdown table, with its end. */
+  /** Returns a row of the Markdown table, with a newline. */
   String line() {
     return "| `%s` | %s | %s | %s | %s |%n"
         .formatted(
@@ -46,9 +46,9 @@ record ChangeImpact(
   }
 
   /**
-   * Whether writers noticed more than they may, in words.
+   * Returns a complaint if the writers' outage was longer than the effect allows.
    *
-   * @param handover what any change of the primary may take, on a busy machine, too
+   * @param handover the time that any change of primary may take, even on a busy machine
    */
   Optional<String> trouble(Duration handover) {
     Duration most =

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes a running cell until none of its first machines is left, while clients write. */
+/** Changes a running cluster until both original data nodes are replaced, while clients write. */
 public final class ChangeTrial {
   private final Lab lab;
   private final LocalCluster cell;
@@ -38,7 +38,7 @@ public final class ChangeTrial {
     this.load = load;
   }
 
-  /** Two machines and a witness, and two machines that take their place; standbys confirm none. */
+  /** Returns two data nodes, a witness and two spare nodes, with asynchronous replication. */
   public static ClusterShape shape(Profile profile) {
     ClusterShape usual = ClusterShape.usual();
     return new ClusterShape(
@@ -49,7 +49,7 @@ public final class ChangeTrial {
         ClusterShape.Disk.SHARED);
   }
 
-  /** Runs it; prints what clients noticed of each change; gives an exit code. */
+  /** Runs the trial, prints each change's effect on clients, and returns an exit code. */
   public static int run(Lab lab, Screen screen) {
     return CommandsUnderLoad.run(
         lab, screen, load -> new ChangeTrial(lab, screen, load).changeAll());
@@ -97,7 +97,7 @@ public final class ChangeTrial {
                 .isPresent());
   }
 
-  /** That the restarts brought it in. */
+  /** Checks that the restarts applied the new setting on every server. */
   private void checkSetting() {
     Scene scene = Scene.of(cell);
     Stream.concat(Stream.of(scene.primary()), scene.standbys().stream())
@@ -117,7 +117,7 @@ public final class ChangeTrial {
     }
   }
 
-  /** By the command line, on a client's host. */
+  /** Runs a command through the command line, on a client's host. */
   private String order(String words) {
     String nodes =
         cell.plan().urls().stream().map(Object::toString).collect(Collectors.joining(","));

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Orders that a cell is given, one after the other, while clients write. Every acknowledged write
- * has to be there in the end, and clients may notice no more than the effect of each.
+ * Gives a cluster one command after another while clients write. Every acknowledged write must
+ * exist in the end, and clients may notice no more than each command's expected effect.
  */
 final class CommandsUnderLoad {
   static final Duration LIMIT = Duration.ofMinutes(5);
@@ -45,11 +45,11 @@ final class CommandsUnderLoad {
     this.screen = screen;
   }
 
-  /** From the order to the redundant cell that was wanted. */
+  /** The period from a command until the cluster is redundant in its new state. */
   private record Span(
       String order, ChangeImpact.Effect effect, MonotonicTime from, MonotonicTime to) {}
 
-  /** Has them given; prints what clients noticed of each; gives an exit code. */
+  /** Runs the commands, prints the effect of each on clients, and returns an exit code. */
   static int run(Lab lab, Screen screen, Consumer<CommandsUnderLoad> orders) {
     RedundancyWatch.awaitCalm(lab.cell(), LIMIT);
     HostCommands commands = new HostCommands(lab.cell(), lab.network(), screen::say);
@@ -67,8 +67,8 @@ final class CommandsUnderLoad {
   /**
    * Carries out a command, and returns when the cluster is redundant and its clients write.
    *
-   * @param effect what it does to the servers
-   * @throws DrillFailed when that takes too long
+   * @param effect what the command does to the servers
+   * @throws DrillFailed if that takes too long
    */
   void give(String order, ChangeImpact.Effect effect, Runnable carryOut) {
     MonotonicTime start = ProbeClock.now();
@@ -105,7 +105,7 @@ final class CommandsUnderLoad {
     return problems;
   }
 
-  /** Who comes back now may have the rows that are looked for. */
+  /** Waits for redundancy, because a node that is still returning may have the missing rows. */
   private Optional<String> settle() {
     try {
       RedundancyWatch.awaitCalm(cell, LIMIT);
@@ -115,7 +115,7 @@ final class CommandsUnderLoad {
     }
   }
 
-  /** Prints what writers noticed, and gives what they should not have. */
+  /** Prints the outages that writers noticed, and returns those that were too long. */
   private List<String> noticed() {
     List<ChangeImpact> all = spans.stream().map(this::seen).toList();
     screen.print(ChangeImpact.header());

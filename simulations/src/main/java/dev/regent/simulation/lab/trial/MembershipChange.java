@@ -9,14 +9,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A change of a running cell, as an operator orders it.
+ * A command that changes a running cluster, and its expected result.
  *
  * @param order the words after {@code regent}
- * @param primary afterwards
- * @param dataNodes afterwards; each of them votes
+ * @param primary the primary afterwards
+ * @param dataNodes the data nodes afterwards, each of which votes
  */
 record MembershipChange(String order, NodeId primary, List<NodeId> dataNodes) {
-  /** What every PostgreSQL has in the end; the usual is 100. */
+  /** The final {@code max_connections} of every server. The default is 100. */
   static final int CONNECTIONS = 200;
 
   MembershipChange {
@@ -24,13 +24,13 @@ record MembershipChange(String order, NodeId primary, List<NodeId> dataNodes) {
   }
 
   /**
-   * Everything that a cell can change: it grows, its first machines go, then its mode changes, and
-   * a setting that needs a restart of every PostgreSQL.
+   * Returns the changes in order: the cluster grows, its original data nodes leave, its mode
+   * changes, and finally a setting changes that needs a restart of every server.
    *
-   * @param primary at the beginning, on one of the two machines that go
-   * @param standby on the other
-   * @param first the spare machine that becomes the primary's
-   * @param second the other one, which follows when that is restarted
+   * @param primary the initial primary, which is removed
+   * @param standby the initial standby, which is also removed
+   * @param first the spare node that becomes the primary
+   * @param second the other spare node, which takes over when the first is restarted
    */
   static List<MembershipChange> all(NodeId primary, NodeId standby, NodeId first, NodeId second) {
     List<NodeId> grown = List.of(primary, standby, first, second);
@@ -49,7 +49,7 @@ record MembershipChange(String order, NodeId primary, List<NodeId> dataNodes) {
         new MembershipChange("restart --pending", second, renewed));
   }
 
-  /** Whether a cell with these witnesses is as it is to be afterwards. */
+  /** Returns whether a cluster with these witnesses has reached the expected state. */
   boolean isDone(ClusterStatus status, List<NodeId> witnesses) {
     return status.primary().equals(Optional.of(primary))
         && sorted(status.dataNodes().stream()).equals(sorted(dataNodes.stream()))

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Thinks out what goes wrong next. The same seed gives the same thoughts, whatever happens. */
+/** Chooses random faults. A seed always yields the same faults, whatever the cluster does. */
 final class Nemesis {
   private static final int PAIR_PERCENT = 35;
   private static final int SECOND_PERCENT = 40;
@@ -45,14 +45,14 @@ final class Nemesis {
     this.dataNodes = shape.dataNodes().stream().map(NodeId::name).toList();
   }
 
-  /** After a while something happens. */
+  /** An action that is performed after a delay. */
   record Act(Duration after, LabStep action) {}
 
   /**
-   * One or two things that go wrong.
+   * An episode of one or two faults.
    *
-   * @param lasting until everything is put right
-   * @param rest until the next episode; none: when the cell is redundant
+   * @param lasting the time until everything is repaired
+   * @param rest the pause before the next episode, or empty to wait for redundancy
    */
   record Episode(List<Act> acts, Duration lasting, Optional<Duration> rest) {
     Episode {

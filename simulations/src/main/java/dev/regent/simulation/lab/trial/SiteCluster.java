@@ -31,11 +31,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** The cell of one of two sites, as its operator sees and commands it. */
+/** The cluster of one of two sites, as its operator sees and controls it. */
 record SiteCluster(LocalCluster cell, LabHosts stage) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** A secured cell on those hosts, with so little room for WAL that a cut can outlast it. */
+  /** Plans a secured cluster that retains so little WAL that a link failure can outlast it. */
   static SiteCluster plan(LabHosts stage, ClusterDirectory place, String vip, Screen screen) {
     Topology all = stage.network().topology();
     Topology own = new Topology(all.id(), place.nodes().stream().map(all::host).toList());
@@ -58,7 +58,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
     return new SiteCluster(new LocalCluster(plan, screen::say), stage);
   }
 
-  /** Where its operator sits, and whom a move names. */
+  /** Returns the node on which the operator works, and which a site switchover targets. */
   NodeId head() {
     return cell.servers().getFirst().node();
   }
@@ -72,7 +72,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
     return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
   }
 
-  /** Those that were acknowledged here. */
+  /** Returns the commits that this site acknowledged. */
   List<Commit> own(List<Commit> commits) {
     return commits.stream().filter(one -> cell.nodes().contains(one.where().node())).toList();
   }
@@ -85,7 +85,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
     return Await.some(LIMIT, "a majority of " + cell.nodes(), cell::status);
   }
 
-  /** Until its servers have replayed all that the other site has now, and its status agrees. */
+  /** Waits until this site reports that it follows, and has replayed the other's current WAL. */
   void awaitFollowing(SiteCluster active) {
     Await.until(LIMIT, cell.nodes() + " follow", () -> isStandby() && status().redundant());
     String query = "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(active.position());
@@ -108,7 +108,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
     return Lsn.parse(sql("SELECT pg_current_wal_flush_lsn()"));
   }
 
-  /** Runs them on the primary; gives the value of the last, which is a query. */
+  /** Runs the statements on the primary, and returns the value of the last, which is a query. */
   String sql(String... statements) {
     List<String> all = List.of(statements);
     try (Sql sql = Sql.at(primary(), cell.superuser(), Sql.Patience.LONG)) {
@@ -136,7 +136,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
         .toList();
   }
 
-  /** How many of its data nodes have that file in the directory that their last copy replaced. */
+  /** Counts the data nodes that have this file in the data directory kept by a reinitialization. */
   long keeping(String file) {
     return cell.servers().stream()
         .map(server -> server.dataDirectory().resolveSibling("data.regent_kept").resolve(file))
@@ -148,7 +148,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
     return cell.ask(head(), command, fields);
   }
 
-  /** By the command line, as root on a data node; gives what it printed. */
+  /** Runs a command as root on a data node, and returns its output. */
   String order(String words) {
     NodePlan node = cell.plan().node(head());
     List<String> main = new ArrayList<>(Topology.words(Main.class.getName() + " " + words));
@@ -160,7 +160,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
         LIMIT);
   }
 
-  /** All at once: none acts on the death of another. */
+  /** Powers off all nodes at once, so that none reacts to the failure of another. */
   void powerOff() {
     cell.nodes().forEach(node -> cell.control(node).hold());
     cell.nodes().forEach(node -> stage.network().freeze(node.name()));

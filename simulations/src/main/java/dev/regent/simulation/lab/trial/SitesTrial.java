@@ -29,12 +29,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Moves a database between two sites and cuts their link, while clients try to write to every
- * server of both (X1 to X4). After each step all four servers have every acknowledged row, but for
- * those that a forced move gave up.
+ * Moves the primary between two sites and cuts their link, while clients try to write to every
+ * server of both (X1 to X4). After each step, all four servers must have every acknowledged row,
+ * except those lost in a forced failover.
  */
 public final class SitesTrial {
-  /** Several times what a cell takes to replace a silent primary of its own. */
+  /** This is several times longer than a cluster takes to replace its own silent primary. */
   private static final Duration CUT = Duration.ofSeconds(20);
 
   private static final Pattern LOSS = Pattern.compile("wrote after TL\\d+ (\\S+) is lost");
@@ -56,9 +56,9 @@ public final class SitesTrial {
   }
 
   /**
-   * What came of a step.
+   * The result of a step.
    *
-   * @param forcedAfter the first site's rows from then on may be lost
+   * @param forcedAfter the time from which the first site's rows may be lost
    */
   private record Seen(String text, Optional<MonotonicTime> forcedAfter) {
     Seen(String text) {
@@ -67,14 +67,14 @@ public final class SitesTrial {
   }
 
   /**
-   * What the first site wrote behind a cut link.
+   * What the first site wrote while the link was cut.
    *
-   * @param arrived what it had acknowledged until then is at the second site
-   * @param file of a table that it alone has
+   * @param arrived the time up to which its acknowledged rows have reached the second site
+   * @param file the file of a table that only the first site has
    */
   private record Apart(MonotonicTime arrived, String file) {}
 
-  /** Runs it; prints what clients noticed of each step; gives an exit code. */
+  /** Runs the trial, prints each step's effect on clients, and returns an exit code. */
   public static int run(LabHosts stage, Screen screen) {
     SitesTrial trial = new SitesTrial(TwoSites.plan(stage, screen), screen);
     try {
@@ -111,7 +111,7 @@ public final class SitesTrial {
     step("return", first, _ -> moveTo(first));
   }
 
-  /** Plays it under load; {@code active} is to serve afterwards, and the other site to follow. */
+  /** Runs a step under load. Afterwards {@code active} must serve and the other site follow. */
   private void step(String name, SiteCluster active, Function<Probes, Seen> play) {
     screen.say(name);
     try (Probes probes = sites.probes(table.size())) {
@@ -129,7 +129,7 @@ public final class SitesTrial {
     checkAtRest(active, sites.other(active));
   }
 
-  /** Gives what is to be said of lost rows. */
+  /** Records the rows that must survive, and returns a remark about the lost ones. */
   private String promise(List<Commit> all, Optional<MonotonicTime> forcedAfter) {
     for (SiteCluster site : sites.both()) {
       List<Commit> exclusive = forcedAfter.isPresent() ? site.own(all) : all;
@@ -188,7 +188,7 @@ public final class SitesTrial {
     return answer.status() == HttpURLConnection.HTTP_OK;
   }
 
-  /** It is the second site's turn, and it does not act. Nothing may be lost. */
+  /** Takes the primary role back from a second site whose daemons hang. No row may be lost. */
   private Seen takeBack() {
     awaitMayMove(second);
     List<Long> daemons =
@@ -246,7 +246,7 @@ public final class SitesTrial {
     return new Seen("reinitialized in " + Times.text(took));
   }
 
-  /** Gives how long the second site took to catch up afterwards. */
+  /** Cuts and restores the link, and returns how long the second site took to catch up. */
   private Duration cut(Probes probes, Runnable meanwhile) {
     sites.cutLink();
     require(!Await.holds(CUT, () -> !second.isStandby()), "the second site took over by itself");
@@ -270,7 +270,7 @@ public final class SitesTrial {
     return ProbeClock.now().since(mended);
   }
 
-  /** Does to the WAL what an hour of writing would: the second site's next file is removed. */
+  /** Advances the WAL, as an hour of writes would, until the second site's next file is removed. */
   private void outrunSlots() {
     String gone =
         "SELECT count(*) = 0 FROM pg_ls_waldir() WHERE name = '%s'"
@@ -298,7 +298,7 @@ public final class SitesTrial {
         Optional.of(apart.arrived()));
   }
 
-  /** What the manual warns of: both take writes until the link is back. */
+  /** Shows what the manual warns about: both sites accept writes until the link is restored. */
   private Seen forceWhileServing(Probes probes) {
     Apart apart = writeApart(probes);
     force();
@@ -316,7 +316,7 @@ public final class SitesTrial {
         Optional.of(apart.arrived()));
   }
 
-  /** Cuts the link, and holds the loss that the second site names against where it was cut. */
+  /** Cuts the link, and checks that the second site reports a loss that begins at the cut. */
   private Apart writeApart(Probes probes) {
     MonotonicTime arrived = ProbeClock.now();
     Lsn before = first.position();

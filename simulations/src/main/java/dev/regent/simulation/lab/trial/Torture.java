@@ -21,8 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Faults at random on real hosts for a while, under the list workload and writers that stay at each
- * node; then everything is put right, must come good, and the history is checked.
+ * Injects random faults on real hosts while the list-append workload and a local writer on each
+ * data node run. Then it repairs everything, requires the cluster to recover, and checks the
+ * history.
  */
 public final class Torture {
   private static final int WRITERS = 1_000;
@@ -47,7 +48,7 @@ public final class Torture {
     this.chance = new SplitMix(~seed);
   }
 
-  /** Runs it; prints what it does and finds; gives an exit code. */
+  /** Runs the test, prints its faults and findings, and returns an exit code. */
   public static int run(Lab lab, long seed, Duration length, Screen screen) {
     Torture torture = new Torture(lab, seed, screen);
     List<String> problems = torture.run(length);

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Two cells and the link between them. Clients reach both, whatever happens to the link. */
+/** Two clusters and the link between them. Clients reach both, whatever happens to the link. */
 public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
   private static final String SECOND_VIP = "192.0.2.101/24";
   private static final Duration BEAT = Duration.ofMillis(100);
@@ -40,7 +40,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
         Stream.of("w", "v").map(NodeId::new).toList());
   }
 
-  /** On a stage with that {@link #topology}; nothing runs yet. */
+  /** Plans both sites on hosts with the {@link #topology}, without starting anything. */
   static TwoSites plan(LabHosts stage, Screen screen) {
     Path root = stage.place().root();
     return new TwoSites(
@@ -54,7 +54,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
             screen));
   }
 
-  /** Returns when the first serves and the second follows. */
+  /** Starts both sites, and returns when the first serves and the second follows. */
   void start() {
     stage.endFirst(() -> both().forEach(site -> site.cell().close()));
     mendLink();
@@ -80,7 +80,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
     drop(Traffic.ALL);
   }
 
-  /** The daemons' ports stay closed: the sites are to do without them. */
+  /** Restores the link, except for the daemons' ports, which the sites must not need. */
   void mendLink() {
     drop(Traffic.CONTROL);
   }
@@ -96,7 +96,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
     stage.network().apply(Cuts.NONE.cut(link, traffic));
   }
 
-  /** A client that knows all servers of both, and a writer beside each of them. */
+  /** Starts a client that knows all servers of both sites, and a local writer on each server. */
   Probes probes(int number) {
     List<Server> all = both().stream().flatMap(site -> site.cell().servers().stream()).toList();
     return Probes.start(
@@ -104,11 +104,11 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
         number);
   }
 
-  /** The second site's greatest replay lag in ten seconds of pgbench at the first. */
+  /** Returns the second site's highest replay lag during ten seconds of pgbench on the first. */
   Duration lagUnderLoad() {
     pgbench("--initialize");
     second.awaitFollowing(first);
-    // A thread that begins here is on this host, unlike one of a pool.
+    // A thread started here inherits this host's network namespace, unlike a pool's thread.
     var load = CompletableFuture.runAsync(() -> pgbench("--time=10"), Thread.ofPlatform()::start);
     String query =
         "SELECT ceil(1000 * extract(epoch FROM max(replay_lag))) FROM pg_stat_replication"

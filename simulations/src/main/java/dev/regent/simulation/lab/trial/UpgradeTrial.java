@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /**
- * A cell goes over to another package while clients write: dpkg installs it on every host, then the
- * nodes are taken as {@code regent upgrade --check} says, on the witness's host.
+ * Upgrades a cluster to another package while clients write. dpkg installs it on every host. Then
+ * the nodes are restarted in the order that {@code regent upgrade --check} gives on the witness.
  */
 public final class UpgradeTrial {
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -40,7 +40,7 @@ public final class UpgradeTrial {
     this.desk = lab.shape().witnesses().getFirst();
   }
 
-  /** Runs it; prints what clients noticed of each step; gives an exit code. */
+  /** Runs the trial, prints each step's effect on clients, and returns an exit code. */
   public static int run(Lab lab, Path next, Screen screen) {
     return CommandsUnderLoad.run(lab, screen, load -> new UpgradeTrial(lab, load).upgrade(next));
   }
@@ -75,7 +75,7 @@ public final class UpgradeTrial {
     }
   }
 
-  /** The node to take now; empty when all are done. */
+  /** Returns the node to upgrade next, or empty if all are done. */
   private Optional<JsonNode> next() {
     JsonNode plan = Await.some(CommandsUnderLoad.LIMIT, "the next node can be taken", this::check);
     return StreamSupport.stream(plan.path("nodes").spliterator(), false)
@@ -83,7 +83,7 @@ public final class UpgradeTrial {
         .findFirst();
   }
 
-  /** The plan; empty while something is in the way. */
+  /** Returns the upgrade plan, or empty while something blocks the upgrade. */
   private Optional<JsonNode> check() {
     try {
       return Optional.of(MAPPER.readTree(hosts.run(desk, CHECK)));
@@ -94,7 +94,7 @@ public final class UpgradeTrial {
     }
   }
 
-  /** As systemd does with this unit: RestartKillSignal, then ExecStart. */
+  /** Restarts the daemon as systemd does with this unit: RestartKillSignal, then ExecStart. */
   private void restart(NodeId node) {
     NodeControl control = lab.cell().control(node);
     long old = control.daemon().orElseThrow(() -> new DrillFailed("no daemon runs on " + node));
