@@ -10,9 +10,9 @@ import dev.regent.simulation.world.node.VoterHost;
 import java.util.function.Consumer;
 
 /**
- * Every daemon's actors are the shipped ones, in ActorSystems that live and die with it.
+ * Runs the real actors of every daemon, in actor systems that start and end with the daemon.
  *
- * @param failuresPerMille of a thousand writes to a journal, so many fail
+ * @param failuresPerMille how many of a thousand journal writes fail
  */
 public record ActorFidelity(int failuresPerMille) implements Fidelity {
   /** Disks are sometimes slow, but never fail. */

@@ -19,8 +19,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The daemon's agent: {@link AgentActor} as it is shipped, in an ActorSystem of its own. Its
- * blocking calls block, on strands; the guard, PostgreSQL and the network are the simulator's.
+ * Runs the real {@link AgentActor} in an actor system of its own. Its blocking calls run on
+ * strands. The guard, PostgreSQL and the network are simulated.
  */
 final class AgentShell implements AgentHost {
   private final DaemonProcess process;
@@ -56,7 +56,7 @@ final class AgentShell implements AgentHost {
     this.agent = VirtualSystem.start("agent-" + self, AgentActor.create(ports), process);
   }
 
-  /** It begins by itself. */
+  /** Does nothing, because the actor starts by itself. */
   @Override
   public void begin() {}
 

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The model of an engine behind the daemon's blocking port. Called on strands alone. */
+/** Offers the engine model through the daemon's blocking interface. Only strands may call it. */
 final class BlockingEngine implements Engine {
   private final DaemonProcess process;
   private final Strands strands;
@@ -52,7 +52,7 @@ final class BlockingEngine implements Engine {
     });
   }
 
-  /** The world's servers find each other by name. */
+  /** Does nothing, because simulated servers find each other by name. */
   @Override
   public void setDataNodes(List<DataNodeSettings> dataNodes) {}
 

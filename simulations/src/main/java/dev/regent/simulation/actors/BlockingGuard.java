@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A simulated guard behind the daemon's blocking port, with the deadlines of the real client: a
- * guard that does not answer in time is lost. Called on strands alone.
+ * Offers a simulated guard through the daemon's blocking interface. As in the real client, a guard
+ * that does not answer in time counts as lost. Only strands may call it.
  */
 final class BlockingGuard extends CommandedGuard {
   private final DaemonProcess process;
@@ -25,7 +25,7 @@ final class BlockingGuard extends CommandedGuard {
   private final Holding holding;
   private Runnable gone = () -> {};
 
-  /** Takes the guard over. */
+  /** Takes over the guard. */
   BlockingGuard(DaemonProcess process, Strands strands, GuardHost guard) {
     this.process = process;
     this.strands = strands;
@@ -53,7 +53,7 @@ final class BlockingGuard extends CommandedGuard {
     parts.sim().agenda().after(delay, parts.life(), () -> gone.run());
   }
 
-  /** As the engine's jobs ask it, which have deadlines of their own. */
+  /** Sends a command without a deadline, for the engine's jobs, which have their own. */
   void ask(GuardCommand command, Consumer<dev.regent.agent.guard.core.Answer> then) {
     guard.ask(connection, command, then);
   }
@@ -79,7 +79,7 @@ final class BlockingGuard extends CommandedGuard {
     gone = listener;
   }
 
-  /** The world ends a daemon whose guard is gone. */
+  /** Does nothing, because the world ends a daemon whose guard is gone. */
   @Override
   public void onLost(Runnable lost) {}
 

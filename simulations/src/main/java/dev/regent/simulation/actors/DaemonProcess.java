@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The process in which an ActorSystem lives: its threads and timers are entries of the agenda.
+ * The simulated process of an actor system, whose threads and timers are entries of the agenda.
  *
- * <p><b>Guarantees.</b> (1) What it is asked to run, runs later and never at once, in an order that
- * the seed gives. (2) Nothing of it runs once the process has died, or while it is frozen.
+ * <p>A task never runs at once, but later, in an order that depends on the seed. No task runs while
+ * the process is frozen or after it has died.
  */
 final class DaemonProcess extends Setup {
-  /** As the daemon's own scheduler is set: a timer is late by up to one tick. */
+  /** The tick of the daemon's real scheduler. A timer is late by up to one tick. */
   private static final long TICK = 20 * Nanos.MILLI;
 
   private static final long SOON = 2;
@@ -34,44 +34,44 @@ final class DaemonProcess extends Setup {
   }
 
   /**
-   * A process whose actors never block.
+   * Returns a process whose actors never block.
    *
-   * @param failuresPerMille of a thousand writes to its journal, so many fail
+   * @param failuresPerMille how many of a thousand journal writes fail
    */
   static DaemonProcess writing(Parts parts, int failuresPerMille) {
     return new DaemonProcess(parts, failuresPerMille, Runnable::run);
   }
 
-  /** A process whose actors may block, each task on a strand. */
+  /** Returns a process whose actors may block, because each task runs on a strand. */
   static DaemonProcess blocking(Parts parts, Strands strands) {
     return new DaemonProcess(parts, 0, strands::run);
   }
 
-  /** Some thread of it gets to this soon. */
+  /** Runs the task after a brief random delay. */
   void execute(Runnable task) {
     sim().agenda().after(sim().briefDelay(SOON, LATER), life(), () -> thread.accept(task));
   }
 
-  /** Not before this time went by on the machine's clock, at the next tick. */
+  /** Runs the task at the first tick after the delay has passed on the machine's clock. */
   void schedule(Duration delay, Runnable task) {
     long due = parts.clock().now().nanos() + delay.toNanos();
     long tick = Math.ceilDiv(due, TICK) * TICK;
     sim().agenda().at(parts.clock().virtualAt(new MonotonicTime(tick)), life(), task);
   }
 
-  /** Whether writes to its journal fail at all. */
+  /** Returns whether a journal write can fail at all. */
   boolean mayFailToWrite() {
     return failuresPerMille > 0 || !parts.disk().volume().takesWrites();
   }
 
-  /** Whether a write to the journal fails now. */
+  /** Decides at random whether the current journal write fails. */
   boolean failsToWrite() {
     return failuresPerMille > 0 && sim().random().between(0, 999) < failuresPerMille;
   }
 
   /**
-   * Lets a check look at something from inside an actor: what it throws must end the run, and not
-   * only that actor.
+   * Runs a check from inside an actor. An exception is rethrown on the agenda, so that it ends the
+   * run and not only the actor.
    */
   void check(Runnable look) {
     try {

@@ -16,11 +16,11 @@ import scala.concurrent.Promise;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Akka Persistence's journal on a simulated disk: a write takes its time, and is confirmed once it
- * is there.
+ * An Akka Persistence journal on a simulated disk. A write takes time, and is confirmed once it is
+ * durable.
  *
- * <p><b>Failure modes.</b> A write that fails may have come to the disk or not; so may one that was
- * under way when the daemon died.
+ * <p>A write that fails, or that is in progress when the daemon dies, may or may not reach the
+ * disk.
  */
 public final class JournalPlugin extends AsyncWriteJournal {
   private final DaemonProcess process;
@@ -99,7 +99,7 @@ public final class JournalPlugin extends AsyncWriteJournal {
     return told.future();
   }
 
-  /** A life that ended while its write hung: what it wrote never comes to the disk. */
+  /** Drops a write that was still stalled when the previous actor ended. */
   private void giveUpWriting() {
     if (journal.isWriting()) {
       journal.drop();

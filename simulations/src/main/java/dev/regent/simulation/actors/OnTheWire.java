@@ -3,7 +3,7 @@ package dev.regent.simulation.actors;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.protocol.message.Envelope;
 
-/** What becomes of an envelope between two daemons: bytes, and an envelope again. */
+/** Serializes and deserializes an envelope, as happens between two daemons. */
 final class OnTheWire {
   private OnTheWire() {}
 

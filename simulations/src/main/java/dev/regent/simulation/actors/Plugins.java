@@ -3,7 +3,7 @@ package dev.regent.simulation.actors;
 import akka.actor.ActorSystem;
 import dev.regent.simulation.world.node.Disk;
 
-/** What the two simulated stores of a voter have in common. */
+/** The code that the simulated journal and snapshot store share. */
 final class Plugins {
   private Plugins() {}
 
@@ -15,7 +15,7 @@ final class Plugins {
     return process.disk().file(StoredJournal.class, StoredJournal::new);
   }
 
-  /** What is being written is on the disk from now on, and everybody who checks is told. */
+  /** Makes the pending write durable, and notifies the checks. */
   static void keep(DaemonProcess process) {
     journal(process)
         .keep()
@@ -28,7 +28,7 @@ final class Plugins {
                 }));
   }
 
-  /** What is being written may be on the disk or not. */
+  /** Decides at random whether the pending write reaches the disk. */
   static void leaveToChance(DaemonProcess process) {
     boolean reached = process.sim().random().percent(50);
     if (reached && process.disk().volume().takesWrites()) {

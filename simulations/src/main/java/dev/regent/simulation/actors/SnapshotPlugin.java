@@ -56,7 +56,7 @@ public final class SnapshotPlugin extends SnapshotStore {
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    // Turned into bytes now: what becomes of the state after this is not in it.
+    // Serialize now, so that later changes of the state are not in the snapshot.
     var saved = new StoredJournal.Saved(StoredJournal.Bytes.of(snapshot), process.sim().now());
     return written(() -> journal.save(metadata.sequenceNr(), saved));
   }

@@ -5,7 +5,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.simulation.world.node.GuardHost;
 import java.util.Optional;
 
-/** The last order in a file of the simulated node. */
+/** Stores the last instruction in a file of the simulated node. */
 record StoredInstruction(GuardHost guard) implements InstructionStore {
   @Override
   public Optional<Instruction> read() {

@@ -12,10 +12,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A voter's journal and snapshots as bytes on a machine's disk. It outlives every daemon.
+ * A voter's journal and snapshots as bytes on a machine's disk, where they outlive the daemon.
  *
- * <p><b>Invariants.</b> A sequence number is written once, and there is none missing: as a table
- * with that primary key, and one writer.
+ * <p>Each sequence number is written once, and there are no gaps, as in a table with that primary
+ * key and a single writer.
  */
 final class StoredJournal implements Disk.Copy {
   private final SortedMap<Long, Bytes> events = new TreeMap<>();
@@ -23,7 +23,7 @@ final class StoredJournal implements Disk.Copy {
   private long readBySnapshot;
   private Optional<Write> underWay = Optional.empty();
 
-  /** A value as the shipped serializer writes it. */
+  /** A value as the real serializer writes it. */
   static final class Bytes {
     private final String manifest;
     private final byte[] content;
@@ -46,7 +46,7 @@ final class StoredJournal implements Disk.Copy {
     }
   }
 
-  /** Events under their sequence numbers, kept together or not at all. */
+  /** An atomic write of events by their sequence numbers. */
   record Write(SortedMap<Long, Bytes> rows, List<JournalEvent> events) {}
 
   /** A snapshot, and when it was taken. */
@@ -56,18 +56,18 @@ final class StoredJournal implements Disk.Copy {
     }
   }
 
-  /** A write begins; until it is kept or dropped it may be on the disk or not. */
+  /** Begins a write, whose outcome is open until it is kept or dropped. */
   void begin(Write write) {
     Invariants.require(underWay.isEmpty(), "one write at a time");
     underWay = Optional.of(write);
   }
 
-  /** Whether a daemon that died now would not know what it stored. */
+  /** Returns whether a write is pending. */
   boolean isWriting() {
     return underWay.isPresent();
   }
 
-  /** What was under way is on the disk now. */
+  /** Makes the pending write durable. */
   Optional<Write> keep() {
     Optional<Write> write = underWay;
     underWay = Optional.empty();
@@ -75,7 +75,7 @@ final class StoredJournal implements Disk.Copy {
     return write;
   }
 
-  /** What was under way never came to the disk. */
+  /** Discards the pending write. */
   void drop() {
     underWay = Optional.empty();
   }
@@ -103,17 +103,17 @@ final class StoredJournal implements Disk.Copy {
     snapshots.put(number, snapshot);
   }
 
-  /** A life begins with this snapshot. */
+  /** Records that the actor recovered from the snapshot with this sequence number. */
   void recoveredFrom(long number) {
     readBySnapshot = number;
   }
 
-  /** How many events the last recovery did not have to read one by one. */
+  /** Returns how many events the last recovery skipped because of a snapshot. */
   long readBySnapshot() {
     return readBySnapshot;
   }
 
-  /** The snapshots that there are, by the number of the last event in each. */
+  /** Returns the snapshots by the sequence number of their last event. */
   NavigableMap<Long, Saved> snapshots() {
     return snapshots;
   }

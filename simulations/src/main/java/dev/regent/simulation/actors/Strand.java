@@ -5,8 +5,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a simulated process that may block. It and the simulator never run at once: whoever
- * hands over waits until it gets the turn back.
+ * A thread of a simulated process that may block. A strand and the simulator never run at the same
+ * time: each waits until the other returns control.
  */
 final class Strand {
   private static final ScopedValue<Strand> CURRENT = ScopedValue.newInstance();
@@ -23,7 +23,7 @@ final class Strand {
     Thread.ofVirtual().name("strand").start(() -> live(body));
   }
 
-  /** The one that runs now. */
+  /** Returns the strand that is running. */
   static Strand current() {
     return CURRENT.get();
   }
@@ -35,7 +35,7 @@ final class Strand {
         ScopedValue.where(CURRENT, this).run(body);
       }
     } catch (Killed end) {
-      // The process is dead, and so is this thread of it.
+      // The process was killed, so this thread ends too.
     } catch (RuntimeException broken) {
       failure = broken;
     } finally {
@@ -44,7 +44,7 @@ final class Strand {
     }
   }
 
-  /** Lets it run until it blocks or ends; called by the simulator. */
+  /** Runs the strand until it blocks or ends. The simulator calls this. */
   void go() {
     if (over) {
       return;
@@ -56,7 +56,7 @@ final class Strand {
     }
   }
 
-  /** Blocks until the simulator lets it go on; called by the strand itself. */
+  /** Blocks until the simulator resumes the strand. The strand itself calls this. */
   void block() {
     back.release();
     turn.acquireUninterruptibly();
@@ -65,7 +65,7 @@ final class Strand {
     }
   }
 
-  /** SIGKILL: unwinds it, with no effect on anything that lives. */
+  /** Unwinds the strand as SIGKILL would, without effect on other processes. */
   void kill() {
     killed = true;
     go();
@@ -75,7 +75,7 @@ final class Strand {
     return over;
   }
 
-  /** What an interrupt does while it is blocked in the call that begins now. */
+  /** Sets the action that an interrupt triggers during the blocking call that begins now. */
   void whenInterrupted(Runnable what) {
     onInterrupt = Optional.of(what);
     if (interrupted) {
@@ -83,13 +83,13 @@ final class Strand {
     }
   }
 
-  /** The thread is told to stop; called by whoever has the turn. */
+  /** Interrupts the strand. The caller is the simulator or the running strand. */
   void interrupt() {
     interrupted = true;
     onInterrupt.ifPresent(Runnable::run);
   }
 
-  /** Not an exception that anything catches. */
+  /** An {@code Error}, so that the daemon's exception handlers do not catch it. */
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
 

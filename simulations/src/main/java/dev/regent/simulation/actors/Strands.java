@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The threads of one simulated process that may block, and what they block in. */
+/** The strands of one simulated process, and the calls in which they block. */
 final class Strands implements Workers {
   private final Sim sim;
   private final NodeClock clock;
@@ -28,7 +28,7 @@ final class Strands implements Workers {
     this.life = parts.life();
   }
 
-  /** Runs this now, up to where it first blocks; called by the simulator. */
+  /** Runs the body on a new strand until it first blocks. The simulator calls this. */
   void run(Runnable body) {
     go(add(body));
   }
@@ -75,14 +75,14 @@ final class Strands implements Workers {
     }
   }
 
-  /** Blocks the calling strand for so long. */
+  /** Blocks the calling strand for the given time. */
   void sleep(long nanos) {
     Strand self = Strand.current();
     sim.agenda().after(nanos, life, () -> go(self));
     self.block();
   }
 
-  /** Blocks the calling strand until what it asked for is given. */
+  /** Blocks the calling strand until the answer arrives. */
   <T> T await(Consumer<Consumer<T>> question) {
     Box<T> box = new Box<>(Strand.current());
     question.accept(box::fill);
@@ -90,7 +90,7 @@ final class Strands implements Workers {
     return box.content().orElseThrow();
   }
 
-  /** Blocks the calling strand until what it asked for is given, or the limit has passed. */
+  /** Blocks the calling strand until the answer arrives or the limit has passed. */
   <T> Optional<T> await(Duration limit, Consumer<Consumer<T>> question) {
     Box<T> box = new Box<>(Strand.current());
     question.accept(box::fill);
@@ -102,13 +102,13 @@ final class Strands implements Workers {
     return box.content();
   }
 
-  /** The process died. */
+  /** Kills all strands, because the process has died. */
   void kill() {
     List.copyOf(alive).forEach(Strand::kill);
     alive.clear();
   }
 
-  /** What a strand waits for. */
+  /** Holds the answer that a strand waits for. */
   private final class Box<T> {
     private final Strand owner;
     private @Nullable T content;
@@ -118,7 +118,7 @@ final class Strands implements Workers {
       this.owner = owner;
     }
 
-    /** Whoever fills it may be a strand itself, so the owner goes on a little later. */
+    /** Stores the answer. The owner resumes a little later, because the caller may be a strand. */
     void fill(T given) {
       content = given;
       if (waiting) {

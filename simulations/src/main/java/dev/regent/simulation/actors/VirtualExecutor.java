@@ -11,13 +11,13 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads behind a simulated daemon's dispatchers: there are none, but its {@link
- * DaemonProcess}.
+ * The executor of a simulated daemon's dispatchers. It has no threads, and passes tasks to the
+ * {@link DaemonProcess}.
  */
 public final class VirtualExecutor extends ExecutorServiceConfigurator {
   private final DaemonProcess process;
 
-  /** As Akka makes it. */
+  /** Akka calls this constructor by reflection. */
   public VirtualExecutor(Config config, DispatcherPrerequisites prerequisites) {
     super(config, prerequisites);
     this.process = prerequisites.settings().setup().get(DaemonProcess.class).orElseThrow();

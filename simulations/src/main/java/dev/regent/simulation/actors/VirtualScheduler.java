@@ -11,17 +11,19 @@ import scala.concurrent.duration.FiniteDuration;
 
 /** A simulated daemon's timers, in virtual time and at the pace of its machine's clock. */
 public final class VirtualScheduler extends AbstractScheduler {
-  /** Akka gives a scheduler no way to what its ActorSystem was made with. */
+  /**
+   * Passes the process to the constructor, because Akka gives a scheduler no access to the setup.
+   */
   static final ScopedValue<DaemonProcess> OWNER = ScopedValue.newInstance();
 
   private final DaemonProcess process;
 
-  /** As Akka makes it, while its ActorSystem is made. */
+  /** Akka calls this constructor by reflection while it creates the actor system. */
   public VirtualScheduler(Config config, LoggingAdapter log, ThreadFactory threads) {
     this.process = OWNER.get();
   }
 
-  /** Deprecated for callers, but still what Akka builds a timer with a fixed rate on. */
+  /** Schedules at a fixed rate. The method is deprecated, but Akka's timers still use it. */
   @Deprecated
   @Override
   public Cancellable schedule(

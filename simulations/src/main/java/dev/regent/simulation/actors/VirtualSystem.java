@@ -8,9 +8,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 
 /**
- * Makes the ActorSystems of simulated daemons.
+ * Creates the actor systems of simulated daemons.
  *
- * <p>Nothing ends one: with its {@link DaemonProcess} it stops happening, as with a SIGKILL.
+ * <p>They are never shut down. A system just stops running when its {@link DaemonProcess} dies, as
+ * after a SIGKILL.
  */
 final class VirtualSystem {
   private static final Config CONFIG =

@@ -27,12 +27,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The daemon's voter: the event-sourced {@link DatabaseActor} as it is shipped, in an ActorSystem
- * of its own.
+ * Runs the real event-sourced {@link DatabaseActor} in an actor system of its own.
  *
- * <p>The shell is held to what it promises: at every state that it shows, its ledger is what its
- * journal says, no less and no more; nothing leaves before what it waits for is durable; and
- * nothing but a failed write ends its life.
+ * <p>It checks the actor's guarantees: every published state has exactly the ledger that the
+ * journal holds, no message is sent before its events are durable, and only a failed write ends the
+ * actor.
  */
 final class VoterActor implements VoterHost {
   private final DaemonProcess process;
@@ -77,7 +76,7 @@ final class VoterActor implements VoterHost {
     });
   }
 
-  /** It begins by itself, as soon as its journal is read. */
+  /** Does nothing, because the actor starts by itself once it has read its journal. */
   @Override
   public void begin() {}
 

@@ -18,20 +18,19 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * The real core inside a real shell. What it is given and what it says goes into the world's trace,
- * and it remembers which events each message has to wait for, so that the shell can be held to it:
- * no effect of a step leaves before its events are durable, and no early one before those of the
- * step before.
+ * Wraps the real core inside the real actor. It writes inputs and outputs to the world's trace, and
+ * records which events each message must wait for. No effect of a step may leave before that step's
+ * events are durable, and no early effect before those of the previous step.
  */
 final class WatchedCore implements VoterLogic {
   private final NodeId self;
   private final Trace trace;
   private final StoredJournal journal;
 
-  /** How many events of the journal each message waits for; messages are told apart as objects. */
+  /** The number of journal events that each message waits for, by the message's identity. */
   private final IdentityHashMap<Message, Long> waiting = new IdentityHashMap<>();
 
-  /** How many events there are once all that was decided is stored. */
+  /** The number of events in the journal once all decisions so far are stored. */
   private long decided;
 
   WatchedCore(NodeId self, Trace trace, StoredJournal journal) {
@@ -75,7 +74,7 @@ final class WatchedCore implements VoterLogic {
     }
   }
 
-  /** The shell sends this now. */
+  /** Checks that the events of a message are durable when the actor sends it. */
   void requireDurable(Message message) {
     long events = waiting.getOrDefault(message, 0L);
     if (events > journal.highest()) {

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * I5: a promote follows its committed grant. I6: nothing older than the last obeyed is obeyed. S5:
- * no timeline begins twice.
+ * Checks that a promotion follows its committed grant (I5), that an agent obeys no instruction
+ * older than its last one (I6), and that no timeline begins twice (S5).
  */
 public final class AuthorizedPromotionCheck implements WorldProbe {
   private final World world;

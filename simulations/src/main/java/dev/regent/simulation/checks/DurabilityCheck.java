@@ -26,10 +26,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * L1 and L2: nothing is answered that is not on disk. L3 and L6: what a leader takes for committed
- * is on the disks of a majority of the voters that decide it, which for a change of voters is the
- * old set; a genesis is confirmed on the disk of every voter that it names. L7: two changes of
- * voters are one maximum TTL apart. L9: the survivor alone decides a recovery.
+ * Checks the durability rules of the ledger. A voter sends no answer before it is on disk (L1, L2).
+ * An entry that a leader considers committed is on the disks of a majority of its voters, which are
+ * the old set for a change of voters. Every voter that a genesis names has confirmed it on disk
+ * (L3, L6). Two changes of voters are one maximum TTL apart (L7). The survivor alone decides a
+ * recovery (L9).
  */
 public final class DurabilityCheck implements WorldProbe {
   private final World world;
@@ -102,7 +103,7 @@ public final class DurabilityCheck implements WorldProbe {
     }
   }
 
-  /** Who tells others that it is committed has to be right as well. */
+  /** Checks an entry that a leader announces to others as committed. */
   @Override
   public void claimed(NodeId leader, Revision revision) {
     if (revision.isAbove(claimed) && entries.containsKey(revision)) {
@@ -134,7 +135,7 @@ public final class DurabilityCheck implements WorldProbe {
     }
   }
 
-  /** On a leader's clock that may be faster than virtual time. */
+  /** Checks the wait of L7, allowing for a leader's clock that is faster than virtual time. */
   private void requirePause(Entry entry) {
     long pause = world.now() - votersChanged;
     LeaseTimings lease =

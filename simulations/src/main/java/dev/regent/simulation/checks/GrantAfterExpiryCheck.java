@@ -12,8 +12,8 @@ import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 
 /**
- * R2: a grant follows the end of the wait, so that the former token has no majority of slots left.
- * S2: who is granted then has cut its receiver before it was ranked.
+ * Checks that a grant is proposed only when the former token has lost its majority of lease grants
+ * (R2), and that the chosen node has stopped its WAL receiver before it was ranked (S2).
  */
 public final class GrantAfterExpiryCheck implements WorldProbe {
   private final World world;

@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * I4: the committed ledger is one line. What a leader holds or tells as committed is collected; a
- * revision has one content, and every committed entry descends from all that were committed below
- * it.
+ * I4: the committed ledger is a single history. This check collects the entries that a leader
+ * considers or announces as committed. A revision must have one content, and every committed entry
+ * must descend from all committed entries with a lower revision.
  */
 public final class LinearLedgerCheck implements WorldProbe {
   private final SortedMap<Revision, Entry> known = new TreeMap<>();
@@ -55,7 +55,7 @@ public final class LinearLedgerCheck implements WorldProbe {
     }
   }
 
-  /** What a commit follows is committed with it, though its own leader may not have known. */
+  /** Commits an entry with its ancestors, even those that their own leader never saw committed. */
   private void commit(NodeId leader, Entry entry) {
     List<Entry> line = new ArrayList<>();
     Entry next = entry;
@@ -98,8 +98,8 @@ public final class LinearLedgerCheck implements WorldProbe {
   }
 
   /**
-   * Whether the mode was asynchronous when this timeline was last the primary's, or was to be. A
-   * machine that wakes up knows of no order that came after its time.
+   * Returns whether the mode was asynchronous when this timeline was last granted or primary. A
+   * machine that wakes up from a freeze knows nothing of later changes of the mode.
    */
   boolean isAsynchronousOn(TimelineId timeline) {
     return committed.descendingMap().values().stream()
@@ -142,12 +142,12 @@ public final class LinearLedgerCheck implements WorldProbe {
     return newest.flatMap(entry -> entry.state().restores()).orElse(Restores.NONE);
   }
 
-  /** The newest that was committed. */
+  /** Returns the newest committed entry. */
   public Optional<Entry> newest() {
     return newest;
   }
 
-  /** All that was committed, in order. */
+  /** Returns all committed entries in order. */
   public List<Entry> all() {
     return new ArrayList<>(committed.values());
   }

@@ -5,7 +5,7 @@ import dev.regent.protocol.state.VoterSet;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** More than half of the voters, in arithmetic of the checks' own (M2). */
+/** Computes majorities of voters independently of the core's own code (M2). */
 final class Majority {
   private Majority() {}
 

@@ -12,16 +12,18 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.BitSet;
 
 /**
- * I2: no acknowledged write is missing from a later primary, and none that a client read from one.
- * What was acknowledged in {@code performance}, or lost by a person who accepted it by name, is
- * counted.
+ * I2: a later primary has every write that was acknowledged, or that a client read from a primary.
+ * A loss is only counted if the write was acknowledged in {@code performance} mode, or if a named
+ * operator accepted it.
  */
 public final class NothingLost implements WorldProbe {
   private final World world;
   private final LinearLedgerCheck ledger;
   private final BitSet promised = new BitSet();
 
-  /** Acknowledged in performance; promised from the moment on in which a safer mode is in force. */
+  /**
+   * The rows acknowledged in performance mode. They count as promised once a safer mode applies.
+   */
   private final BitSet loose = new BitSet();
 
   private TimelineId newest = TimelineId.NONE;
@@ -36,7 +38,7 @@ public final class NothingLost implements WorldProbe {
     this.ledger = ledger;
   }
 
-  /** How many promised rows are gone, where the mode or a named person allowed it (S3). */
+  /** Returns how many acknowledged rows were lost where the mode or an operator allowed it (S3). */
   public int lost() {
     return lost;
   }
@@ -45,7 +47,7 @@ public final class NothingLost implements WorldProbe {
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
     completeRestore();
     if (timeline.compareTo(newest) < 0) {
-      // A machine woke up in the middle of a promotion that was overtaken: no later primary.
+      // A machine woke up during a promotion that has been superseded, so it is no later primary.
       return;
     }
     if (ledger.restoreGranted(timeline).isPresent()) {
@@ -138,7 +140,7 @@ public final class NothingLost implements WorldProbe {
     }
   }
 
-  /** At the end: the primary that there is has everything. */
+  /** Checks that the current primary has every acknowledged row. */
   public void atTheEnd() {
     completeRestore();
     for (Postgres server : world.servers()) {

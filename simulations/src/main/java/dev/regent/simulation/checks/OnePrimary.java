@@ -7,17 +7,17 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 
 /**
- * I1: at most one writable PostgreSQL.
+ * I1: at most one PostgreSQL server is writable.
  *
- * <p>A machine that wakes may run a moment before its guard does (H4): that moment is not counted
- * here, and I2 sees to it that nothing is acknowledged in it (H5). Nor is what a person promotes
- * past the guard, until it can be found.
+ * <p>There are two exceptions. On a machine that wakes up, the server may run a moment before its
+ * guard (H4); I2 checks that nothing is acknowledged in that moment (H5). A server that is promoted
+ * by hand does not count until its guard can have noticed it.
  */
 public final class OnePrimary implements Inspector {
-  /** A machine that wakes may run for that long before its guard does (H4). */
+  /** How long a server may run before its guard does when a machine wakes up (H4). */
   static final long WAKING = 150 * Nanos.MILLI;
 
-  /** A guard finds within this time that a server was promoted past it (H1), and kills it. */
+  /** The time within which a guard detects and kills a server that was promoted by hand (H1). */
   static final long FOUND = 700 * Nanos.MILLI;
 
   private final World world;
@@ -54,7 +54,7 @@ public final class OnePrimary implements Inspector {
         && !server.isPromotedByHand(world.now() - (isPaused(server) ? Long.MAX_VALUE : FOUND));
   }
 
-  /** In a pause nothing is killed: who promotes by hand then has two (H6). */
+  /** During a pause, the guard kills nothing, so a manual promotion gives two primaries (H6). */
   private boolean isPaused(Postgres server) {
     return world.node(server.node()).disk().isPaused();
   }

@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * V1 and V3: two tokens never overlap at one voter, whatever lives it had in between. V2: a slot is
- * given to what the voter's own state names. V5: no guard is armed for longer than a majority keeps
- * its slots closed to everybody else.
+ * Checks the lease grants. Two tokens never overlap at one voter, even across restarts and lost
+ * journals (V1, V3). A voter grants only the token that its own state names (V2). No guard is armed
+ * for longer than a majority keeps its grants from every other token (V5).
  */
 public final class OneToken implements Inspector {
   /** A voter shows an extension after its next write, during which more of them can happen. */
@@ -46,10 +46,10 @@ public final class OneToken implements Inspector {
   private final SortedMap<NodeId, Deque<MonotonicTime>> extensions = new TreeMap<>();
   private final List<Seat> seats;
 
-  /** What a voter gave last, and the virtual time until which it said so. */
+  /** A voter's last lease grant, and the virtual time until which it was promised. */
   private record Given(Token token, long until) {}
 
-  /** A machine, and with what its guard was armed last. */
+  /** A machine, and the token and deadline with which its guard was last armed. */
   private static final class Seat {
     private final Node node;
     private Optional<Armed> armed = Optional.empty();
@@ -64,7 +64,7 @@ public final class OneToken implements Inspector {
     this.seats = world.nodes().stream().map(Seat::new).toList();
   }
 
-  /** A slot runs from the decision; a leader that stores something with it shows it later. */
+  /** Notes the time of a decision. A lease grant runs from then, even if a write delays it. */
   @Override
   public void deciding(NodeId node) {
     decisions.put(node, world.node(node).clock().now());
@@ -112,8 +112,8 @@ public final class OneToken implements Inspector {
   }
 
   /**
-   * V2: to the token and the session that this voter's own state names, before or after the step: a
-   * leader may give its slot and propose the revocation in one.
+   * V2: returns whether the voter's state names the token and the session. The caller tries the
+   * states before and after the step, because a leader may grant and propose a revocation in one.
    */
   private static boolean isNamed(Optional<Phase> phase, LeaseSlot.Held held) {
     return phase
@@ -138,7 +138,7 @@ public final class OneToken implements Inspector {
     given.put(node, new Given(token, Math.max(until, earlier)));
   }
 
-  /** Under a profile the holder chooses the TTL, and no renewal takes an earlier promise back. */
+  /** Under a profile, the holder chooses the TTL, and no renewal shortens an earlier promise. */
   private static MonotonicTime promisedUntil(VoterState voter, MonotonicTime decided) {
     DatabaseState state = voter.replica().state().orElseThrow();
     return state.profile().isPresent()
@@ -156,7 +156,7 @@ public final class OneToken implements Inspector {
         .isPresent();
   }
 
-  /** Only the holder's own Release of this token frees a slot before its time (V4). */
+  /** Only the holder's own release of this token ends a lease grant early (V4). */
   @Override
   public void sent(Envelope envelope) {
     NodeId node = envelope.from();
@@ -210,7 +210,7 @@ public final class OneToken implements Inspector {
     return Stream.concat(daemons.stream(), guards);
   }
 
-  /** Whether a voter is closed to every other token at least until then. */
+  /** Returns whether a voter is closed to every other token at least until the given time. */
   boolean isHeld(NodeId voter, Token token, long until) {
     Given slot = given.get(voter);
     return slot != null && slot.token().equals(token) && slot.until() >= until;

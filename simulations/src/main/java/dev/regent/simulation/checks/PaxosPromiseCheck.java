@@ -12,14 +12,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * L1: a voter promises a term to one candidate, and never a lower one after it. L2: it stores
- * nothing below its promise, and what it accepted never goes back.
+ * L1: a voter promises a term to one candidate, and never promises a lower term afterward. L2: it
+ * accepts no entry below its promise, and its accepted revision never decreases.
  */
 public final class PaxosPromiseCheck implements WorldProbe {
   private final World world;
   private final SortedMap<String, Said> said = new TreeMap<>();
 
-  /** What one life of a journal promised and accepted. */
+  /** What one incarnation of a journal has promised and accepted. */
   private record Said(Term term, NodeId to, Revision accepted) {}
 
   public PaxosPromiseCheck(World world) {

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 
 /**
  * S1: every acknowledged row is on at least k members of S, and every rule by which PostgreSQL
- * releases commits keeps that so. S4: a promotion ends under a rule that releases none. R6: clients
- * come in when k members of S have the end of recovery.
+ * releases commits preserves this. S4: a promotion ends under a rule that releases no commits. R6:
+ * clients are admitted only when k members of S have the end of recovery.
  */
 public final class SynchronousCommitCheck implements Inspector {
   private static final int EVENTS_PER_LOOK = 400;
@@ -122,7 +122,7 @@ public final class SynchronousCommitCheck implements Inspector {
     }
   }
 
-  /** A member's disk was taken away, or a person accepted a loss by name (S3): I2 judges those. */
+  /** Returns whether a disk was destroyed or an operator accepted a loss (S3), which I2 judges. */
   private boolean isLossForced() {
     return world.servers().stream().anyMatch(Postgres::hasLostData)
         || ledger.all().stream()
@@ -131,7 +131,9 @@ public final class SynchronousCommitCheck implements Inspector {
                     && revoked.acceptDataLoss());
   }
 
-  /** In its own arithmetic, so that a fault in the core's is seen; k = 0 promises nothing. */
+  /**
+   * Checks the rules without the core's arithmetic, to catch bugs in it. k = 0 promises nothing.
+   */
   private void requireRules(Entry entry, Ruling ruling) {
     if (kept.isPresent() && kept.get().equals(ruling)) {
       return;
@@ -150,9 +152,10 @@ public final class SynchronousCommitCheck implements Inspector {
   }
 
   /**
-   * An opening that is under way goes on when the primary's time ends, for the stop comes after it;
-   * through a pause, whose end grants the same node k = 0; and when a restart in place begins,
-   * which its agent has not heard of yet, on the timeline of before.
+   * Returns whether the server may open to clients in this phase. An opening that has begun
+   * continues in three cases: when the primary is revoked or switches over, because the stop comes
+   * after it; across a pause, whose end grants the same node k = 0; and on the old timeline, when
+   * the agent has not yet heard of a restart in place.
    */
   private static boolean isServedBy(DatabaseState state, Postgres server) {
     NodeId node = server.node();

@@ -22,10 +22,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a holder may do with a token, each rule by itself, though a second one stands behind it. H1:
- * only a live lease begins a promotion. H3: only an armed guard signals it, and a session begins
- * with nothing writable. V4: what is released is not writable. V7: its token is dead in the guard,
- * and a dead token is not asked for.
+ * Checks each rule for the use of a token separately, although another rule would mask its failure.
+ * H1: a promotion begins only under a live lease. H3: only an armed guard signals it, and a session
+ * begins without a writable server. V4: a node that releases a token is not writable. V7: a
+ * released token is dead in the guard, and a dead token is never requested.
  */
 public final class TokenUseCheck implements Inspector {
   private final World world;
@@ -38,7 +38,7 @@ public final class TokenUseCheck implements Inspector {
     this.seats = world.servers().stream().map(it -> new Seat(world.node(it.node()), it)).toList();
   }
 
-  /** A data node, and what its guard and its agent were after the last event. */
+  /** A data node, with the state of its guard and its agent after the last event. */
   private static final class Seat {
     private final Node node;
     private final Postgres server;
@@ -52,7 +52,7 @@ public final class TokenUseCheck implements Inspector {
     }
   }
 
-  /** A release says that nothing becomes writable any more under its token, now or later. */
+  /** Checks that no server becomes writable under a token after that token's release. */
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
     Token last = signals.get(node);
@@ -119,7 +119,10 @@ public final class TokenUseCheck implements Inspector {
     }
   }
 
-  /** A daemon that wakes takes all that waited in one event: begins, and hears that it is over. */
+  /**
+   * Also accepts the lease from before the event. A daemon that wakes up handles all waiting inputs
+   * in one event, so it may begin a promotion and then learn that its lease has ended.
+   */
   private static void beginsUnderLease(Seat seat, AgentState agent) {
     Optional<AgentState.Running> running = agent.work().running();
     if (running.isEmpty() || running.equals(seat.begun)) {

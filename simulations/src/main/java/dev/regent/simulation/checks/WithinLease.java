@@ -12,7 +12,10 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 import java.util.Optional;
 
-/** I11: not paused, a node never stays writable past its lease. I3: one VIP, at its holder. */
+/**
+ * Checks that, outside a pause, no node stays writable past its lease (I11), and that the VIP is on
+ * at most one node, which holds the lease (I3).
+ */
 public final class WithinLease implements Inspector {
   private static final long WAKING = 150 * Nanos.MILLI;
   private static final long NEVER = -1;
@@ -25,14 +28,14 @@ public final class WithinLease implements Inspector {
     this.seats = world.servers().stream().map(it -> new Seat(world.node(it.node()), it)).toList();
   }
 
-  /** A data node, and what is remembered of it from one event to the next. */
+  /** A data node, with the state that the check keeps between events. */
   private static final class Seat {
     private final Node node;
     private final Postgres server;
     private Optional<Armed> armed = Optional.empty();
     private MonotonicTime leaseEnd = MonotonicTime.ZERO;
 
-    /** When it last had no VIP, or had it under a lease. */
+    /** The last time at which the node had no VIP, or had it under a lease. */
     private long rightfulAt = NEVER;
 
     private Seat(Node node, Postgres server) {
@@ -65,8 +68,9 @@ public final class WithinLease implements Inspector {
   }
 
   /**
-   * Not while its machine or its guard stands still, and a moment after that; nor a moment after
-   * its guard began, which drops first what a killed one left.
+   * Returns whether the node's VIP counts. It does not while the machine or the guard is frozen, or
+   * just afterward. Nor does it just after a guard's start, when the guard removes what a killed
+   * guard left behind.
    */
   private boolean holdsVip(Node node) {
     return node.hasVip() && node.watchesVip() && !isStill(node, world.now() - WAKING);
@@ -82,7 +86,7 @@ public final class WithinLease implements Inspector {
     return life.isFrozen() || life.isWokenSince(moment);
   }
 
-  /** A VIP is dropped within a moment of the end of its lease, not at once. */
+  /** Allows a moment between the end of a lease and the removal of the VIP. */
   private void requireLeasedVip(Seat seat, boolean unleased) {
     if (!unleased || seat.rightfulAt == NEVER) {
       seat.rightfulAt = world.now();
@@ -92,7 +96,7 @@ public final class WithinLease implements Inspector {
     }
   }
 
-  /** A guard was armed, and is so no more; what a former guard left the kernel takes away. */
+  /** Returns whether the guard's deadline has passed. The kernel removes a former guard's VIP. */
   private static boolean hasLapsed(Node node) {
     return node.guard()
         .map(guard -> guard.state().rights())
@@ -106,7 +110,7 @@ public final class WithinLease implements Inspector {
         || node.guard().filter(guard -> guard.state().paused()).isPresent();
   }
 
-  /** The guard fires before the lease ends; until then PostgreSQL may be writable. */
+  /** Records the end of the lease, which is after the guard's deadline and limits writability. */
   private void remember(Seat seat) {
     Optional<Armed> armed = seat.node.guard().flatMap(guard -> guard.state().rights().armed());
     if (armed.isPresent() && !armed.equals(seat.armed)) {

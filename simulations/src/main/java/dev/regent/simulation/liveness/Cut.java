@@ -6,17 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Directions of a network of three nodes that carry nothing any more.
+ * A partial failure of a network of three nodes.
  *
- * @param name as people would say it
- * @param third whose links all still work, or one of two such
+ * @param name a short description
+ * @param third the node outside the cut link, or one of the two that are neither deaf nor mute
  */
 public record Cut(String name, List<Direction> directions, NodeId third) {
 
-  /** One way between two nodes. */
+  /** One direction of the link between two nodes. */
   public record Direction(NodeId from, NodeId to) {}
 
-  /** Every one that leaves some two nodes able to talk: 3 pairs, 6 directions, 3 deaf, 3 mute. */
+  /**
+   * Returns the cuts that leave two nodes connected: 3 links, 6 single directions, 3 nodes that
+   * cannot receive, and 3 that cannot send.
+   */
   public static List<Cut> all(List<NodeId> nodes) {
     List<Cut> all = new ArrayList<>();
     for (NodeId one : nodes) {

@@ -14,14 +14,14 @@ import dev.regent.simulation.world.node.VoterHost;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One row played: the cell is brought to where the row begins, cut, and left alone. */
+/** Runs one row of the table: sets up its leader and primary, cuts the network, and waits. */
 public final class CutRun {
-  /** How long a message of the slow node takes at most. */
+  /** The maximum delay of a message to or from the slow node. */
   static final Duration SLOW = Duration.ofMillis(300);
 
   private static final Duration STEP = Duration.ofMillis(20);
 
-  /** So long it has to stay well: an election or a suspicion under way would show. */
+  /** How long the cluster must stay healthy, so that a pending election or suspicion would show. */
   private static final Duration STEADY = Duration.ofSeconds(6);
 
   private static final Duration ORDER_LIMIT = Duration.ofSeconds(5);
@@ -36,13 +36,13 @@ public final class CutRun {
   }
 
   /**
-   * What became of it.
+   * The result of one row.
    *
-   * @param settled from the cut until a leased primary committed and obeyed for good; empty when
-   *     that never was within the bound
-   * @param primary at the end
-   * @param leader at the end
-   * @param missing what was not so at the end
+   * @param settled the time from the cut until a primary held the lease, committed and obeyed for
+   *     good; empty if that did not happen within the bound
+   * @param primary the primary at the end
+   * @param leader the leader at the end
+   * @param missing the condition that was not met at the end
    */
   public record Result(
       CutTable.Row row,
@@ -51,14 +51,14 @@ public final class CutRun {
       Optional<NodeId> leader,
       Optional<String> missing) {}
 
-  /** Plays a row; every invariant is checked after every event. */
+  /** Runs a row, and checks every invariant after every event. */
   public static Result of(CutTable.Row row) {
     CutRun run = new CutRun(row, Cluster.settled(WorldSettings.usual(1)));
     run.begin();
     return run.play();
   }
 
-  /** Until leader and primary are those of the row. */
+  /** Moves the primary and the leader to the nodes that the row names. */
   private void begin() {
     if (!cluster.primary().equals(row.primary())) {
       cluster.ask(new Command.Switchover(Optional.of(row.primary()), false, BY));
@@ -69,7 +69,7 @@ public final class CutRun {
     }
   }
 
-  /** The leader hands over to the row's, as it does to one that it prefers (R7). */
+  /** Makes the leader hand over to the row's leader, as it would to a preferred voter (R7). */
   private void handOver(NodeId leader) {
     VoterState state = cluster.node(leader).voter().flatMap(VoterHost::state).orElseThrow();
     cluster
@@ -145,7 +145,7 @@ public final class CutRun {
         : Optional.empty();
   }
 
-  /** Commanded: what the leader commits now, the primary obeys soon. */
+  /** Commits a pause, and reports a problem unless the primary obeys it soon. */
   private Optional<String> disobedient() {
     cluster.ask(new Command.Pause(BY));
     long end = cluster.world().now() + Nanos.of(ORDER_LIMIT);

@@ -8,18 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every cut of a cell of three, with every leader and every primary, the third node fast or slow.
+ * Lists every cut of a three-node cluster, with every leader, every primary, and a fast or a slow
+ * third node.
  */
 public final class CutTable {
-  /** Within this a cell whose network stays cut has a leased and commanded primary for good. */
+  /**
+   * The time within which a cluster whose network stays cut must have a lasting primary that holds
+   * the lease and obeys the leader.
+   */
   public static final Duration BOUND = Duration.ofSeconds(15);
 
   private CutTable() {}
 
   /**
-   * One way for it to begin.
+   * One initial situation.
    *
-   * @param slow whether what the third node sends and hears takes up to {@link CutRun#SLOW}
+   * @param slow whether messages to and from the third node take up to {@link CutRun#SLOW}
    */
   public record Row(Cut cut, NodeId leader, NodeId primary, boolean slow) {
     @Override
@@ -29,7 +33,7 @@ public final class CutTable {
     }
   }
 
-  /** All rows, in the order in which people would look for them. */
+  /** Returns all rows, ordered by cut, leader and primary. */
   public static List<Row> rows() {
     WorldSettings settings = WorldSettings.usual(1);
     List<NodeId> nodes = Cluster.of(settings).world().nodes().stream().map(n -> n.id()).toList();

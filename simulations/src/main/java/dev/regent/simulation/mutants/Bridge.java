@@ -7,8 +7,9 @@ import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 
 /**
- * The way into a {@link MutantLoader}'s classes: called by name, with types of the JDK only, since
- * every other type is another one there. Both answer what failed, or an empty text.
+ * The entry point into the classes of a {@link MutantLoader}. It is called by reflection and uses
+ * only JDK types, because the loader has its own copies of Regent's types. Both methods return the
+ * failure, or an empty string.
  */
 public final class Bridge {
   static final String SCENES = "dev.regent.simulation.mutants.scene.";

@@ -1,13 +1,13 @@
 package dev.regent.simulation.mutants;
 
 /**
- * A scenario that is written for mutants which chance does not find. It passes on the core as it is
- * and throws on a core that breaks its rule: a violated invariant, or an outcome that is wrong.
+ * A scripted scene for mutants that random seeds do not find. It passes on the real core, and
+ * throws on a core that breaks its rule, because of a violated invariant or a wrong outcome.
  *
- * <p>Implementations have a constructor without parameters, since each mutant has a class of its
- * own.
+ * <p>An implementation needs a constructor without parameters, because each mutant loads the class
+ * anew.
  */
 public interface Directed {
-  /** Plays the scenario to its end. */
+  /** Plays the scene to its end. */
   void play();
 }

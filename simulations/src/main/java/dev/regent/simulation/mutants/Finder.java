@@ -5,12 +5,12 @@ import java.util.List;
 /** How a mutant is found. */
 public sealed interface Finder {
   /**
-   * By chance: one of these seeds fails.
+   * Finds the mutant with random faults: one of these seeds must fail.
    *
    * @param first the first seed
-   * @param count at most so many, one after the other; the first that fails ends it
-   * @param seconds virtual seconds of trouble in each
-   * @param trouble the kinds of faults by name; none named lets each seed choose
+   * @param count the maximum number of consecutive seeds; the first failure ends the search
+   * @param seconds the virtual seconds of faults in each run
+   * @param trouble the names of the kinds of faults; if it is empty, each seed chooses its own
    */
   record Seeds(long first, int count, int seconds, List<String> trouble) implements Finder {
     public Seeds {
@@ -30,7 +30,9 @@ public sealed interface Finder {
     }
   }
 
-  /** By a {@link Directed} scenario whose name is relative to the package {@code scene}. */
+  /**
+   * Finds the mutant with a {@link Directed} scene, named relative to the package {@code scene}.
+   */
   record Scene(String name) implements Finder {
     @Override
     public String toString() {

@@ -27,7 +27,7 @@ final class MemoryCompiler {
   private final JavaCompiler compiler;
   private final String classPath;
 
-  /** Needs a JDK: a bare runtime has no compiler. */
+  /** Creates a compiler. This needs a JDK, because a bare runtime has no compiler. */
   MemoryCompiler(String classPath) {
     JavaCompiler found = ToolProvider.getSystemJavaCompiler();
     if (found == null) {
@@ -37,9 +37,9 @@ final class MemoryCompiler {
     this.classPath = classPath;
   }
 
-  /** What came of it. */
+  /** The result of a compilation. */
   sealed interface Outcome {
-    /** By the names of the classes. */
+    /** The class files by class name. */
     record Classes(SortedMap<String, byte[]> byName) implements Outcome {}
 
     /** The compiler's errors. */

@@ -7,7 +7,7 @@ import dev.regent.protocol.Invariants;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All mutants, as the resources {@code mutants/*.conf} name them. */
+/** Reads the mutants from the resources {@code mutants/*.conf}. */
 public final class MutantList {
   private static final List<String> LAYERS =
       List.of(
@@ -34,9 +34,9 @@ public final class MutantList {
   private MutantList() {}
 
   /**
-   * Every mutant, layer by layer.
+   * Returns every mutant, layer by layer.
    *
-   * @throws com.typesafe.config.ConfigException when a file is missing or a field of a mutant is
+   * @throws com.typesafe.config.ConfigException if a file or a mutant's field is missing
    */
   public static List<Mutant> all() {
     List<Mutant> all = new ArrayList<>();

@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /**
- * Plants mutants, several at once, and looks for each as it says.
+ * Compiles mutants in parallel, and tries to detect each with its {@link Finder}.
  *
- * <p>Deterministic but for the seconds: the same sources give the same verdicts.
+ * <p>The same sources give the same verdicts, apart from the measured durations.
  */
 public final class MutantRunner {
   private final Path root;
@@ -19,7 +19,7 @@ public final class MutantRunner {
   private final ConcurrentMap<String, String> healthyScenes = new ConcurrentHashMap<>();
 
   /**
-   * Over one checkout.
+   * Creates a runner for one checkout.
    *
    * @param root the root of the repository, whose sources are mutated in memory
    */
@@ -28,7 +28,9 @@ public final class MutantRunner {
     this.compiler = new MemoryCompiler(System.getProperty("java.class.path"));
   }
 
-  /** Judges them all, telling each verdict as it falls, one at a time. */
+  /**
+   * Judges all mutants, and passes each verdict to the consumer when it is ready, one at a time.
+   */
   public List<MutantVerdict> run(List<Mutant> mutants, Consumer<MutantVerdict> each) {
     return mutants.parallelStream().map(mutant -> told(judge(mutant), each)).toList();
   }
@@ -38,7 +40,7 @@ public final class MutantRunner {
     return verdict;
   }
 
-  /** Judges one. */
+  /** Judges one mutant. */
   public MutantVerdict judge(Mutant mutant) {
     long began = System.nanoTime();
     Tried tried =
@@ -85,7 +87,7 @@ public final class MutantRunner {
     return new Tried(new MutantVerdict.Outcome.Survived(), seeds.count());
   }
 
-  /** A scene that fails without the mutant too proves nothing. */
+  /** Plays a scene on the real core first, because a scene that always fails proves nothing. */
   private Tried play(Finder.Scene scene, SimulatorBuild mutated) {
     String sane = healthyScenes.computeIfAbsent(scene.name(), name -> healthy.scene(scene));
     if (!sane.isEmpty()) {

@@ -4,20 +4,20 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * What became of a mutant.
+ * The result of testing a mutant.
  *
- * @param seeds how many were run; 0 for a scene
+ * @param seeds the number of seeds that were run, or 0 for a scene
  */
 public record MutantVerdict(Mutant mutant, Outcome outcome, int seeds, Duration took) {
-  /** Found, or not, or not even tried. */
+  /** Whether the mutant was found, survived, or could not be tested. */
   public sealed interface Outcome {
-    /** Something failed with it. */
+    /** A seed or a scene failed with the mutant. */
     record Found(String by, String failure) implements Outcome {}
 
-    /** Nothing failed: a check is missing. */
+    /** Nothing failed, which means that a check is missing. */
     record Survived() implements Outcome {}
 
-    /** It could not be judged, and why: it fits the source no more, or its scene is broken. */
+    /** The mutant no longer applies or compiles, or its scene fails without it. */
     record Unfit(String why) implements Outcome {}
   }
 
@@ -25,7 +25,7 @@ public record MutantVerdict(Mutant mutant, Outcome outcome, int seeds, Duration 
     return outcome instanceof Outcome.Found;
   }
 
-  /** One line: mutant, rule, found by, seeds run, seconds. */
+  /** Formats the mutant, its rule, what found it, the number of seeds and the time as one line. */
   public String line() {
     return String.format(
         Locale.ROOT,

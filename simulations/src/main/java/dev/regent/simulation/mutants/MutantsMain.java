@@ -8,10 +8,10 @@ import java.util.List;
 import javax.tools.ToolProvider;
 
 /**
- * Plants every mutant and prints which rule's check found it: {@code MutantsMain [--only ID,...]
- * [--root DIR] [--why]}.
+ * Tests every mutant and prints what found it: {@code MutantsMain [--only ID,...] [--root DIR]
+ * [--why]}.
  *
- * <p>Exit 0 when all were found, 1 when one survived or fits the sources no more, 2 when the
+ * <p>The exit code is 0 if all were found, 1 if one survived or no longer applies, and 2 if the
  * arguments are wrong.
  */
 public final class MutantsMain implements MutantsCommand {
@@ -24,7 +24,7 @@ public final class MutantsMain implements MutantsCommand {
     System.exit(run(List.of(arguments), System.out));
   }
 
-  /** The same without the process's end. */
+  /** Runs the command and returns its exit code, without ending the process. */
   public static int run(List<String> arguments, PrintStream out) {
     try {
       return run(MutantsOptions.parse(arguments), out);

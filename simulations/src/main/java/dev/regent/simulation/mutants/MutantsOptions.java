@@ -5,11 +5,11 @@ import dev.regent.simulation.command.SimulateSyntax;
 import java.util.List;
 
 /**
- * What the command line asks for.
+ * The command-line options.
  *
- * @param only these mutants by id; all where none is named
+ * @param only the ids of the mutants to test; if it is empty, all are tested
  * @param root the root of the repository
- * @param why also print what is wrong with each mutant, and what failed
+ * @param why whether to print each mutant's description and the failure that it caused
  */
 public record MutantsOptions(List<String> only, String root, boolean why) {
   public MutantsOptions {

@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The simulator with one core in it: the mutant's, or the one that is. */
+/** The simulator, loaded with either a mutated core or the real one. */
 final class SimulatorBuild {
   private final Class<?> bridge;
 
@@ -13,7 +13,7 @@ final class SimulatorBuild {
     this.bridge = bridge;
   }
 
-  /** The core as it is. */
+  /** Returns the simulator with the real core. */
   static SimulatorBuild healthy() {
     return new SimulatorBuild(Bridge.class);
   }
@@ -27,7 +27,7 @@ final class SimulatorBuild {
     }
   }
 
-  /** What failed with this seed; empty when nothing did. */
+  /** Runs a seed and returns the failure, or an empty string if there was none. */
   String seed(long seed, Finder.Seeds seeds) {
     return call(
         "seed",

@@ -4,21 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Puts a mutant into the text of its source file. */
+/** Applies a mutant to the text of its source file. */
 public final class SourcePatch {
   private SourcePatch() {}
 
   /** The mutated text, or why there is none. */
   public sealed interface Planted {
-    /** The source with the fault in it. */
+    /** The mutated source. */
     record Source(String text) implements Planted {}
 
-    /** The mutant does not fit the source any more. */
+    /** The mutant no longer applies to the source. */
     record Misfit(String why) implements Planted {}
   }
 
   /**
-   * The source of the mutant.
+   * Returns the mutated source.
    *
    * @param root the root of the repository
    */

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A scenario under Regent: every invariant is checked after every event (I1 to I12), and then what
- * the scenario expects.
+ * Runs a scenario under Regent. The invariants (I1 to I12) are checked after every event, and the
+ * scenario's expectations at the end.
  */
 public final class Play {
   private static final Duration SETTLING = Duration.ofSeconds(90);
@@ -40,11 +40,11 @@ public final class Play {
   }
 
   /**
-   * What came of it.
+   * The result of a run.
    *
-   * @param findings one for each expectation
-   * @param unsettled what was still missing when the scenario should have come good
-   * @param events how many there were
+   * @param findings a finding for each expectation
+   * @param unsettled what was still missing when the cluster should have recovered
+   * @param events the number of simulated events
    */
   public record Outcome(
       Scenario scenario,
@@ -59,7 +59,7 @@ public final class Play {
     }
   }
 
-  /** Runs the scenario from rest to its verdict; never fails but by a defect of the simulator. */
+  /** Runs and judges the scenario. It throws only if the simulator itself has a defect. */
   public static Outcome run(Scenario scenario) {
     return new Play(scenario).run();
   }
@@ -106,7 +106,7 @@ public final class Play {
     }
   }
 
-  /** I8: once nothing is wrong any more, all comes good. */
+  /** Repairs all faults, and waits for the cluster to recover (I8). */
   private Optional<String> settle() {
     Repairs.mend(cluster.world());
     long limit = cluster.world().now() + Nanos.of(SETTLING);

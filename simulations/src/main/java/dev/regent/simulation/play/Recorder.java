@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Writes down how a cell under Regent looks from outside, from the moment that it begins. */
+/** Records the externally visible state of a cluster under Regent. */
 final class Recorder implements Inspector {
   private final Cluster cluster;
   private final World world;
@@ -51,7 +51,7 @@ final class Recorder implements Inspector {
     this.ledger = cluster.ledger();
   }
 
-  /** From now on everything is written down; now is 0. */
+  /** Starts the recording, with the current time as time 0. */
   void begin() {
     start = world.now();
     ledger.all().stream().map(Entry::revision).max(Revision::compareTo).ifPresent(it -> told = it);
@@ -75,7 +75,7 @@ final class Recorder implements Inspector {
     }
   }
 
-  /** The guard's deadline is that much before the lease's end (H3). */
+  /** Records a change of the lease, which ends one guard budget after the guard's deadline (H3). */
   private void lease(Node node) {
     Optional<Armed> now = node.guard().flatMap(guard -> guard.state().rights().armed());
     Optional<Armed> before = Optional.ofNullable(armed.get(node.id()));
@@ -131,7 +131,7 @@ final class Recorder implements Inspector {
     }
   }
 
-  /** After {@link LinearLedgerCheck}, which knows the entry by then. */
+  /** Marks new decisions. It runs after {@link LinearLedgerCheck}, which then knows the entry. */
   @Override
   public void claimed(NodeId from, Revision revision) {
     if (begun && revision.isAbove(told)) {

@@ -8,17 +8,17 @@ import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 import java.util.Locale;
 
-/** A recording and its verdict as JSON. Times are milliseconds. */
+/** Formats a recording and its verdict as JSON. Times are in milliseconds. */
 public final class RecordingJson {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final double MILLI = 1e6;
 
   private RecordingJson() {}
 
-  /** Which scenario, under what, and whether all came as expected. */
+  /** The scenario, the scheme under which it ran, and whether it passed. */
   public record Run(String id, String scheme, boolean passed) {}
 
-  /** One object, without a line break. */
+  /** Returns one JSON object on a single line. */
   public static String of(Run run, Recording recording, List<Judge.Finding> findings) {
     ObjectNode root = JSON.createObjectNode();
     root.put("scenario", run.id()).put("scheme", run.scheme()).put("passed", run.passed());

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes the schedule of a scenario that fails as short as it gets: no step can be left out of the
- * result without it passing (delta debugging; Zeller and Hildebrandt, 2002).
+ * Shrinks the steps of a failing scenario until it would pass if any one were left out (delta
+ * debugging; Zeller and Hildebrandt, 2002).
  */
 public final class Shrinking {
   private int runs;
@@ -15,13 +15,13 @@ public final class Shrinking {
   private Shrinking() {}
 
   /**
-   * The shortest that was found.
+   * The shortest failing scenario that was found.
    *
-   * @param runs how often a scenario was played for it
+   * @param runs the number of runs that the search took
    */
   public record Result(Scenario scenario, Play.Outcome outcome, int runs) {}
 
-  /** Of a scenario that fails; one that passes is given back as it is. */
+  /** Shrinks a failing scenario. A scenario that passes is returned unchanged. */
   public static Result of(Scenario scenario) {
     return new Shrinking().shrink(scenario);
   }
@@ -39,7 +39,7 @@ public final class Shrinking {
     return new Result(shortest, Play.run(shortest), runs);
   }
 
-  /** Leaves out every stretch of this length that it fails without. */
+  /** Removes every chunk of this length without which the scenario still fails. */
   private List<Step> without(Scenario scenario, List<Step> steps, int chunk) {
     List<Step> kept = List.copyOf(steps);
     int from = 0;

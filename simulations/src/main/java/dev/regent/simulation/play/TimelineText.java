@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A recording as lines: a lane for each node with what is left of its lease, how many writes were
- * acknowledged and how many were not, what happened.
+ * Formats a recording as text. It shows each node's state and remaining lease in a column, the
+ * numbers of acknowledged and unacknowledged writes, and the events.
  */
 public final class TimelineText {
   private static final int LANE = 21;
@@ -31,12 +31,12 @@ public final class TimelineText {
     this.unanswered = recording.unanswered();
   }
 
-  /** Ends with a line break. */
+  /** Returns the timeline, which ends with a line break. */
   public static String of(Recording recording) {
     return new TimelineText(recording).timeline();
   }
 
-  /** What became of each expectation. */
+  /** Returns a line for the result of each expectation. */
   public static String of(List<Judge.Finding> findings) {
     StringBuilder lines = new StringBuilder();
     for (Judge.Finding finding : findings) {
@@ -48,7 +48,7 @@ public final class TimelineText {
     return lines.toString();
   }
 
-  /** Something to show at a time; lanes come before words. */
+  /** The state changes and the events at one point in time. */
   private record Item(long at, List<Change> changes, List<Mark> marks) {}
 
   private String timeline() {

@@ -2,7 +2,7 @@ package dev.regent.simulation.scenario;
 
 import java.util.List;
 
-/** A scenario file that cannot be used: each problem names file, line and what is allowed. */
+/** An invalid scenario file. Each problem names the file, the line and what is allowed there. */
 public final class BadScenario extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,7 @@ package dev.regent.simulation.scenario;
 import java.util.List;
 import java.util.Optional;
 
-/** What may be expected of a run, as scenario files say it. */
+/** The kinds of expectations that a scenario file can state about a run. */
 public enum Claim {
   PRIMARY_WITHIN("NODE is primary within TIME"),
   PRIMARY_AT("NODE is primary at TIME"),
@@ -42,12 +42,12 @@ public enum Claim {
     this.template = Template.of(template);
   }
 
-  /** What stands in the places of the sentence, when it has this form. */
+  /** Returns the values of the placeholders if the sentence has this form. */
   Optional<List<String>> match(List<String> sentence, List<String> nodes) {
     return template.match(sentence, nodes);
   }
 
-  /** The sentence, with places in capitals. */
+  /** Returns the form of the sentence, with its placeholders in capitals. */
   public String form() {
     return template.text();
   }

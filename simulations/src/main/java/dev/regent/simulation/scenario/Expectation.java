@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something that must be so.
+ * One expected outcome of a scenario.
  *
- * @param places what stands in the places of the claim's form, in order
+ * @param places the values of the placeholders in the claim's form, in order
  */
 public record Expectation(Claim claim, List<String> places) {
   public Expectation {
     places = List.copyOf(places);
   }
 
-  /** As a scenario file says it. */
+  /** Returns the expectation as it is written in a scenario file. */
   public String text() {
     return Sentences.fill(claim.form(), places);
   }
 
-  /** The place of the claim that holds a time, in nanoseconds. */
+  /** Returns the value of a time placeholder in nanoseconds. */
   public long nanos(int place) {
     return Times.parse(places.get(place)).map(Duration::toNanos).orElseThrow();
   }

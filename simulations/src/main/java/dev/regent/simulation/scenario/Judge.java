@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Holds a recording against what was expected of it. */
+/** Checks a recording against the expectations of its scenario. */
 public final class Judge {
-  /** A client does not notice less: it writes each 20 ms, and a disk may be slow. */
+  /** A shorter gap is not an outage: a client writes every 20 ms, and a disk may be slow. */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
   private final Recording recording;
@@ -20,10 +20,10 @@ public final class Judge {
     this.recording = recording;
   }
 
-  /** What became of one expectation. */
+  /** The result of checking one expectation. */
   public record Finding(Expectation expectation, boolean met, String seen) {}
 
-  /** A finding for each expectation, in order. */
+  /** Returns a finding for each expectation, in order. */
   public static List<Finding> judge(Recording recording, List<Expectation> expected) {
     Judge judge = new Judge(recording);
     List<Finding> findings = new ArrayList<>();
@@ -146,7 +146,7 @@ public final class Judge {
     return recording.longestSilenceAtVip().length();
   }
 
-  /** Whoever only wakes up as the primary that it was is not promoted. */
+  /** Counts the promotions. A frozen primary that wakes up does not count as one. */
   private int promotions() {
     SortedMap<String, NodeSnapshot.Part> before = new TreeMap<>();
     int promotions = 0;

@@ -1,28 +1,28 @@
 package dev.regent.simulation.scenario;
 
 /**
- * How a node looks from outside.
+ * The state of a node as seen from outside.
  *
- * @param vip whether clients reach it at the virtual address
- * @param leads whether it leads the others: the ledger's leader, the VRRP master, the holder of a
- *     key
+ * @param vip whether clients reach the node at the virtual IP address
+ * @param leads whether the node is the ledger's leader, the VRRP master or the holder of a leader
+ *     key, depending on the scheme
  */
 public record NodeSnapshot(Part part, boolean vip, boolean leads) {
-  /** What its database is. */
+  /** The state of the node's database server. */
   public enum Part {
-    /** No power, or there is no database here. */
+    /** The machine is off, or the node has no database server. */
     OFF("off"),
-    /** It votes and has no database. */
+    /** The node votes and has no database server. */
     WITNESS("witness"),
-    /** The machine or its database stands still. */
+    /** The machine or its database server is frozen. */
     FROZEN("frozen"),
-    /** The server does not run. */
+    /** The server is not running. */
     DOWN("down"),
-    /** There is nothing left of its data. */
+    /** The data directory is lost. */
     EMPTY("no data"),
-    /** In recovery. */
+    /** The server is in recovery. */
     STANDBY("standby"),
-    /** Out of recovery, and no client can commit. */
+    /** The server is out of recovery, but no client can commit. */
     CLOSED("closed"),
     /** Clients can commit. */
     PRIMARY("PRIMARY");

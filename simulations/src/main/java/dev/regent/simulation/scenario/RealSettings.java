@@ -3,11 +3,11 @@ package dev.regent.simulation.scenario;
 import java.util.List;
 
 /**
- * What is expected on real hosts where that is not what is expected of the simulator. What an
- * invariant says is required there too.
+ * The expectations for real hosts, where they differ from those for the simulator. The invariants
+ * must hold on real hosts too.
  *
- * @param why the two differ
- * @param expected instead of the scenario's own
+ * @param why the reason for the difference
+ * @param expected the expectations that replace the scenario's own
  */
 public record RealSettings(String why, List<Expectation> expected) {
   public RealSettings {

@@ -7,20 +7,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a run showed, under whatever scheme. Times are virtual nanoseconds since the cell was at
- * rest.
+ * The record of a run under any scheme. Times are virtual nanoseconds since the cluster settled.
  *
- * @param nodes the lanes, in the order of showing
- * @param cast which node a word such as {@code primary} stands for
- * @param changes of how a node looks, in order of time; every node has one at 0
- * @param marks what happened, in order of time
- * @param leases how long a node may be writable, in order of time; none under a scheme without
- * @param acknowledged when and where a write was acknowledged, in order of time
- * @param atVip those of {@code acknowledged} that a client at the VIP would have got
- * @param triesEach how often a client tries to write, on the average
- * @param lost acknowledged writes that are missing at the end
- * @param redundant whether all is well at the end: a primary serves, and every standby follows it
- * @param broken the invariant that did not hold, with what led there
+ * @param nodes the nodes, in the order in which they are displayed
+ * @param cast the node that a role such as {@code primary} stands for
+ * @param changes the changes of the nodes' states in order of time; every node has one at time 0
+ * @param marks the events in order of time
+ * @param leases the changes of the leases in order of time; empty for a scheme without leases
+ * @param acknowledged when and by which node each write was acknowledged, in order of time
+ * @param atVip the acknowledgments that a client of the VIP would have received
+ * @param triesEach the average interval between a client's attempts to write
+ * @param lost the number of acknowledged writes that are missing at the end
+ * @param redundant whether a primary serves at the end, and every standby follows it
+ * @param broken the violated invariant, if any, with the events that led to it
  */
 public record Recording(
     List<String> nodes,
@@ -45,45 +44,45 @@ public record Recording(
     atVip = List.copyOf(atVip);
   }
 
-  /** From now on a node looks so. */
+  /** A node has entered a new state. */
   public record Change(long at, String node, NodeSnapshot look) {}
 
   /**
-   * From now on a node's lease lasts until then, unless it is renewed.
+   * A node's lease has a new expiry time.
    *
-   * @param until {@code at} when it has none any more
+   * @param until the expiry time, which equals {@code at} if the node has lost its lease
    */
   public record Lease(long at, String node, long until) {}
 
   /** A write was acknowledged by this node. */
   public record Ack(long at, String node) {}
 
-  /** Something happened. */
+  /** An event on the timeline. */
   public record Mark(long at, Kind kind, String text) {}
 
-  /** Why it happened. */
+  /** The origin of an event. */
   public enum Kind {
-    /** The scenario did it. */
+    /** The scenario injected a fault. */
     FAULT,
-    /** The controllers agreed on it. */
+    /** The controllers agreed on a decision. */
     DECISION,
-    /** Somebody did it. */
+    /** A node carried out an action. */
     DEED
   }
 
-  /** A stretch of time in which something was so. */
+  /** A period during which a condition held. */
   public record Span(long from, long to) {
     public long length() {
       return to - from;
     }
   }
 
-  /** The node that a word stands for. */
+  /** Returns the node that a role or a name stands for. */
   public String node(String word) {
     return cast.getOrDefault(word, word);
   }
 
-  /** How a node looked at a time. */
+  /** Returns the state of a node at the given time. */
   public NodeSnapshot look(String node, long at) {
     NodeSnapshot look = new NodeSnapshot(NodeSnapshot.Part.OFF, false, false);
     for (Change change : changes) {
@@ -94,7 +93,7 @@ public record Recording(
     return look;
   }
 
-  /** How much was left of a node's lease at a time; 0 when it had none. */
+  /** Returns the time that was left of a node's lease at the given time, or 0 if it had none. */
   public long leaseLeft(String node, long at) {
     long until = 0;
     for (Lease lease : leases) {
@@ -106,18 +105,18 @@ public record Recording(
     return Math.max(0, until - at);
   }
 
-  /** All looks at once, between two changes. */
+  /** The states of all nodes between two changes. */
   public interface Moment {
     NodeSnapshot of(String node);
   }
 
-  /** Whether something is so while the nodes look like this. */
+  /** A condition on the states of the nodes. */
   @FunctionalInterface
   public interface Condition {
     boolean holds(Moment moment);
   }
 
-  /** The stretches of time in which a condition held, in order. */
+  /** Returns the periods during which a condition held, in order. */
   public List<Span> spans(Condition condition) {
     List<Span> spans = new ArrayList<>();
     SortedMap<String, NodeSnapshot> looks = new TreeMap<>();
@@ -144,12 +143,12 @@ public record Recording(
     return spans;
   }
 
-  /** The stretch without an acknowledged write, among all, that was longest. */
+  /** Returns the longest period without an acknowledged write. */
   public Span longestSilence() {
     return longestSilence(acknowledged);
   }
 
-  /** The same among those that a client at the VIP would have got. */
+  /** Returns the longest period without an acknowledged write for a client of the VIP. */
   public Span longestSilenceAtVip() {
     return longestSilence(atVip);
   }
@@ -164,7 +163,7 @@ public record Recording(
     return longer(longest, new Span(before, end));
   }
 
-  /** When clients tried to write and nobody acknowledged it, in order of time. */
+  /** Returns the estimated times of the writes that were not acknowledged, in order. */
   public List<Long> unanswered() {
     List<Long> unanswered = new ArrayList<>();
     long before = 0;
@@ -176,7 +175,10 @@ public record Recording(
     return unanswered;
   }
 
-  /** A client waits between its tries for up to half as long again, and then for its commit. */
+  /**
+   * Ignores short gaps, because a client waits up to one and a half intervals between attempts, and
+   * then waits for its commit.
+   */
   private void addUnanswered(List<Long> unanswered, Span silence) {
     if (silence.length() > 3 * triesEach) {
       for (long at = silence.from() + triesEach; at < silence.to(); at += triesEach) {

@@ -8,18 +8,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A scenario file.
+ * A parsed scenario file.
  *
- * @param id its file's name without the ending
- * @param source where the incident comes from
- * @param settings of the cell under Regent
- * @param steps in the order of their times
- * @param length when it is judged, counted as the steps' times are
- * @param cold whether it begins with the power coming on everywhere, not with a cell at rest
- * @param settles whether all must be well within 90 seconds of healing after that
- * @param expected under Regent
+ * @param id the file's name without its extension
+ * @param source the origin of the incident
+ * @param settings the settings of the cluster under Regent
+ * @param steps the steps in order of time
+ * @param length the time at which the run is judged, counted like the times of the steps
+ * @param cold whether the run begins by powering on all nodes instead of with a settled cluster
+ * @param settles whether the cluster must recover within 90 seconds once the faults are healed
+ * @param expected the expectations under Regent
  * @param scheme the model of another deployment to compare with
- * @param real where real hosts may differ, and why
+ * @param real how real hosts may differ, and why
  */
 public record Scenario(
     String id,
@@ -33,7 +33,7 @@ public record Scenario(
     List<Expectation> expected,
     Optional<SchemeSettings> scheme,
     Optional<RealSettings> real) {
-  /** Roles at the time when the cell is at rest, which stand for nodes. */
+  /** The roles that can stand for a node. They refer to the time when the cluster settled. */
   static final List<String> ROLES = List.of("primary", "standby", "standby2", "witness", "leader");
 
   public Scenario {
@@ -41,36 +41,36 @@ public record Scenario(
     expected = List.copyOf(expected);
   }
 
-  /** The same with other steps. */
+  /** Returns a copy with other steps. */
   public Scenario with(List<Step> others) {
     return new Scenario(
         id, title, source, settings, others, length, cold, settles, expected, scheme, real);
   }
 
-  /** The same in another cell. */
+  /** Returns a copy with other cluster settings. */
   public Scenario in(WorldSettings cell) {
     return new Scenario(
         id, title, source, cell, steps, length, cold, settles, expected, scheme, real);
   }
 
-  /** What is expected on real hosts. */
+  /** Returns the expectations for real hosts. */
   public List<Expectation> expectedOnHosts() {
     return real.map(RealSettings::expected).orElse(expected);
   }
 
-  /** Whether real hosts may end without some acknowledged writes; not where nothing is said. */
+  /** Returns whether an expectation explicitly allows real hosts to lose acknowledged writes. */
   public boolean permitsLossOnHosts() {
     return expectedOnHosts().stream()
         .map(Expectation::claim)
         .anyMatch(claim -> claim == Claim.SOMETHING_LOST || claim == Claim.LOSES_AT_MOST);
   }
 
-  /** The words that may stand for a node. */
+  /** Returns the roles and names that may stand for a node. */
   static List<String> nodeWords(WorldSettings settings) {
     return Stream.concat(ROLES.stream(), names(settings).stream()).toList();
   }
 
-  /** The nodes' own names. */
+  /** Returns the names of the nodes. */
   static List<String> names(WorldSettings settings) {
     return Stream.of(settings.dataNodes(), settings.witnesses(), settings.spares())
         .flatMap(List::stream)

@@ -43,9 +43,9 @@ public final class ScenarioReader {
   }
 
   /**
-   * The scenario in a file's text.
+   * Parses the text of a scenario file.
    *
-   * @param file its name, for messages; the scenario's id is this without directory and ending
+   * @param file the file's name for messages; without directory and extension, it is also the id
    */
   public static Scenario read(String file, String content) throws BadScenario {
     return read(file, id(file), content);
@@ -282,7 +282,7 @@ public final class ScenarioReader {
     return expected;
   }
 
-  /** Shows the forms that share a word with what was said; there are too many for all of them. */
+  /** Reports an unknown sentence with only those forms that share a word with it, for brevity. */
   private void unknown(
       ScenarioText section, ScenarioText.Element element, List<String> said, List<String> forms) {
     List<String> like =

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The text of a scenario file as HOCON; what is wrong is collected with its file and line. */
+/** Reads a scenario file as HOCON, and collects its problems with their line numbers. */
 final class ScenarioText {
   private final String file;
   private final ConfigObject root;
   private final List<Problem> problems;
 
-  /** What is wrong, and where. */
+  /** A problem and its line number. */
   private record Problem(int line, String text) {}
 
   private ScenarioText(String file, ConfigObject root, List<Problem> problems) {
@@ -45,7 +45,7 @@ final class ScenarioText {
     }
   }
 
-  /** The section of this name; an empty one when it is not there. */
+  /** Returns the section of this name, if there is one. */
   Optional<ScenarioText> section(String key) {
     return Optional.ofNullable(root.get(key))
         .flatMap(value -> {
@@ -82,7 +82,7 @@ final class ScenarioText {
     return found.orElse("");
   }
 
-  /** Every element with the place where it is written; none when the key is not there. */
+  /** Returns the elements of a list with their line numbers, or none if the key is missing. */
   List<Element> list(String key) {
     List<Element> elements = new ArrayList<>();
     ConfigValue value = root.get(key);
@@ -96,7 +96,7 @@ final class ScenarioText {
     return elements;
   }
 
-  /** A line of a list. */
+  /** An element of a list. */
   record Element(String text, int line) {
     private static Element of(String text, int line) {
       return new Element(text.strip().replaceAll("\\s+", " "), line);
@@ -107,7 +107,7 @@ final class ScenarioText {
     }
   }
 
-  /** The keys that are not in {@code known}, dotted, with their values. */
+  /** Returns the dotted keys that are not in {@code known}, with their values. */
   SortedMap<String, String> others(List<String> known) {
     TreeMap<String, String> found = new TreeMap<>();
     root.toConfig()
@@ -131,7 +131,7 @@ final class ScenarioText {
     return Optional.of(String.valueOf(value.unwrapped()));
   }
 
-  /** Says what is wrong at a key of this section. */
+  /** Records a problem at a key of this section. */
   void refuseKey(String key, String wrong, String allowed) {
     refuse(Optional.ofNullable(root.get(key)).orElse(root), wrong, allowed);
   }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public final class ScenarioWriter {
   private ScenarioWriter() {}
 
-  /** The text of a file; a scheme, and what real hosts may do, are not written. */
+  /** Returns the text of the file, without the sections {@code scheme} and {@code real}. */
   public static String text(Scenario scenario) {
     WorldSettings cell = scenario.settings();
     StringBuilder text = new StringBuilder();
@@ -52,7 +52,7 @@ public final class ScenarioWriter {
     return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
   }
 
-  /** To the nanosecond: a seed shows the same only when everything is at the same time. */
+  /** Writes a time to the nanosecond, because a seed is only reproducible with exact times. */
   private static String exact(Duration time) {
     return "%d.%09ds".formatted(time.toSeconds(), time.toNanosPart());
   }

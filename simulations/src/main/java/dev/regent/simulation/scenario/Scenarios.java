@@ -22,7 +22,7 @@ public final class Scenarios {
 
   private Scenarios() {}
 
-  /** Their texts by their ids, in order of the ids. */
+  /** Returns the texts of the scenarios, sorted by id. */
   public static SortedMap<String, String> texts() {
     try {
       URI place =
@@ -54,10 +54,10 @@ public final class Scenarios {
   }
 
   /**
-   * The scenario of that id, or those in that file.
+   * Returns the built-in scenario with this id, or else the scenarios in the file of this name.
    *
-   * @param directory relative names of files start here
-   * @return none when there is neither
+   * @param directory the base of a relative file name
+   * @return an empty list if neither exists
    */
   public static List<Scenario> find(String word, Path directory) throws BadScenario, IOException {
     String known = texts().get(word);
@@ -75,7 +75,7 @@ public final class Scenarios {
     return found;
   }
 
-  /** All of them, in order of their ids. */
+  /** Returns all built-in scenarios, sorted by id. */
   public static List<Scenario> all() throws BadScenario {
     List<Scenario> all = new ArrayList<>();
     for (Map.Entry<String, String> each : texts().entrySet()) {

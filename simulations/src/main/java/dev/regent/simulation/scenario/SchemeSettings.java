@@ -7,9 +7,9 @@ import java.util.TreeMap;
 /**
  * The model of another deployment, its settings, and the outcome that is expected there.
  *
- * @param model its name
- * @param settings of the model, by their dotted keys; the model refuses what it does not know
- * @param expected under this scheme
+ * @param model the name of the model
+ * @param settings the model's settings by their dotted keys; the model rejects unknown keys
+ * @param expected the expectations under this scheme
  */
 public record SchemeSettings(
     String model, SortedMap<String, String> settings, List<Expectation> expected) {

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Sentences of scenario files. */
+/** Builds the sentences of scenario files. */
 final class Sentences {
   private Sentences() {}
 
-  /** The form with its places filled. */
+  /** Returns the form with its placeholders replaced by the given values. */
   static String fill(String form, List<String> places) {
     Iterator<String> next = places.iterator();
     List<String> words = new ArrayList<>();

@@ -4,22 +4,22 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something that happens at a time.
+ * One timed step of a scenario.
  *
- * @param at since the cell was at rest
- * @param places what stands in the places of the verb's form, in order
+ * @param at the time since the cluster settled
+ * @param places the values of the placeholders in the verb's form, in order
  */
 public record Step(Duration at, StepVerb verb, List<String> places) {
   public Step {
     places = List.copyOf(places);
   }
 
-  /** As a scenario file says it, without the time. */
+  /** Returns the step as it is written in a scenario file, without the time. */
   public String text() {
     return Sentences.fill(verb.form(), places);
   }
 
-  /** As a line of a scenario file. */
+  /** Returns the step as a line of a scenario file. */
   public String line() {
     return "%-7s %s".formatted(Times.text(at), text());
   }

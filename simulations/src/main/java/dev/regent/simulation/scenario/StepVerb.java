@@ -3,7 +3,7 @@ package dev.regent.simulation.scenario;
 import java.util.List;
 import java.util.Optional;
 
-/** What may happen to a cell, as scenario files say it. */
+/** The kinds of steps in a scenario file: faults, repairs and an operator's commands. */
 public enum StepVerb {
   ISOLATE("isolate NODE"),
   CUT("cut NODE -> NODE"),
@@ -120,12 +120,12 @@ public enum StepVerb {
     this.template = Template.of(template);
   }
 
-  /** What stands in the places of the sentence, when it has this form. */
+  /** Returns the values of the placeholders if the sentence has this form. */
   Optional<List<String>> match(List<String> sentence, List<String> nodes) {
     return template.match(sentence, nodes);
   }
 
-  /** The sentence, with places in capitals. */
+  /** Returns the form of the sentence, with its placeholders in capitals. */
   public String form() {
     return template.text();
   }

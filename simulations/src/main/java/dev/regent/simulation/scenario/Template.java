@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The form of a sentence: words that are typed as they are, and places for others in capitals.
+ * The form of a sentence, which consists of literal words and of placeholders in capitals.
  *
- * @param words such as {@code cut NODE -> NODE}
+ * @param words the words, such as {@code cut NODE -> NODE}
  */
 record Template(List<String> words) {
-  /** What may stand in a place. */
+  /** The kinds of placeholders. */
   enum Place {
     NODE,
     NODES,
@@ -45,7 +45,7 @@ record Template(List<String> words) {
     return new Template(List.of(text.split(" ")));
   }
 
-  /** What stands in the places, in order; empty when the sentence has another form. */
+  /** Returns the values of the placeholders in order, or empty if the sentence has another form. */
   Optional<List<String>> match(List<String> sentence, List<String> nodes) {
     if (sentence.size() != words.size()) {
       return Optional.empty();

@@ -12,7 +12,7 @@ public final class Times {
 
   private Times() {}
 
-  /** The time that a word says. */
+  /** Parses a time, or returns empty if the text is not one. */
   public static Optional<Duration> parse(String text) {
     Matcher matcher = TIME.matcher(text);
     if (!matcher.matches()) {
@@ -27,7 +27,7 @@ public final class Times {
     return Optional.of(Duration.ofNanos(Math.round(Double.parseDouble(matcher.group(1)) * unit)));
   }
 
-  /** As people read it: seconds with the digits that matter. */
+  /** Formats a time in milliseconds if it is below a second, and in seconds otherwise. */
   public static String text(Duration time) {
     long millis = time.toMillis();
     return millis < 1_000 ? millis + "ms" : trimmed(millis) + "s";

@@ -8,8 +8,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Scenarios that differ in some words only, in one file: {@code variants} is a table of their names
- * and those words, which stand in the text as the name of their column in angle brackets.
+ * Expands a file that holds several similar scenarios. Its table {@code variants} has a row for
+ * each scenario, with a name and values. In the text, a column's name in angle brackets stands for
+ * the value.
  */
 final class VariantTable {
   private static final String KEY = "variants";
@@ -20,9 +21,9 @@ final class VariantTable {
   private VariantTable() {}
 
   /**
-   * Each scenario's text by its id, with its lines where they are in the file.
+   * Returns the text of each scenario by its id. The file's line numbers are preserved.
    *
-   * @param id of the only scenario of a file without a table
+   * @param id the id to use if the file has no table
    */
   static SortedMap<String, String> of(String file, String id, String content) throws BadScenario {
     ScenarioText text = ScenarioText.of(file, content);

@@ -7,11 +7,10 @@ import dev.regent.simulation.world.WorldSettings;
 /**
  * The settings that every scheme has.
  *
- * @param daemonCrashes whether the end of a daemon is a crash, and not an orderly stop
- * @param isolationIsSeen whether the card of an isolated node loses its link, and not only the
- *     switch its way to others
- * @param bootsDaemon whether the daemon starts with its machine
- * @param bootsServer whether the server starts with its machine
+ * @param daemonCrashes whether a daemon ends by a crash instead of a clean stop
+ * @param isolationIsSeen whether an isolated node sees its link go down
+ * @param bootsDaemon whether the daemon starts at boot
+ * @param bootsServer whether the server starts at boot
  */
 record Common(
     Cell cell,
@@ -21,11 +20,11 @@ record Common(
     boolean bootsServer) {
 
   /**
-   * The values in which the deployments differ.
+   * The defaults that differ between deployments.
    *
    * @param daemonEnds {@code crash} or {@code stop}
    * @param isolatedNic {@code down} or {@code up}
-   * @param bootsServer whether something starts the server with its machine
+   * @param bootsServer whether the server starts at boot
    */
   record Usual(String daemonEnds, String isolatedNic, boolean bootsServer) {}
 
@@ -56,7 +55,7 @@ record Common(
         knobs.flag("boot.server", usual.bootsServer));
   }
 
-  /** In deployments that are set up so, a server starts with its machine. */
+  /** Makes the servers start at boot, if the deployment is configured to do so. */
   void bootServers() {
     if (bootsServer) {
       cell.dataHosts().forEach(host -> host.onBoot(host.database()::start));

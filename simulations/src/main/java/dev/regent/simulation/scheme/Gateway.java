@@ -7,8 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A loop that is meant to prevent split brain: it pings the gateway (here the cell's witness) and
- * stops keepalived after so many failures in a row; it starts it again when the gateway answers.
+ * A loop that is meant to prevent split brain. It pings the gateway, which the witness stands in
+ * for. It stops keepalived after several consecutive failures, and starts it again when the gateway
+ * answers.
  */
 final class Gateway {
   private final Cell cell;

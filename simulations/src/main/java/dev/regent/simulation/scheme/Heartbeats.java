@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The table {@code sr_delay} of {@link KeepalivedNotifyModel}: a row that the primary's check sets
- * to its own time of day, and that a standby has as of the log that arrived.
+ * The table {@code sr_delay} of {@link KeepalivedNotifyModel}. The primary's check writes its wall
+ * clock time into the one row, and a standby sees the last value that was replicated.
  */
 final class Heartbeats {
   private final Cell cell;
@@ -22,14 +22,14 @@ final class Heartbeats {
     this.window = window;
   }
 
-  /** {@code update sr_delay set sr_date = now()} */
+  /** Models {@code update sr_delay set sr_date = now()}. */
   void write(SchemeHost primary) {
     int row = cell.clients().writeUnasked(primary);
     rows.set(row);
     times.put(row, primary.clock());
   }
 
-  /** Whether {@code now() - sr_date < interval '60'} on this node, by its own time of day. */
+  /** Returns whether {@code now() - sr_date < interval '60'} by this node's wall clock. */
   boolean isFresh(SchemeHost host) {
     int row = host.database().log().lastOf(rows);
     long written = times.getOrDefault(row, 0L);

@@ -9,11 +9,13 @@ import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
- * keepalived runs {@code check_pg.sh} each 2 s with weight -5, 100 against 95, preempting. The
- * script counts processes named postgres: without any it stops keepalived itself; with some, a node
- * that has the address and is in recovery by {@code pg_controldata} is promoted. It exits with 0 in
- * any case, so the weight never counts; with {@code check.reports = exit-status} it is all that
- * counts.
+ * Models keepalived with a script {@code check_pg.sh}, which runs every 2 s with weight -5. The
+ * priorities are 100 and 95, with preemption.
+ *
+ * <p>If the script finds no process named postgres, it stops keepalived. Otherwise, it promotes a
+ * node that has the address and is in recovery according to {@code pg_controldata}. It always exits
+ * with 0, so the weight has no effect. With {@code check.reports = exit-status}, the script fails
+ * instead of stopping keepalived.
  */
 final class KeepalivedCheckScriptModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =
@@ -66,7 +68,7 @@ final class KeepalivedCheckScriptModel implements OnKeepalived {
     return Check.Result.SUCCESS;
   }
 
-  /** Section 1.8, as printed: deletes the data, then copies; keepalived is started by hand. */
+  /** Deletes the data and then takes a base backup. It does not start keepalived again. */
   private void rejoin(SchemeHost host, SchemeHost primary) {
     cell.action(host, "rm -rf data, then pg_basebackup from " + primary);
     host.database()

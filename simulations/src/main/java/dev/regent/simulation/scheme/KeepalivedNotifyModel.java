@@ -10,12 +10,12 @@ import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * keepalived and streaming replication with these scripts: {@code check_pg.sh} with weight 30,
- * {@code failover.sh} on becoming master and {@code fault.sh} on a fault. Also what it recommends
- * beside: a loop that pings the gateway, and a fencing device.
+ * Models keepalived and streaming replication with three scripts: {@code check_pg.sh} with weight
+ * 30, {@code failover.sh} on becoming master, and {@code fault.sh} on a fault. A loop that pings
+ * the gateway and a fencing device are optional.
  *
- * <p>{@code failover.sh} promotes only when the newest row of {@code sr_delay} that arrived is
- * older than {@code sr-delay.window}: a fresh row stands for a healthy primary. It is asked once.
+ * <p>{@code failover.sh} takes a fresh row in {@code sr_delay} as proof of a healthy primary. It
+ * promotes only if the row is older than {@code sr-delay.window}, and it checks only once.
  */
 final class KeepalivedNotifyModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =
@@ -54,7 +54,7 @@ final class KeepalivedNotifyModel implements OnKeepalived {
     common.bootServers();
   }
 
-  /** {@code check_pg.sh}: a standby is always well; a primary is, when it answers. */
+  /** Models {@code check_pg.sh}, which succeeds if the server answers. */
   private Check.Result check(SchemeHost host) {
     Database database = host.database();
     return switch (database.state()) {
@@ -88,7 +88,7 @@ final class KeepalivedNotifyModel implements OnKeepalived {
     };
   }
 
-  /** {@code failover.sh} */
+  /** Models {@code failover.sh}. */
   @Override
   public void failover(SchemeHost host) {
     if (!host.database().isStandby()) {
@@ -101,14 +101,14 @@ final class KeepalivedNotifyModel implements OnKeepalived {
     stonith.thenOrSilent(host, () -> host.database().promote(() -> restart(host)));
   }
 
-  /** The script restarts what it promoted. */
+  /** Restarts the server, as the script does after a promotion. */
   private void restart(SchemeHost host) {
     cell.action(host, "failover.sh restarts PostgreSQL");
     host.database().stop();
     cell.after(Nanos.SECOND / 2, host.database()::start);
   }
 
-  /** Section 4 of the switchover: edits its settings and starts it, and rewinds nothing. */
+  /** Reconfigures the server as a standby and starts it, without a rewind. */
   private static void rejoin(SchemeHost host, SchemeHost primary) {
     host.database().follow(primary);
     host.database().start();

@@ -10,10 +10,10 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * openGauss with keepalived: keepalived without preemption, 100 against 60, holds the address; its
- * {@code virtual_server} checks each 6 s and on failure runs {@code failoverdb.sh}, which kills
- * keepalived on its node and promotes the standby. The primary's node checks its own port; the
- * standby's asks the primary a query by ssh ({@code misc}) or its own port ({@code tcp}).
+ * Models openGauss with keepalived, with priorities 100 and 60 and no preemption. The {@code
+ * virtual_server} checks every 6 s. On a failure it runs {@code failoverdb.sh}, which kills the
+ * local keepalived and promotes the standby. The primary's node checks its own port. The standby's
+ * node queries the primary over ssh ({@code misc}) or checks its own port ({@code tcp}).
  */
 final class KeepalivedOpenGaussModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED = new Routers.Usual(100, 60, false, Script.NONE);
@@ -64,7 +64,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     common.bootServers();
   }
 
-  /** One check; a failure ends this keepalived, and with it the checking. */
+  /** Runs one check. A failure ends this keepalived, and its checks with it. */
   private void check(SchemeHost host, Life life) {
     if (host != cell.primary() && standbyAsksPrimary) {
       askPrimary(host, life);
@@ -75,7 +75,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     }
   }
 
-  /** {@code TCP_CHECK}: the kernel takes the connection for a server that hangs, too. */
+  /** Models {@code TCP_CHECK}. The kernel accepts a connection even for a hung server. */
   private static boolean connects(SchemeHost host) {
     return switch (host.database().state()) {
       case RUNNING, HUNG -> true;
@@ -92,14 +92,14 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     }
   }
 
-  /** {@code MISC_CHECK} with {@code check.sh}: a query on the primary's node by ssh. */
+  /** Models {@code MISC_CHECK} with {@code check.sh}, which queries the primary over ssh. */
   private void askPrimary(SchemeHost host, Life life) {
     SchemeHost asked = cell.primary();
     boolean hangs =
         !asked.runs()
             || !cell.wires().daemonsConnect(host.id(), asked.id())
             || (connects(asked) && !asked.database().admits());
-    // gsql exits with 2 when it cannot connect, and misc_dynamic takes 2 to 255 for a weight.
+    // gsql exits with 2 if it cannot connect, and misc_dynamic treats 2 to 255 as a weight.
     boolean fails = !asked.database().admits() && !miscDynamic;
     if (hangs) {
       cell.agenda().after(miscTimeout, life, () -> primaryIsLost(host));
@@ -115,7 +115,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     failover(host, host);
   }
 
-  /** {@code failoverdb.sh}: {@code pkill keepalived}, then {@code gs_ctl failover} over there. */
+  /** Models {@code failoverdb.sh}: {@code pkill keepalived}, then {@code gs_ctl failover}. */
   private void failover(SchemeHost script, SchemeHost promoted) {
     cell.action(script, "failoverdb.sh");
     routers.of(script).stop();
@@ -125,7 +125,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     }
   }
 
-  /** {@code gs_ctl build}, which an operator runs; keepalived stays dead. */
+  /** Models an operator's {@code gs_ctl build}. It does not start keepalived again. */
   private static void rebuild(SchemeHost host, SchemeHost primary) {
     host.database().rewind(primary, host.database()::start);
   }

@@ -11,10 +11,10 @@ import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 
 /**
- * keepalived with repmgr: repmgr promotes, and keepalived without preemption follows the real role
- * by {@code check_postgres.sh} each 5 s. A standby's check fails always, so its VRRP is in fault
- * until it is primary. The server runs in a container, whose start joins a primary that it sees as
- * standby.
+ * Models keepalived with repmgr. Promotion is left to repmgr, and keepalived, without preemption,
+ * follows the role by running {@code check_postgres.sh} every 5 s. The check always fails on a
+ * standby, so its VRRP instance is in the fault state until the promotion. The server runs in a
+ * container, which joins as a standby if it sees a primary at its start.
  */
 final class KeepalivedRepmgrModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =
@@ -67,8 +67,8 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
   }
 
   /**
-   * {@code check_postgres.sh}: the pipe's exit status is that of awk, so a failed psql is told only
-   * by its empty output, which is neither t nor f.
+   * Models {@code check_postgres.sh}. Its pipeline has the exit status of awk, so it detects a
+   * failed psql only by the empty output, which is neither t nor f.
    */
   private static Check.Result check(SchemeHost host) {
     Database database = host.database();
@@ -82,7 +82,7 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
     };
   }
 
-  /** Docker starts a container again whose server ended by itself. */
+  /** Restarts the container of a crashed server, as Docker does. */
   private void watchContainer(SchemeHost host) {
     Database database = host.database();
     boolean hasFailed =

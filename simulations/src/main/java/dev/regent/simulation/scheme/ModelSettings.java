@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a scheme. A model asks for each of its settings once, with the usual value for
- * one that a scenario does not give; what it never asks for is refused.
+ * The settings of a scheme. A model reads each of its settings once, and supplies a default for it.
+ * A setting that the model never reads is rejected.
  */
 final class ModelSettings {
   private static final Pattern TIME = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|min)");
@@ -31,7 +31,7 @@ final class ModelSettings {
     return given.getOrDefault(key, usual);
   }
 
-  /** One of these words; the first is the default. */
+  /** Reads a setting that must be one of these words. The first is the default. */
   String word(String key, String... allowed) {
     String word = text(key, allowed[0]);
     if (!List.of(allowed).contains(word)) {
@@ -52,13 +52,13 @@ final class ModelSettings {
     return Integer.parseInt(text);
   }
 
-  /** Nanoseconds. */
+  /** Reads a time in nanoseconds. */
   long time(String key, String usual) {
     String text = text(key, usual);
     return nanos(text).orElseThrow(() -> refused(key, text, "a time such as 350ms, 4.5s or 2min"));
   }
 
-  /** The time that a text says. */
+  /** Parses a time into nanoseconds. */
   static OptionalLong nanos(String text) {
     Matcher matcher = TIME.matcher(text);
     if (!matcher.matches()) {
@@ -73,7 +73,7 @@ final class ModelSettings {
     return OptionalLong.of(Math.round(Double.parseDouble(matcher.group(1)) * unit));
   }
 
-  /** Refuses what nobody asked for. */
+  /** Rejects the settings that the model has not read. */
   void refuseOthers() {
     for (String key : given.keySet()) {
       if (!known.contains(key)) {

@@ -2,7 +2,7 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cell.SchemeHost;
 
-/** A scheme whose daemon is keepalived, and whose operator does by hand what it does not. */
+/** A scheme whose daemon is keepalived, and in which an operator does a switchover by hand. */
 interface OnKeepalived extends Scheme {
   Routers routers();
 

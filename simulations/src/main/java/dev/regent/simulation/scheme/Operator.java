@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * Whoever does by hand what a scheme leaves to hands: makes a standby of a server that is down
- * while another is primary, once, and hands the primary over in good order.
+ * The operator who does by hand what a scheme does not automate: a switchover, and a single attempt
+ * to rejoin a server that is down while another is the primary.
  */
 final class Operator {
   private static final long LOOKS_EACH = 100 * Nanos.MILLI;
@@ -22,8 +22,8 @@ final class Operator {
   private final SortedMap<String, Boolean> done = new TreeMap<>();
 
   /**
-   * An operator who does {@code rejoin} to a server and the primary, so long after the server went
-   * down; never when the time is 0, as it is unless a scenario says so.
+   * Creates an operator who calls {@code rejoin} with a server and the primary once the server has
+   * been down for {@code operator.rejoins-after}. The default of 0 means never.
    */
   Operator(Cell cell, ModelSettings knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
     this.cell = cell;
@@ -63,7 +63,7 @@ final class Operator {
     }
   }
 
-  /** Stops the primary, promotes the other, and starts the old one as its standby. */
+  /** Stops the primary, promotes the target, and starts the old primary as its standby. */
   static void switchover(SchemeHost to) {
     Cell cell = to.cell();
     SchemeHost from =

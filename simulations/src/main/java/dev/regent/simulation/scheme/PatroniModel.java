@@ -11,9 +11,9 @@ import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
- * Patroni runs with etcd with a watchdog; keepalived holds an address for HAProxy, 101 against 100,
- * by {@code pkill -0 haproxy} each 2 s with weight 2. A step's daemon is Patroni, unless {@code
- * daemon} names another part.
+ * Models Patroni with etcd and a watchdog. An address for HAProxy is held by keepalived, with
+ * priorities 101 and 100, and with {@code pkill -0 haproxy} as a check of weight 2 every 2 s. In a
+ * step, the daemon is Patroni unless the setting {@code daemon} names another component.
  */
 final class PatroniModel implements Scheme {
   private static final Routers.Usual KEEPALIVED =

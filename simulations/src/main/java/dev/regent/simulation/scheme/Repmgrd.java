@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * repmgr's daemon on a node with data. A standby that loses its upstream tries again so many times,
- * then counts who is left and is promoted, or follows whoever is. Source: repmgr's manual,
- * "Automatic failover with repmgrd"; a lone standby wins by default.
+ * Models repmgr's daemon on a data node. A standby that loses its upstream retries a number of
+ * times. It then counts the remaining nodes, and either is promoted or follows the winner. A lone
+ * standby wins by default. The source is repmgr's manual, "Automatic failover with repmgrd".
  */
 final class Repmgrd {
   private static final long MONITORS_EACH = 2 * Nanos.SECOND;
@@ -25,11 +25,11 @@ final class Repmgrd {
   private boolean paused;
 
   /**
-   * What {@code repmgr.conf} says.
+   * The settings of {@code repmgr.conf}.
    *
    * @param attempts {@code reconnect_attempts}
    * @param interval {@code reconnect_interval}, in nanoseconds
-   * @param witness whether a node without data is registered as witness
+   * @param witness whether a node without data is registered as a witness
    * @param consensus {@code primary_visibility_consensus}
    */
   record Settings(int attempts, long interval, boolean witness, boolean consensus) {
@@ -90,7 +90,7 @@ final class Repmgrd {
     return cell.reachable(host).anyMatch(each -> each == other) && other.database().admits();
   }
 
-  /** Everybody but the failed primary who has a say. */
+  /** Returns the other nodes that take part in an election, without the failed primary. */
   private List<SchemeHost> siblings(SchemeHost failed) {
     return Stream.concat(
             cell.dataHosts().stream().filter(other -> other.database().isInRecovery()),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** keepalived on every node with data: one virtual address. */
+/** The keepalived instances of all data nodes, which share one virtual IP address. */
 final class Routers {
   private final Common common;
   private final Cell cell;
@@ -28,10 +28,10 @@ final class Routers {
   /**
    * A deployment's {@code vrrp_script}; see {@link TrackSettings}.
    *
-   * @param each as a scenario says it
+   * @param each the interval, written as in a scenario file
    */
   record Script(int weight, String each, int fall, int rise) {
-    /** For an instance without a script: a weight that nothing can lose. */
+    /** Stands in for an instance without a script, whose check never fails. */
     static final Script NONE = new Script(1, "10s", 1, 1);
   }
 
@@ -48,7 +48,7 @@ final class Routers {
     routers.forEach(router -> router.peers(routers));
   }
 
-  /** What a node's keepalived runs. */
+  /** The scripts that a node's keepalived runs. */
   record Scripts(Check check, Notify onChange) {}
 
   private static VrrpSettings settings(ModelSettings knobs, Usual usual, String who, int priority) {
@@ -74,7 +74,7 @@ final class Routers {
     return routers.get(place);
   }
 
-  /** At rest: the primary has the address; the check says this of each node. */
+  /** Starts settled, with the address on the primary and the given result of each node's check. */
   void begin(Predicate<SchemeHost> checkSucceeds) {
     for (SchemeHost host : cell.dataHosts()) {
       of(host).beginAtRest(host == cell.primary(), checkSucceeds.test(host));

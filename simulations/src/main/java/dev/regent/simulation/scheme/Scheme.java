@@ -4,13 +4,13 @@ import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /** The software of another deployment, modeled as far as the scenarios need it. */
 interface Scheme {
-  /** Sets everything going as it was at rest. */
+  /** Starts all components in their settled state. */
   void begin();
 
-  /** Whether this node leads the others. */
+  /** Returns whether this node is the scheme's leader. */
   boolean leads(SchemeHost host);
 
-  /** The daemon that controls availability on this node ends, or as the settings say is stopped. */
+  /** Crashes or stops the node's high-availability daemon, depending on the settings. */
   void daemonEnds(SchemeHost host);
 
   void daemonStarts(SchemeHost host);
@@ -19,20 +19,20 @@ interface Scheme {
 
   void daemonWakes(SchemeHost host);
 
-  /** The operator starts the server as it is on disk. */
+  /** The operator starts the server without changing its configuration. */
   default void serverStartedByHand(SchemeHost host) {
     host.database().start();
   }
 
-  /** The operator hands the primary over to this node. */
+  /** The operator switches over to this node. */
   void switchover(SchemeHost to);
 
-  /** The operator promotes this node, whatever the others do. */
+  /** The operator promotes this node, regardless of the other nodes. */
   default void failover(SchemeHost to) {
     to.database().promote(() -> {});
   }
 
-  /** The operator stops automatic failover, or lets it go on; false when the scheme cannot. */
+  /** The operator pauses or resumes automatic failover. Returns false if the scheme cannot. */
   default boolean pause(boolean paused) {
     return false;
   }

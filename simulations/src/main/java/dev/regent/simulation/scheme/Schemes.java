@@ -13,8 +13,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Runs scenarios on the models of other deployments. The same scenario gives the same recording,
- * always.
+ * Runs scenarios on the models of other deployments. A scenario always gives the same recording.
  */
 public final class Schemes {
   private Schemes() {}
@@ -54,16 +53,16 @@ public final class Schemes {
     }
   }
 
-  /** The models that a scenario may name. */
+  /** Returns the names of the models. */
   public static List<String> names() {
     return Stream.of(Model.values()).map(model -> model.text).toList();
   }
 
   /**
-   * What a scenario shows under its documented scheme.
+   * Runs a scenario under the scheme that it names.
    *
-   * @throws IllegalArgumentException when the scenario has no scheme, or a model, a setting or a
-   *     step that is not known; the message says what is allowed
+   * @throws IllegalArgumentException if the scenario has no scheme, or has an unknown model,
+   *     setting or step; the message says what is allowed
    */
   public static Recording run(Scenario scenario) {
     SchemeSettings settings =

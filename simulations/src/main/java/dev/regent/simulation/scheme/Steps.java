@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Does to a cell under a scheme what the steps of a scenario say. Of what Regent alone has (its
- * guard, its journal, its membership) a documented scheme has nothing: those verbs are refused.
+ * Applies the steps of a scenario to a cluster under another scheme. Steps that need a part of
+ * Regent, such as the guard, the journal or the membership, are rejected.
  */
 final class Steps {
   private static final long JITTER = 500 * Nanos.MICRO;
@@ -42,7 +42,7 @@ final class Steps {
     putOperator();
   }
 
-  /** Lets each step happen at its time; one that makes no sense here is refused at once. */
+  /** Schedules a step for its time, or rejects it at once if it does not apply to a scheme. */
   void schedule(Step step) {
     Consumer<Step> action = table.get(step.verb().form());
     if (action == null) {
@@ -135,7 +135,7 @@ final class Steps {
     table.put("resume", step -> pause(step, false));
   }
 
-  /** A server that hangs goes on; one that does not run is started by hand. */
+  /** Wakes a hung server, or starts a stopped one by hand. */
   private void wakeServer(Step step) {
     server(step).wake();
     if (server(step).state() == Database.State.STOPPED) {
@@ -156,7 +156,7 @@ final class Steps {
     }
   }
 
-  /** A node with a link to any other has its cable again. */
+  /** Repairs a link. Both nodes then have their network link up and reach the clients. */
   private void mend(NodeId from, NodeId to) {
     wires().both(from, to, Link::heal);
     for (NodeId node : List.of(from, to)) {

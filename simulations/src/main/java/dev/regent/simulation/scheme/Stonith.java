@@ -4,8 +4,8 @@ import dev.regent.simulation.scheme.cell.Cell;
 import dev.regent.simulation.scheme.cell.SchemeHost;
 
 /**
- * A fencing device (STONITH): it takes the power from the other node before a promotion. When it
- * does not answer, the script goes on, as one does that must bring the service back.
+ * A fencing device (STONITH), which powers off the other primary before a promotion. If the device
+ * does not answer, the script continues anyway, in order to restore the service.
  */
 final class Stonith {
   private final Cell cell;

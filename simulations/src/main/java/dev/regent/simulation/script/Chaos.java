@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Trouble by chance: a random subset of the kinds of faults, each at random moments and for random
- * times. Its chance is its own, so that the same seed brings the same trouble to a changed core.
+ * Injects a random subset of the kinds of faults, at random times and for random durations. It has
+ * its own random generator, so that a seed gives the same faults even if the core changes.
  */
 public final class Chaos {
-  /** Megabytes a second. */
+  /** The replay speeds, in megabytes per second. */
   private static final List<Integer> PACES = List.of(0, 5, 20, 50);
 
   private static final List<String> MODES = List.of("performance", "availability", "protection");
@@ -61,7 +61,7 @@ public final class Chaos {
     this.kinds = swarm();
   }
 
-  /** Of these kinds only. */
+  /** Injects only the given kinds of faults. */
   Chaos(World world, SplitMix random, List<FaultKind> kinds) {
     this.world = world;
     this.random = random;
@@ -77,7 +77,7 @@ public final class Chaos {
         some.add(fault);
       }
     }
-    // By the seed, not by chance: the others bring the same trouble as without it.
+    // These depend on the seed without drawing a number, so other seeds keep their faults.
     if (world.settings().seed() % SEEDS_FOR_ONE_WITH_MODES == 0) {
       some.add(FaultKind.SET_MODE);
     }
@@ -91,12 +91,12 @@ public final class Chaos {
     return kinds;
   }
 
-  /** What it did, so that it can be done again without it. */
+  /** Returns the steps so far, so that they can be replayed as a scenario. */
   public List<Step> steps() {
     return List.copyOf(steps);
   }
 
-  /** The first fault comes within seconds, maybe before there is a formation. */
+  /** Schedules the first fault within seconds, possibly before the cluster has formed. */
   public void begin() {
     next(random.between(Nanos.MILLI, 12 * Nanos.SECOND));
     if (!world.settings().spares().isEmpty()) {
@@ -126,7 +126,7 @@ public final class Chaos {
             });
   }
 
-  /** One more fault, now; none once the trouble is over. */
+  /** Injects one more fault now, unless the period of faults has ended. */
   Optional<FaultKind> strike() {
     if (over) {
       return Optional.empty();
@@ -226,9 +226,8 @@ public final class Chaos {
   }
 
   /**
-   * Not where something of PostgreSQL hears no signal: nothing ends a server that hangs, or a
-   * backend that outlived its postmaster, without its guard until the next daemon comes. H5 alone
-   * covers that.
+   * Kills the guard, unless PostgreSQL has a hung postmaster or an orphaned backend. Without a
+   * guard, nothing ends those until the next daemon starts, and only H5 covers that case.
    */
   private void killGuard(Node node) {
     boolean hears =
@@ -238,7 +237,7 @@ public final class Chaos {
     }
   }
 
-  /** Nor the other way round: the signal of a guard that just died is not there at once. */
+  /** Needs a running guard, because the signal from one that has just died may be pending. */
   private void hangPostmaster(Node node) {
     if (node.postgres().isPresent() && node.guard().isPresent()) {
       untilHealed(node, StepVerb.HANG_POSTMASTER, StepVerb.WAKE_POSTMASTER);
@@ -286,8 +285,8 @@ public final class Chaos {
   }
 
   /**
-   * The whole journal, or its end. Only one voter ever, and not before there is a formation: what
-   * is lost twice is lost.
+   * Loses a journal or its end. This happens once in a run, and only after the cluster has formed,
+   * because a second loss may be unrecoverable.
    */
   private void loseJournal(Node node) {
     boolean formed =
@@ -306,7 +305,7 @@ public final class Chaos {
     }
   }
 
-  /** On whoever takes clients now: they stay there. */
+  /** Starts a bulk load on the current primary. The load does not follow a failover. */
   private void load() {
     Postgres server =
         world.servers().stream()
@@ -383,7 +382,7 @@ public final class Chaos {
             });
   }
 
-  /** The end of all trouble: everything is on, awake, connected and not paused. */
+  /** Ends the faults, so that every node is on, awake, connected and not paused. */
   public void end() {
     over = true;
     world.sim().trace().news("chaos", "ends", kinds);

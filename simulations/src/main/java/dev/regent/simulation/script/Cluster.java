@@ -19,10 +19,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A world as a script talks of it: {@code cluster.isolate(primary).forLonger(thanLease)}.
+ * A fluent interface to a world for scripts: {@code cluster.isolate(primary).forLonger(thanLease)}.
  *
- * <p>Every invariant is checked after every event. What fails, fails with the last of what
- * happened.
+ * <p>Every invariant is checked after every event. A failure includes the most recent events.
  */
 public final class Cluster {
   private static final Duration SETTLING = Duration.ofSeconds(90);
@@ -37,7 +36,7 @@ public final class Cluster {
     this.checks = WorldChecks.over(world);
   }
 
-  /** A cell that was just switched on. */
+  /** Returns a cluster that has just been powered on. */
   public static Cluster of(WorldSettings settings) {
     return of(new World(settings));
   }
@@ -48,7 +47,7 @@ public final class Cluster {
     return cluster;
   }
 
-  /** A cell at rest: one primary, every standby redundant. */
+  /** Returns a settled cluster, with one primary that every standby follows. */
   public static Cluster settled(WorldSettings settings) {
     return of(settings).settle();
   }
@@ -57,17 +56,17 @@ public final class Cluster {
     return world;
   }
 
-  /** What was committed. */
+  /** Returns the committed ledger. */
   public LinearLedgerCheck ledger() {
     return checks.ledger();
   }
 
-  /** How many acknowledged rows were given up, where the mode or a person allowed it. */
+  /** Returns how many acknowledged rows were lost where the mode or an operator allowed it. */
   public int lost() {
     return checks.rows().lost();
   }
 
-  /** I2 at this moment: whoever is primary now has every acknowledged row. */
+  /** Checks that the current primary has every acknowledged row (I2). */
   public void requireNothingLost() {
     try {
       checks.rows().atTheEnd();
@@ -76,7 +75,7 @@ public final class Cluster {
     }
   }
 
-  /** Waits until all is well (I8), and then a little longer. */
+  /** Waits until the cluster has converged (I8), and then a little longer. */
   public Cluster settle() {
     until("converged", SETTLING, () -> Convergence.missing(world).isEmpty());
     runFor(Duration.ofSeconds(2));
@@ -85,7 +84,7 @@ public final class Cluster {
     return this;
   }
 
-  /** Virtual time goes by. */
+  /** Runs the world for the given virtual time. */
   public Cluster runFor(Duration time) {
     try {
       world.run(Nanos.of(time));
@@ -95,7 +94,7 @@ public final class Cluster {
     return this;
   }
 
-  /** Half as long again as this. */
+  /** Runs the world for one and a half times the given duration. */
   public Cluster forLonger(Duration than) {
     return runFor(than.multipliedBy(3).dividedBy(2));
   }
@@ -108,7 +107,7 @@ public final class Cluster {
     return world.settings().profile().election().electionTimeout();
   }
 
-  /** Time goes by until something is so; it fails if it is not within the bound. */
+  /** Runs the world until the condition holds, and fails if it does not within the bound. */
   public Cluster until(String what, Duration bound, BooleanSupplier isSo) {
     long end = world.now() + Nanos.of(bound);
     while (!isSo.getAsBoolean()) {
@@ -149,7 +148,7 @@ public final class Cluster {
     return holder().orElseThrow();
   }
 
-  /** The first data node that is not the primary. */
+  /** Returns the first data node that is not the primary. */
   public NodeId standby() {
     return standbys().getFirst();
   }
@@ -161,7 +160,7 @@ public final class Cluster {
         .toList();
   }
 
-  /** The node that leads the ledger. */
+  /** Returns the leader of the ledger. */
   public NodeId leader() {
     return world.leader().orElseThrow().id();
   }
@@ -174,12 +173,12 @@ public final class Cluster {
     return world.node(id);
   }
 
-  /** Committed events, in order. */
+  /** Returns the committed events in order. */
   public List<LedgerEvent> events() {
     return checks.ledger().all().stream().map(Entry::event).toList();
   }
 
-  /** How many events of this kind were committed. */
+  /** Returns how many events of this kind were committed. */
   public long count(Class<? extends LedgerEvent> kind) {
     return events().stream().filter(kind::isInstance).count();
   }
@@ -190,7 +189,7 @@ public final class Cluster {
         && primary.holder().node().equals(node);
   }
 
-  /** A primary commits again within the bound (I9); returns which. */
+  /** Requires that writes are acknowledged within the bound (I9), and returns the primary. */
   public NodeId expectService(Duration bound) {
     int before = world.acknowledged();
     until("writes are acknowledged", bound, () -> world.acknowledged() > before + 2);
@@ -201,7 +200,7 @@ public final class Cluster {
     return until(node + " is primary", bound, () -> isServing(node));
   }
 
-  /** Somebody else commits within the bound. */
+  /** Requires that another node serves as the primary within the bound, and returns it. */
   public NodeId expectPrimaryOtherThan(NodeId old, Duration bound) {
     until(
         "a primary other than " + old,
@@ -210,7 +209,7 @@ public final class Cluster {
     return primary();
   }
 
-  /** A machine loses power. */
+  /** Cuts a machine's power. */
   public Cluster powerOff(NodeId node) {
     world.node(node).powerOff();
     return this;
@@ -246,13 +245,13 @@ public final class Cluster {
     return this;
   }
 
-  /** The daemon dies with its guard, and PostgreSQL with them. */
+  /** Kills the guard, which also ends the daemon and PostgreSQL. */
   public Cluster killGuard(NodeId node) {
     world.node(node).killGuard(true);
     return this;
   }
 
-  /** One direction is cut. */
+  /** Cuts one direction of a link. */
   public Cluster cut(NodeId from, NodeId to) {
     world.sim().network().link(from, to).cut(true);
     return this;
@@ -262,7 +261,7 @@ public final class Cluster {
     return cut(one, other).cut(other, one);
   }
 
-  /** Cut off from everybody. */
+  /** Cuts a node off from all others. */
   public Cluster isolate(NodeId node) {
     world.nodes().stream()
         .map(Node::id)
@@ -271,7 +270,7 @@ public final class Cluster {
     return this;
   }
 
-  /** Nodes of different groups do not reach each other. */
+  /** Cuts all links between nodes of different groups. */
   public Cluster partition(List<List<NodeId>> groups) {
     for (List<NodeId> group : groups) {
       for (List<NodeId> other : groups) {
@@ -288,7 +287,7 @@ public final class Cluster {
     return this;
   }
 
-  /** An operator at the leader. */
+  /** Gives an operator's command to the leader. */
   public Cluster ask(Command command) {
     world.leader().orElseThrow().ask(command);
     return this;

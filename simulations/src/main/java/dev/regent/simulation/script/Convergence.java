@@ -11,11 +11,14 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 import java.util.Optional;
 
-/** I8: one primary that commits, every standby redundant, the VIP on the primary, a leader. */
+/**
+ * The conditions of I8: the cluster has a leader, one primary commits and has the VIP, and every
+ * standby follows it.
+ */
 public final class Convergence {
   private Convergence() {}
 
-  /** What is still missing; nothing when the world has converged. */
+  /** Returns the first condition that is not met, or empty if the world has converged. */
   public static Optional<String> missing(World world) {
     Optional<DatabaseState> state = world.database();
     if (state.isEmpty() || !(state.get().phase() instanceof Phase.Primary primary)) {
@@ -78,7 +81,7 @@ public final class Convergence {
         : Optional.of("synchronous set is " + state.sync() + ", plan " + state.plan());
   }
 
-  /** The data nodes by the ledger, or those that the formation began with. */
+  /** Returns the data nodes that the ledger lists, or else those of the initial configuration. */
   static List<NodeId> dataNodes(World world, DatabaseState state) {
     return state
         .members()
@@ -91,7 +94,7 @@ public final class Convergence {
         .orElseGet(() -> world.settings().dataNodes());
   }
 
-  /** Everybody votes who is to, nobody else does, and nobody is on the way out. */
+  /** Checks that exactly the intended members vote, and that no member is joining or leaving. */
   private static Optional<String> voting(World world, DatabaseState state) {
     Optional<String> ordered =
         state.members().stream()

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Does to a cell under Regent what a step says. */
+/** Applies the steps of a scenario to a cluster under Regent. */
 public final class Director {
   private static final String BY = "the scenario";
 
@@ -41,9 +41,9 @@ public final class Director {
   private final Map<StepVerb, Consumer<Scene>> actions = new EnumMap<>(StepVerb.class);
 
   /**
-   * A director.
+   * Creates a director.
    *
-   * @param cast which node a role's word stands for
+   * @param cast the node that each role stands for
    */
   public Director(World world, SortedMap<String, String> cast) {
     this.world = world;
@@ -54,13 +54,13 @@ public final class Director {
     maintenance(new RestoreServices(world));
   }
 
-  /** Does it now. */
+  /** Performs the step now, regardless of its time. */
   public void perform(Step step) {
     Consumer<Scene> action = Objects.requireNonNull(actions.get(step.verb()), step.verb().form());
     action.accept(new Scene(step.places()));
   }
 
-  /** What happens to cables, messages and opinions. */
+  /** Registers the faults of the network and of the membership views. */
   private void network() {
     actions.put(StepVerb.ISOLATE, scene -> isolate(scene.node(0)));
     actions.put(StepVerb.CUT, scene -> scene.oneWay(0, link -> link.cut(true)));
@@ -97,7 +97,7 @@ public final class Director {
     membership();
   }
 
-  /** What Akka Cluster reports, whether or not it is true. */
+  /** Registers the steps that set what Akka Cluster reports, whether or not it is true. */
   private void membership() {
     actions.put(
         StepVerb.MISLEAD,
@@ -114,7 +114,7 @@ public final class Director {
     return view;
   }
 
-  /** What happens to machines, processes and disks. */
+  /** Registers the faults of machines, processes and clocks. */
   private void processes() {
     actions.put(StepVerb.POWER_OFF, scene -> scene.machine().powerOff());
     actions.put(StepVerb.POWER_ON, scene -> scene.machine().start());
@@ -141,7 +141,7 @@ public final class Director {
     servers();
   }
 
-  /** What a server's users and its machine ask of it. */
+  /** Registers the faults of servers and disks, and the load from clients. */
   private void servers() {
     actions.put(StepVerb.PAUSE_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(true)));
     actions.put(StepVerb.RESUME_REPLAY, scene -> scene.byHand(hand -> hand.holdReplay(false)));
@@ -169,7 +169,7 @@ public final class Director {
         StepVerb.WAKE_POSTMASTER, scene -> scene.server(server -> server.hangPostmaster(false)));
   }
 
-  /** What is lost, and what people order. */
+  /** Registers the losses of data and the operator's commands. */
   private void people() {
     actions.put(StepVerb.LOSE_JOURNAL, scene -> scene.loseJournal());
     actions.put(StepVerb.SET_JOURNAL_BACK, scene -> scene.setJournalBack());
@@ -220,7 +220,7 @@ public final class Director {
     actions.put(StepVerb.ASK_MODE, scene -> scene.machine().ask(scene.mode(1)));
   }
 
-  /** Who belongs to the database, and who votes. */
+  /** Registers the commands that change or maintain the members. */
   private void members() {
     actions.put(StepVerb.ADD_NODE, scene -> ask(new Command.AddNode(scene.node(0), false, BY)));
     actions.put(StepVerb.ADD_VOTER, scene -> ask(new Command.AddNode(scene.node(0), true, BY)));
@@ -289,7 +289,7 @@ public final class Director {
     world.segment().heal();
   }
 
-  /** With nobody to ask, an operator sees that and goes away. */
+  /** Gives the command to the leader. If there is none, the operator gives up. */
   private void ask(Command command) {
     world.leader().ifPresent(leader -> leader.ask(command));
   }
@@ -298,7 +298,7 @@ public final class Director {
     return new NodeId(cast.getOrDefault(word, word));
   }
 
-  /** What stands in the places of one step. */
+  /** The arguments of one step. */
   private final class Scene {
     private final List<String> places;
 
@@ -341,7 +341,7 @@ public final class Director {
       machine().disk().setJournalBack(time(1));
     }
 
-    /** An operator takes a node out and in again, with nothing in its data directory. */
+    /** Restarts the node's daemon with an empty data directory, as an operator would. */
     private void rejoin() {
       machine().stopDaemon();
       server(Postgres::loseDisk);

@@ -1,28 +1,28 @@
 package dev.regent.simulation.script;
 
-/** The kinds of trouble that chance may bring; a seed takes some of them and leaves out others. */
+/** The kinds of random faults. Each seed uses a subset of them. */
 public enum FaultKind {
   /** A node is cut off from all others. */
   ISOLATE,
-  /** Two nodes do not reach each other. */
+  /** Two nodes cannot reach each other. */
   CUT_PAIR,
   /** One direction between two nodes is cut. */
   CUT_ONE_WAY,
-  /** Messages are lost, doubled and overtake each other. */
+  /** Messages are lost, duplicated and reordered. */
   BAD_LINKS,
-  /** Messages come up to ten seconds late. */
+  /** Messages arrive up to ten seconds late. */
   LATE_MESSAGES,
-  /** Round trips as long as some timeouts. */
+  /** Round trips take as long as some timeouts. */
   SLOW_LINKS,
-  /** A machine stands still. */
+  /** A machine freezes. */
   FREEZE_NODE,
-  /** The daemon alone stands still. */
+  /** Only the daemon freezes. */
   FREEZE_DAEMON,
   /** PostgreSQL hangs. */
   FREEZE_POSTGRES,
-  /** The postmaster hangs, and open sessions go on committing. */
+  /** The postmaster hangs, while open sessions keep committing. */
   HANG_POSTMASTER,
-  /** Replication alone gets nothing through between two nodes. */
+  /** Only replication is blocked between two nodes. */
   CUT_REPLICATION,
   /** A machine loses power, and comes back. */
   POWER,
@@ -32,7 +32,7 @@ public enum FaultKind {
   KILL_GUARD,
   /** The postmaster is killed; a backend may outlive it. */
   KILL_POSTMASTER,
-  /** Somebody sets a wall clock. */
+  /** A wall clock is set forward or back. */
   WALL_CLOCK,
   /** Akka Cluster wrongly reports daemons as unreachable or downed. */
   WRONG_HINTS,
@@ -40,15 +40,15 @@ public enum FaultKind {
   SWITCHOVER,
   /** An operator orders a failover. */
   FAILOVER,
-  /** An operator pauses, and resumes. */
+  /** An operator pauses the cluster, and resumes it later. */
   PAUSE,
   /** One voter loses its journal, or an older copy is restored, once in a run. */
   LOSE_JOURNAL,
-  /** A client loads much, so that received WAL ends within a record nearly always. */
+  /** A client runs a bulk load, so that the received WAL nearly always ends inside a record. */
   LOAD,
-  /** Somebody pauses a standby's replay. */
+  /** A standby's replay is paused. */
   PAUSE_REPLAY,
-  /** A machine has little left for replay, or nothing. */
+  /** A server's replay is slow, or hangs. */
   SLOW_REPLAY,
   /** An operator orders another mode. */
   SET_MODE,

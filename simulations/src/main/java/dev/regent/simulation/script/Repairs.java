@@ -13,13 +13,13 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts right everything that a person can: after it nothing stands in the way any more. */
+/** Repairs every fault that an operator could repair, so that the cluster can converge. */
 public final class Repairs {
   private static final String BY = "mending";
 
   private Repairs() {}
 
-  /** Everything is on, awake, connected, and soon not paused. */
+  /** Powers on, wakes and reconnects all nodes. A pause ends shortly afterward. */
   public static void mend(World world) {
     world.sim().network().heal();
     world.segment().heal();
@@ -36,7 +36,7 @@ public final class Repairs {
     insist(world);
   }
 
-  /** A node that somebody keeps in maintenance. */
+  /** Returns a node that is in maintenance, if there is one. */
   private static Optional<NodeId> resting(DatabaseState state) {
     return state.members().stream()
         .flatMap(List::stream)
@@ -55,7 +55,8 @@ public final class Repairs {
   }
 
   /**
-   * An operator who insists, and a service manager: a daemon may still die of its guard's death.
+   * Periodically restarts daemons, resumes the cluster and ends maintenance. One attempt is not
+   * enough, because a daemon may still end after the death of its guard.
    */
   private static void insist(World world) {
     world

@@ -15,8 +15,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Trouble at the steps of the protocol: chance alone seldom hits the milliseconds between a grant
- * and its promotion. Knows which fault struck at which step.
+ * Injects faults right after steps of the protocol, because random timing rarely hits the
+ * milliseconds between a grant and its promotion. It records which fault struck at which step.
  */
 final class StepFaults implements WorldProbe {
   private static final int SHARE_PERCENT = 8;
@@ -33,7 +33,7 @@ final class StepFaults implements WorldProbe {
     this.chaos = chaos;
   }
 
-  /** Each step and fault that met, as {@code step: FAULT}. */
+  /** Returns each combination of a step and a fault that occurred, as {@code step: FAULT}. */
   SortedSet<String> reached() {
     return reached;
   }
@@ -66,7 +66,9 @@ final class StepFaults implements WorldProbe {
     at("LeftRecovery");
   }
 
-  /** Never within the event itself: what it does would be half done. */
+  /**
+   * May schedule a fault shortly after the step. Striking at once would leave the event half done.
+   */
   private void at(String step) {
     if (random.percent(SHARE_PERCENT)) {
       long delay = random.between(1, LONGEST);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** One seed's run: trouble for some time, then none, and everything must come good. */
+/** The run of one seed: a period of faults, after which the cluster must converge. */
 public final class Trial {
   private static final long LIVENESS_BOUND = 90 * Nanos.SECOND;
   private static final int LINES = 120;
@@ -31,12 +31,12 @@ public final class Trial {
   }
 
   /**
-   * What a run showed.
+   * The result of a run.
    *
-   * @param failure what was broken, with the seed and the last of what happened
-   * @param steps the trouble, so that it can be brought about again
-   * @param converged virtual nanoseconds from the end of the trouble
-   * @param reached which fault struck at which step of the protocol, where that was sought
+   * @param failure the violation, with the seed and the most recent events
+   * @param steps the faults, so that they can be replayed
+   * @param converged the virtual nanoseconds from the end of the faults until convergence
+   * @param reached which fault struck at which step of the protocol, in a guided run
    */
   public record Outcome(
       Optional<String> failure,
@@ -47,18 +47,18 @@ public final class Trial {
       int writes,
       SortedSet<String> reached) {}
 
-  /** Runs one seed with this much virtual time of trouble. */
+  /** Runs one seed with faults for the given virtual time. */
   public static Outcome run(WorldSettings settings, long trouble, boolean loud) {
     return new Trial(settings, List.of()).run(trouble, loud);
   }
 
-  /** The same with these kinds of trouble only; with all kinds by chance where none is named. */
+  /** Runs one seed with only these kinds of faults, or with a random subset if none is given. */
   public static Outcome run(WorldSettings settings, long trouble, List<FaultKind> kinds) {
     return new Trial(settings, kinds).run(trouble, false);
   }
 
   /**
-   * The cell and the trouble of this seed; every second one brings more trouble right at the steps
+   * Runs the cluster and the faults of this seed. An even seed also gets faults right after steps
    * of the protocol.
    */
   public static Outcome ofSeed(long seed, long trouble) {
@@ -67,14 +67,16 @@ public final class Trial {
         : run(Variants.of(seed), trouble, false);
   }
 
-  /** The cluster and the kinds of trouble of this seed, with restores or upgrades on top. */
+  /** Runs this seed with one more kind of fault, such as restores or upgrades. */
   public static Outcome with(FaultKind more, long seed, long trouble) {
     List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
     kinds.add(more);
     return guided(new Trial(Variants.of(seed), kinds), trouble);
   }
 
-  /** The same with long steps. Half of the seeds keep WAL on the witness, and a fifth restore. */
+  /**
+   * Runs this seed with long steps. Half of the seeds keep WAL on the witness, and a fifth restore.
+   */
   public static Outcome withLongSteps(long seed, long trouble) {
     List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
     kinds.add(FaultKind.LONG_STEPS);

@@ -7,7 +7,9 @@ import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.SplitMix;
 import java.util.List;
 
-/** Which world a seed gets: mostly the usual one, sometimes another mode, size or profile. */
+/**
+ * Chooses the settings for a seed: mostly the usual ones, sometimes another mode, size or profile.
+ */
 public final class Variants {
   private static final int SEEDS_FOR_ONE_WITH_SPARES = 4;
 
@@ -27,7 +29,7 @@ public final class Variants {
       settings = settings.withGuardsRenewing();
       settings = random.percent(15) ? settings.with(Profile.LAN) : settings;
     }
-    // By the seed, not by chance: the others are what they were without it.
+    // This depends on the seed without drawing a number, so other seeds keep their settings.
     return seed / 2 % SEEDS_FOR_ONE_WITH_SPARES == 1
         ? settings.withSpares(List.of(new NodeId("d"), new NodeId("e")))
         : settings;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Breadth first through a space: the first violation met is one of the nearest. */
+/** Explores a state space breadth first, so that a violation is found by a shortest path. */
 final class Explorer implements Space.Sink {
-  /** The watch is told after so many states. */
+  /** The number of states between two progress reports. */
   private static final int TOLD_EACH = 4_096;
 
   private final Space space;
@@ -81,7 +81,7 @@ final class Explorer implements Space.Sink {
     }
   }
 
-  /** The steps from the first state to this one, found again by expanding those on the way. */
+  /** Reconstructs the steps from the initial state to this one by expanding its ancestors again. */
   private List<String> way(int number) {
     Deque<Integer> numbers = new ArrayDeque<>();
     for (int at = number; at != 0; at = table.parent(at)) {

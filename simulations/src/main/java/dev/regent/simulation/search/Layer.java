@@ -9,9 +9,9 @@ import dev.regent.simulation.search.model.VoterChange;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What is searched, and the bounds that are worth it; each is searched by itself. */
+/** The layers of the protocol that are searched separately, each with its bounds. */
 public enum Layer {
-  /** I4 and L1 to L6. */
+  /** Checks I4 and L1 to L6. */
   LEDGER {
     @Override
     public List<Bounds> small() {
@@ -32,7 +32,7 @@ public enum Layer {
           new LedgerBounds(VoterChange.JOINS, 1, 0, 0, 0, false, MOST));
     }
   },
-  /** I1, I11 and V1 to V8. */
+  /** Checks I1, I11 and V1 to V8. */
   LEASE {
     @Override
     public List<Bounds> small() {
@@ -58,7 +58,7 @@ public enum Layer {
     }
   },
 
-  /** V1, G1 and G2 at a voter with a keeper. */
+  /** Checks V1, G1 and G2 at a voter with a keeper. */
   KEEPER {
     @Override
     public List<Bounds> small() {
@@ -73,10 +73,10 @@ public enum Layer {
 
   private static final long MOST = 20_000_000;
 
-  /** Within a minute on one core. */
+  /** Returns bounds that can be searched within a minute on one core. */
   public abstract List<Bounds> small();
 
-  /** Within some minutes and 3 GB. */
+  /** Returns bounds that can be searched within a few minutes and 3 GB. */
   public abstract List<Bounds> large();
 
   private static List<Bounds> keepers(int ticks, int faults) {

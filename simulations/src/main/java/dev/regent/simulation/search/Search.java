@@ -10,11 +10,11 @@ import dev.regent.simulation.search.model.LeaseBounds;
 import dev.regent.simulation.search.model.LedgerBounds;
 import dev.regent.simulation.search.state.Space;
 
-/** Every state within bounds, met once. Start here. */
+/** The entry point of the exhaustive search, which visits every state within bounds once. */
 public final class Search {
   private Search() {}
 
-  /** Is told now and then how far a search is; it changes nothing. */
+  /** Receives periodic progress reports. It has no influence on the search. */
   @FunctionalInterface
   public interface Watch {
     void seen(long visited, long waiting);
@@ -25,7 +25,7 @@ public final class Search {
     return run(bounds, DecisionFunctions.REAL);
   }
 
-  /** As {@link #run(Bounds)}, under somebody's eyes. */
+  /** Searches like {@link #run(Bounds)}, and reports the progress. */
   public static SearchOutcome run(Bounds bounds, Watch watch) {
     return run(bounds, DecisionFunctions.REAL, watch);
   }

@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a search found.
+ * The result of a search.
  *
- * @param states how many different states were met
- * @param transitions how many steps between them were taken, those that change nothing not counted
- * @param depth how many steps the last state met is away from the first
- * @param complete whether every state within the bounds was met; false when the search stopped at a
- *     violation or at the largest number of states
- * @param trace the shortest way to a violation, if there is one
+ * @param states the number of distinct states that were reached
+ * @param transitions the number of steps that were taken, not counting those that change nothing
+ * @param depth the number of steps from the initial state to the last state that was reached
+ * @param complete whether every state within the bounds was visited; false if the search stopped at
+ *     a violation or at the maximum number of states
+ * @param trace the shortest path to a violation, if there is one
  */
 public record SearchOutcome(
     long states, long transitions, int depth, boolean complete, Optional<Trace> trace) {
 
-  /** A shortest way to a violation: what happened step by step, and what it broke. */
+  /** A shortest path to a violation: the steps, and the invariant that they broke. */
   public record Trace(List<String> steps, String violation) {
-    /** For people: one line for each step. */
+    /** Formats the trace with one line for each step. */
     public String text() {
       StringBuilder text = new StringBuilder();
       for (int i = 0; i < steps.size(); i++) {
@@ -28,7 +28,7 @@ public record SearchOutcome(
     }
   }
 
-  /** For people: the numbers in one line. */
+  /** Formats the figures as one line. */
   public String summary() {
     String found = trace.isPresent() ? "VIOLATION" : complete ? "all states" : "not all states";
     return "%,d states, %,d transitions, depth %d: %s".formatted(states, transitions, depth, found);

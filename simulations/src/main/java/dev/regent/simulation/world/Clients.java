@@ -7,8 +7,8 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 
 /**
- * Writers and readers that try every node, whatever its role is said to be. Before each read, the
- * writers cancel their waiting commits, and they take a success with a warning for a success.
+ * Writers and readers that try every node, regardless of its supposed role. Before each read, the
+ * writers cancel their waiting commits, and they treat a success with a warning as a success.
  */
 final class Clients {
   private static final long READ_EACH = 150 * Nanos.MILLI;

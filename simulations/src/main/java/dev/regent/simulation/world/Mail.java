@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Messages that a script takes off the network. What is kept here arrives when the script says so,
- * as often as it says so, or never: any of this a network may do by itself, only not on cue.
+ * Holds back the messages that a script selects. The script decides when and how often they arrive,
+ * if at all. A real network can do all of this too, but not on cue.
  */
 public final class Mail {
   private final Consumer<Envelope> arrival;
@@ -19,7 +19,7 @@ public final class Mail {
     this.arrival = arrival;
   }
 
-  /** From now on messages like these do not arrive, but wait here. */
+  /** Holds back the matching messages from now on. */
   public void keep(Predicate<Envelope> like) {
     wanted = like;
   }
@@ -32,17 +32,17 @@ public final class Mail {
     return keeps;
   }
 
-  /** What waits here, in the order of sending. */
+  /** Returns the held messages in the order in which they were sent. */
   public List<Envelope> kept() {
     return List.copyOf(kept);
   }
 
-  /** Takes no more messages; those of before still wait. */
+  /** Stops holding back new messages. Those that are already held stay here. */
   public void pass() {
     wanted = envelope -> false;
   }
 
-  /** Those that wait arrive now, and stay here to arrive again. */
+  /** Delivers the matching held messages, and keeps them so that they can be delivered again. */
   public void deliver(Predicate<Envelope> which) {
     kept().stream().filter(which).forEach(arrival);
   }

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A cell in virtual time. */
+/** A simulated cluster in virtual time. */
 public final class World {
   private static final long LARGEST_RATE_PPM = 20_000;
   private static final long LARGEST_OFFSET = 100_000_000_000_000L;
@@ -131,12 +131,12 @@ public final class World {
     }
   }
 
-  /** For scripts that hold messages back, and let them go when it hurts most. */
+  /** Returns the mail, with which a script can hold messages back and deliver them later. */
   public Mail mail() {
     return mail;
   }
 
-  /** Power on everywhere, and the clients begin. */
+  /** Powers on all nodes and starts the clients. */
   public void start() {
     allNodes.forEach(Node::start);
     clients.start(allServers);
@@ -146,7 +146,7 @@ public final class World {
     probes.add(probe);
   }
 
-  /** Lets everything happen that is due in this time. */
+  /** Runs all events that are due within the given time. */
   public void run(long nanos) {
     long until = sim.now() + nanos;
     while (step(until)) {
@@ -154,7 +154,7 @@ public final class World {
     }
   }
 
-  /** Lets one event happen; false when none is due by then. */
+  /** Runs the next event, or returns false if none is due by {@code until}. */
   public boolean step(long until) {
     boolean happened = sim.agenda().step(until);
     if (happened) {
@@ -168,7 +168,7 @@ public final class World {
     return settings;
   }
 
-  /** What the machines and their clients are connected to. */
+  /** Returns the network segment that connects the machines and their clients. */
   public Segment segment() {
     return segment;
   }
@@ -185,7 +185,7 @@ public final class World {
     return Objects.requireNonNull(nodes.get(id), "no such node");
   }
 
-  /** All machines, in the order of their names. */
+  /** Returns all machines, sorted by name. */
   public List<Node> nodes() {
     return allNodes;
   }
@@ -194,12 +194,12 @@ public final class World {
     return Objects.requireNonNull(servers.get(id), "no such data node");
   }
 
-  /** PostgreSQL on each data node, in the order of their names. */
+  /** Returns the PostgreSQL server of each data node, sorted by name. */
   public List<Postgres> servers() {
     return allServers;
   }
 
-  /** Who leads the ledger by its own opinion; with several, the one of the highest term. */
+  /** Returns the node that considers itself the leader, preferring the highest term. */
   public Optional<Node> leader() {
     return nodes.values().stream()
         .filter(node -> state(node).filter(VoterState::isLeading).isPresent())
@@ -214,7 +214,7 @@ public final class World {
     return node.voter().flatMap(VoterHost::state);
   }
 
-  /** The leader's own accepted state, or the highest that anybody has. */
+  /** Returns the state with the highest revision that a running voter has accepted. */
   public Optional<DatabaseState> database() {
     return nodes.values().stream()
         .flatMap(node -> state(node).stream())
@@ -223,7 +223,10 @@ public final class World {
         .map(entry -> entry.state());
   }
 
-  /** What is left of a lease at the guard's deadline, at least, under any profile set so far. */
+  /**
+   * Returns the least time between the guard's deadline and the end of the lease, under any profile
+   * that may have been set so far.
+   */
   public Duration guardBudget(Node node) {
     Duration own = node.lease().guardBudget();
     return allNodes.stream()

@@ -17,15 +17,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a world is built of.
+ * The configuration of a world.
  *
- * @param dataNodes those that run PostgreSQL
- * @param witnesses voters that run none
- * @param clocksDiffer by a random rate within rho, and a random offset
- * @param writesEach virtual milliseconds between the writes that clients try on each data node
- * @param priorities of the data nodes, in their order; 100 where there is none
- * @param spares data nodes that run, and that the others have not heard of: they can be added
- * @param fidelity what runs the cores on its nodes
+ * @param dataNodes the nodes that run PostgreSQL
+ * @param witnesses the voters that do not run PostgreSQL
+ * @param clocksDiffer whether each clock drifts at a random rate within rho
+ * @param writesEach the virtual milliseconds between the clients' attempts to write on a data node
+ * @param priorities the priorities of the data nodes in their order; a missing one is 100
+ * @param spares running data nodes that are not members yet, and can be added
+ * @param fidelity what runs the decision cores on the nodes
  * @param guardsRenew whether the voters have keepers (G1). Without them the cluster behaves as it
  *     does behind a firewall that drops the datagrams.
  */
@@ -45,7 +45,7 @@ public record WorldSettings(
 
   private static final int USUAL_PRIORITY = 100;
 
-  /** Two data nodes a and b, a witness w, in the default mode and profile. */
+  /** Returns two data nodes a and b and a witness w, in the default mode and profile. */
   public static WorldSettings usual(long seed) {
     return new WorldSettings(
         seed,
@@ -110,7 +110,7 @@ public record WorldSettings(
         guardsRenew);
   }
 
-  /** The same, where this many standbys are to confirm each write. */
+  /** Returns a copy with this number of synchronous standbys. */
   public WorldSettings confirmedBy(int standbys) {
     return new WorldSettings(
         seed,
@@ -127,7 +127,7 @@ public record WorldSettings(
         guardsRenew);
   }
 
-  /** The same with keepers. */
+  /** Returns a copy with keepers. */
   public WorldSettings withGuardsRenewing() {
     return new WorldSettings(
         seed,
@@ -144,7 +144,7 @@ public record WorldSettings(
         true);
   }
 
-  /** Three data nodes and no witness. */
+  /** Returns a copy with three data nodes and no witness. */
   public WorldSettings threeDataNodes() {
     return withNodes(List.of(new NodeId("a"), new NodeId("b"), new NodeId("c")), List.of());
   }
@@ -170,7 +170,7 @@ public record WorldSettings(
         guardsRenew);
   }
 
-  /** The same with machines that wait to be added. */
+  /** Returns a copy with spare machines that can be added. */
   public WorldSettings withSpares(List<NodeId> waiting) {
     return new WorldSettings(
         seed,
@@ -187,7 +187,7 @@ public record WorldSettings(
         guardsRenew);
   }
 
-  /** As the file of a node has it: a spare's names itself, too. */
+  /** Returns the settings in a node's configuration file. A spare's file also lists the spare. */
   DatabaseSettings database(NodeId self) {
     List<DataNodeSettings> copies = new ArrayList<>(database().dataNodes());
     if (spares.contains(self)) {
@@ -196,7 +196,7 @@ public record WorldSettings(
     return database().with(voters(), copies);
   }
 
-  /** The members as that file has them. */
+  /** Returns the members that a node's configuration file lists. */
   List<Member> members(NodeId self) {
     DatabaseSettings file = database(self);
     return file.nodes().stream()

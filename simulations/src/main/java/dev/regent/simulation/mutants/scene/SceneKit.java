@@ -10,7 +10,7 @@ import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** What the scenes share: the usual cells, and steps as small as one event. */
+/** Helpers for the scenes: the usual clusters, and stepping one event at a time. */
 public final class SceneKit {
   public static final NodeId A = new NodeId("a");
   public static final NodeId B = new NodeId("b");
@@ -19,12 +19,12 @@ public final class SceneKit {
 
   private SceneKit() {}
 
-  /** Two data nodes and a witness, at rest: a is the primary, w leads. */
+  /** Returns two settled data nodes and a witness, where a is the primary and w is the leader. */
   public static Cluster usual(long seed) {
     return settled(WorldSettings.usual(seed));
   }
 
-  /** The same with keepers, so that the guard of a renews the lease too. */
+  /** Returns the usual cluster with keepers, so that the guard of a also renews the lease. */
   public static Cluster renewing(long seed) {
     return settled(WorldSettings.usual(seed).withGuardsRenewing());
   }
@@ -36,7 +36,7 @@ public final class SceneKit {
     return cluster;
   }
 
-  /** Three data nodes, at rest: a is the primary. */
+  /** Returns a settled cluster of three data nodes, where a is the primary. */
   public static Cluster three(long seed) {
     Cluster cluster = Cluster.settled(WorldSettings.usual(seed).threeDataNodes());
     require(cluster.primary().equals(A), "a is the primary at first");
@@ -51,7 +51,7 @@ public final class SceneKit {
     return Duration.ofMillis(count);
   }
 
-  /** Event by event, to stop at the very moment. */
+  /** Runs one event at a time, and stops as soon as the condition holds. */
   public static Cluster step(Cluster cluster, Duration bound, BooleanSupplier isSo) {
     World world = cluster.world();
     long end = world.now() + Nanos.of(bound);
@@ -67,7 +67,7 @@ public final class SceneKit {
     }
   }
 
-  /** A message arrives that a network may well bring: late, or of a life that has ended. */
+  /** Delivers a message as a network could: late, or from a process that has since ended. */
   public static void arrives(Cluster cluster, NodeId from, NodeId to, Message message) {
     cluster
         .node(to)

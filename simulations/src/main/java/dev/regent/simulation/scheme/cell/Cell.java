@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a documented scheme runs on: machines with servers, the first of them primary, and others
- * without; all at rest at time 0. Everything random comes from the seed.
+ * The cluster on which another scheme runs. It has data nodes, of which the first is the primary,
+ * and witnesses. It is settled at time 0, and all randomness comes from the seed.
  */
 public final class Cell {
   private final Agenda agenda = new Agenda();
@@ -37,7 +37,7 @@ public final class Cell {
     this.clients = new SchemeClients(this, primary());
   }
 
-  /** A cell at rest. */
+  /** Returns a settled cluster. */
   public static Cell atRest(WorldSettings settings, SchemeTimes times, boolean synchronous) {
     Cell cell = new Cell(settings, times, synchronous);
     cell.primary().vip(true);
@@ -72,7 +72,7 @@ public final class Cell {
     return times;
   }
 
-  /** Whether a commit waits for a standby. */
+  /** Returns whether a commit waits for a standby. */
   public boolean isSynchronous() {
     return synchronous;
   }
@@ -81,7 +81,7 @@ public final class Cell {
     return agenda.now();
   }
 
-  /** Does something later, whatever happens to machines. */
+  /** Schedules an action that no fault of a machine can cancel. */
   public void after(long nanos, Runnable what) {
     agenda.after(nanos, what);
   }
@@ -90,7 +90,7 @@ public final class Cell {
     return ++timelines;
   }
 
-  /** All machines, those with data first. */
+  /** Returns all machines, with the data nodes first. */
   public List<SchemeHost> hosts() {
     return List.copyOf(hosts);
   }
@@ -99,49 +99,49 @@ public final class Cell {
     return hosts.stream().filter(SchemeHost::hasData).toList();
   }
 
-  /** Those without data. */
+  /** Returns the machines without data. */
   public List<SchemeHost> witnesses() {
     return hosts.stream().filter(host -> !host.hasData()).toList();
   }
 
-  /** The primary at rest. */
+  /** Returns the initial primary. */
   public SchemeHost primary() {
     return hosts.getFirst();
   }
 
-  /** The standbys at rest. */
+  /** Returns the initial standbys. */
   public List<SchemeHost> standbys() {
     return dataHosts().stream().skip(1).toList();
   }
 
-  /** The machine of this name. */
+  /** Returns the machine of this name. */
   public SchemeHost host(NodeId id) {
     return hosts.stream().filter(host -> host.id().equals(id)).findFirst().orElseThrow();
   }
 
-  /** Every other machine that runs and whose daemons this one reaches. */
+  /** Returns the other running machines whose daemons this one can reach. */
   public Stream<SchemeHost> reachable(SchemeHost from) {
     return hosts.stream()
         .filter(other -> other != from && other.runs())
         .filter(other -> wires.daemonsConnect(from.id(), other.id()));
   }
 
-  /** A primary that is seen from here. */
+  /** Returns the primaries that this machine can reach. */
   public Stream<SchemeHost> primariesSeen(SchemeHost from) {
     return reachable(from).filter(other -> other.hasData() && other.database().isPrimary());
   }
 
-  /** Somebody did this. */
+  /** Records an action on the timeline. */
   public void action(SchemeHost who, String text) {
     mark(Kind.DEED, who + ": " + text);
   }
 
-  /** A daemon came to this conclusion. */
+  /** Records a daemon's decision on the timeline. */
   public void decision(SchemeHost who, String text) {
     mark(Kind.DECISION, who + ": " + text);
   }
 
-  /** Something happened. */
+  /** Records an event on the timeline. */
   public void mark(Kind kind, String text) {
     marks.add(new Mark(now(), kind, text));
   }

@@ -5,18 +5,18 @@ import dev.regent.simulation.world.base.Life;
 import java.util.function.Consumer;
 
 /**
- * A server as PostgreSQL is: rows in the order of its log, in recovery or not, following another or
- * not. What was acknowledged is on its disk.
+ * A minimal model of a PostgreSQL server: a log of rows, whether it is in recovery, and its
+ * upstream. Every acknowledged row is durable on its own disk.
  */
 public final class Database {
-  /** What the server does. */
+  /** The state of the server. */
   public enum State {
     STOPPED,
     STARTING,
     RUNNING,
-    /** It stands still, and its processes and its port are there. */
+    /** The server is frozen, but its processes and its port still exist. */
     HUNG,
-    /** The postmaster is gone, and others of its processes are still there. */
+    /** The postmaster is gone, but some of its children remain. */
     ORPHANED,
     /** There is no data directory. */
     EMPTY
@@ -44,22 +44,22 @@ public final class Database {
     return state;
   }
 
-  /** Its log, which stays when the server stops. */
+  /** Returns the log, which survives a stop of the server. */
   public Log log() {
     return log;
   }
 
-  /** Configured to recover, and so read-only when it runs. */
+  /** Returns whether the server is configured as a standby, and so is read-only when it runs. */
   public boolean isInRecovery() {
     return recovery;
   }
 
-  /** Runs and answers, in recovery or not. */
+  /** Returns whether the server runs and answers, in either role. */
   public boolean answers() {
     return host.runs() && state == State.RUNNING;
   }
 
-  /** Answers new connections too. */
+  /** Returns whether the server also accepts new connections. */
   public boolean admits() {
     return answers() && !doorStuck;
   }
@@ -72,17 +72,17 @@ public final class Database {
     return answers() && recovery;
   }
 
-  /** Whether {@code ps} finds a process of its name. */
+  /** Returns whether {@code ps} would find a postgres process. */
   public boolean hasProcesses() {
     return host.isOn() && state != State.STOPPED && state != State.EMPTY;
   }
 
-  /** Whether somebody stopped it in good order, as nobody does a failed one. */
+  /** Returns whether the server was shut down cleanly, as opposed to having crashed. */
   public boolean isStoppedInOrder() {
     return state == State.STOPPED && ordered;
   }
 
-  /** Whom it follows; itself when nobody. */
+  /** Returns the upstream, which is the server's own host if it follows no other. */
   public SchemeHost upstream() {
     return upstream;
   }
@@ -93,13 +93,13 @@ public final class Database {
     log.branch(cell.nextTimeline());
   }
 
-  /** Follows another server from its next start on, or at once when it runs in recovery. */
+  /** Configures the server as a standby of another. */
   public void follow(SchemeHost other) {
     recovery = true;
     upstream = other;
   }
 
-  /** Starts what is on disk, as it is configured. */
+  /** Starts the server with its current data and configuration. */
   public void start() {
     if (state != State.STOPPED || !host.isOn()) {
       return;
@@ -118,7 +118,7 @@ public final class Database {
     cell.action(host, recovery ? "PostgreSQL runs as standby" : "PostgreSQL runs as primary");
   }
 
-  /** Stops in good order: a connected standby has all of it before it is down. */
+  /** Shuts down cleanly. Connected standbys receive the whole log first. */
   public void stop() {
     if (!hasProcesses()) {
       return;
@@ -131,7 +131,7 @@ public final class Database {
     halt();
   }
 
-  /** Ends at once, with its machine or by a signal. */
+  /** Ends the server at once, as a power loss or a signal does. */
   public void crash() {
     if (state != State.EMPTY && state != State.STOPPED) {
       crashed = true;
@@ -146,7 +146,7 @@ public final class Database {
     log.forgetWaiting();
   }
 
-  /** The postmaster is killed; processes of sessions stay. */
+  /** Kills the postmaster, and leaves its backends behind. */
   public void killPostmasterOnly() {
     if (state == State.RUNNING) {
       crash();
@@ -154,7 +154,7 @@ public final class Database {
     }
   }
 
-  /** Every process of it stands still. */
+  /** Freezes every process of the server. */
   public void hang() {
     if (state == State.RUNNING) {
       state = State.HUNG;
@@ -162,12 +162,12 @@ public final class Database {
     }
   }
 
-  /** Sessions go on and new ones are not admitted. */
+  /** Hangs the postmaster: existing sessions continue, but new ones are not accepted. */
   public void hangDoor() {
     doorStuck = true;
   }
 
-  /** What stood still goes on. */
+  /** Ends a hang of the server or its postmaster. */
   public void wake() {
     doorStuck = false;
     if (state == State.HUNG) {
@@ -176,7 +176,7 @@ public final class Database {
     }
   }
 
-  /** Leaves recovery after a while; nothing happens to one that does not run in recovery. */
+  /** Leaves recovery after the promotion time. Does nothing unless this is a running standby. */
   public void promote(Runnable done) {
     if (!isStandby()) {
       return;
@@ -195,7 +195,7 @@ public final class Database {
             });
   }
 
-  /** Goes back to where it left the line of another, which it then follows; its server is down. */
+  /** Stops the server, rewinds it to where it diverged from another, and follows that one. */
   public void rewind(SchemeHost other, Runnable done) {
     crash();
     Life work = host.process("pg_rewind");
@@ -213,7 +213,7 @@ public final class Database {
             });
   }
 
-  /** Deletes what is here and copies another server, which must live until the copy is complete. */
+  /** Deletes the data and copies another server, which must answer when the copy completes. */
   public void copy(SchemeHost other, Consumer<Boolean> done) {
     loseData();
     Life work = host.process("pg_basebackup");
@@ -234,14 +234,14 @@ public final class Database {
             });
   }
 
-  /** The data directory is gone. */
+  /** Deletes the data directory. */
   public void loseData() {
     crash();
     state = State.EMPTY;
     log.clear();
   }
 
-  /** A client commits; {@code acknowledged} runs once the commit is as safe as the cell wants. */
+  /** Commits a row. {@code acknowledged} runs at once, or after a synchronous standby has it. */
   public void write(int row, Runnable acknowledged) {
     log.append(row);
     if (cell.isSynchronous()) {
@@ -251,7 +251,7 @@ public final class Database {
     }
   }
 
-  /** Whether a client's commit would be acknowledged. */
+  /** Returns whether a client's commit would be acknowledged. */
   public boolean commits() {
     return isPrimary() && (!cell.isSynchronous() || cell.streaming().hasStandby(host));
   }
@@ -268,7 +268,9 @@ public final class Database {
     };
   }
 
-  /** What {@code pg_controldata} says; after a crash it says what was so before. */
+  /**
+   * Returns whether {@code pg_controldata} says "in production", as it still does after a crash.
+   */
   public boolean saysInProduction() {
     return !recovery && state != State.EMPTY && !isStoppedInOrder();
   }

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * A server's write-ahead log as a list of rows. A row's number is written once in a cell, so two
- * logs with the same row at the same place are the same up to there.
+ * A server's write-ahead log as a list of rows. Row numbers are unique in a cluster, so two logs
+ * with the same row at the same position are equal up to that position.
  */
 public final class Log {
   private static final int NO_ROW = -1;
@@ -19,12 +19,12 @@ public final class Log {
 
   private record Waiting(int size, Runnable acknowledged) {}
 
-  /** How many rows there are. */
+  /** Returns the number of rows. */
   public int size() {
     return rows.size();
   }
 
-  /** The timeline of the last promotion on this line. */
+  /** Returns the timeline of the last promotion in this log's history. */
   public int timeline() {
     return timeline;
   }
@@ -41,7 +41,7 @@ public final class Log {
     waiting.add(new Waiting(rows.size(), acknowledged));
   }
 
-  /** A standby has so many rows. */
+  /** Acknowledges the waiting commits that a standby with this many rows has received. */
   void confirm(int size) {
     while (!waiting.isEmpty() && waiting.getFirst().size <= size) {
       waiting.removeFirst().acknowledged.run();
@@ -62,13 +62,13 @@ public final class Log {
     return place < rows.size() ? rows.get(place) : NO_ROW;
   }
 
-  /** Whether the other only adds to this. */
+  /** Returns whether the other log begins with this one. */
   public boolean isPrefixOf(Log other) {
     return rows.size() <= other.rows.size()
         && (rows.isEmpty() || row(rows.size() - 1) == other.row(rows.size() - 1));
   }
 
-  /** Takes what the other has more. */
+  /** Appends the rows that the other log has beyond this one. */
   void streamFrom(Log other) {
     rows.addAll(other.rows.subList(rows.size(), other.rows.size()));
     timeline = other.timeline;
@@ -85,7 +85,7 @@ public final class Log {
     streamFrom(other);
   }
 
-  /** The last row that {@code wanted} holds. */
+  /** Returns the last row of this log that is in {@code wanted}. */
   public int lastOf(BitSet wanted) {
     for (int place = rows.size() - 1; place >= 0; place--) {
       if (wanted.get(rows.get(place))) {

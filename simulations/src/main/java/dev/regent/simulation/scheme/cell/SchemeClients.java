@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Who writes. A client beyond the switch writes to the virtual address, at the node that its ARP
- * table names: this is the service, as applications see it. Sessions on each node write to its own
- * server for as long as it takes their commits: they show what a second primary costs.
+ * The writing clients. An external client writes to the virtual IP address, at the node that its
+ * ARP table names; it measures the service as applications see it. Local sessions on each node
+ * write for as long as their server commits, and so reveal what a second primary loses.
  */
 public final class SchemeClients {
   static final long EACH = 20 * Nanos.MILLI;
@@ -29,17 +29,17 @@ public final class SchemeClients {
     this.arpEntry = vipAtRest;
   }
 
-  /** Which server a node that holds the address hands its clients to; at first its own. */
+  /** Sets the server to which the address's holder forwards clients. The default is its own. */
   public void route(Function<SchemeHost, Optional<SchemeHost>> other) {
     route = other;
   }
 
-  /** The network takes no gratuitous ARP, as that of a cloud. */
+  /** Makes the network ignore gratuitous ARP, as cloud networks do. */
   public void refuseArp() {
     arpRefused = true;
   }
 
-  /** Whoever hears it sends to this node from now on. */
+  /** Points the client's ARP entry to this node, if the announcement reaches the client. */
   public void gratuitousArp(SchemeHost from) {
     if (!arpRefused && cell.wires().reachesClients(from.id())) {
       arpEntry = from;
@@ -85,7 +85,7 @@ public final class SchemeClients {
             });
   }
 
-  /** A row that no client waits for; its number. */
+  /** Writes a row that no client waits for, and returns its number. */
   public int writeUnasked(SchemeHost server) {
     int row = rows++;
     server.database().write(row, () -> {});
@@ -96,7 +96,7 @@ public final class SchemeClients {
     return service;
   }
 
-  /** How many acknowledged rows this log does not have. */
+  /** Returns how many acknowledged rows this log lacks. */
   int missing(BitSet log) {
     BitSet lost = (BitSet) acknowledged.clone();
     lost.andNot(log);

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A machine: power, a network card that may hold the virtual address, and processes that live and
- * stop with it.
+ * A machine with a power state, a network interface that may hold the virtual IP address, and
+ * processes that freeze and end with it.
  */
 public final class SchemeHost {
   private final NodeId id;
@@ -39,7 +39,7 @@ public final class SchemeHost {
     return cell;
   }
 
-  /** Whether it has a server; a witness has none. */
+  /** Returns whether the machine has a server. A witness has none. */
   public boolean hasData() {
     return hasData;
   }
@@ -48,7 +48,7 @@ public final class SchemeHost {
     return database;
   }
 
-  /** Has power and does not stand still. */
+  /** Returns whether the machine is on and not frozen. */
   public boolean runs() {
     return on && !frozen;
   }
@@ -61,7 +61,7 @@ public final class SchemeHost {
     return frozen;
   }
 
-  /** A new process of this machine. */
+  /** Starts a new process on this machine. */
   public Life process(String name) {
     Life life = new Life(id + " " + name);
     if (frozen) {
@@ -77,12 +77,12 @@ public final class SchemeHost {
     onBoot.add(what);
   }
 
-  /** Calls {@code what} each time the network card loses or finds its link. */
+  /** Calls {@code what} each time the network link goes down or comes up. */
   public void onLink(Runnable what) {
     onLink.add(what);
   }
 
-  /** All that runs here is gone at once; what is on disk stays. */
+  /** Ends all processes at once. The data on disk remains. */
   public void powerOff() {
     on = false;
     frozen = false;
@@ -93,7 +93,7 @@ public final class SchemeHost {
     database.crash();
   }
 
-  /** Services start after a while. */
+  /** Powers the machine on. Its services start after the boot time. */
   public void powerOn() {
     int mine = ++boots;
     cell.after(
@@ -106,13 +106,13 @@ public final class SchemeHost {
         });
   }
 
-  /** Everything here stands still. */
+  /** Freezes all processes. */
   public void freeze() {
     frozen = true;
     processes.forEach(life -> life.freeze(cell.now()));
   }
 
-  /** Everything here goes on. */
+  /** Wakes all processes. */
   public void wake() {
     frozen = false;
     List.copyOf(processes).forEach(life -> life.wake(cell.now()));
@@ -122,7 +122,7 @@ public final class SchemeHost {
     return linkUp;
   }
 
-  /** The network card loses or finds its link. */
+  /** Takes the network link down or brings it up. */
   public void link(boolean up) {
     if (linkUp != up) {
       linkUp = up;
@@ -134,17 +134,17 @@ public final class SchemeHost {
     return vip;
   }
 
-  /** Whether the virtual address is on this network card. */
+  /** Adds or removes the virtual IP address. */
   public void vip(boolean has) {
     vip = has;
   }
 
-  /** The time of day here. */
+  /** Returns the machine's wall clock time. */
   public long clock() {
     return cell.now() + clockAhead;
   }
 
-  /** Sets the time of day here. */
+  /** Moves the machine's wall clock by the given offset. */
   public void setClock(long ahead) {
     clockAhead += ahead;
   }

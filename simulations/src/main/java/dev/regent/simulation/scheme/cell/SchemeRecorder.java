@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Looks at a cell after everything that happens in it, and makes the recording of a run. */
+/** Observes a cluster after every event, and produces the recording of a run. */
 public final class SchemeRecorder {
   private final Cell cell;
   private final Predicate<SchemeHost> leads;
@@ -20,16 +20,16 @@ public final class SchemeRecorder {
   private final List<Change> changes = new ArrayList<>();
 
   /**
-   * A recorder of this cell.
+   * Creates a recorder for the cluster.
    *
-   * @param leads whether a node leads the others under the scheme that runs
+   * @param leads whether a node is the leader under the running scheme
    */
   public SchemeRecorder(Cell cell, Predicate<SchemeHost> leads) {
     this.cell = cell;
     this.leads = leads;
   }
 
-  /** Runs the cell up to this time. */
+  /** Runs the cluster up to the given time. */
   public Recording run(long end, SortedMap<String, String> cast) {
     look();
     while (cell.agenda().step(end)) {
@@ -72,7 +72,10 @@ public final class SchemeRecorder {
     return host.hasData() ? host.database().part() : NodeSnapshot.Part.WITNESS;
   }
 
-  /** Whose line counts at the end: a primary's if there is one, and the last that was promoted. */
+  /**
+   * Returns the node whose history counts at the end: preferably a primary, with the latest
+   * timeline.
+   */
   private SchemeHost lastPrimary() {
     return cell.dataHosts().stream()
         .max(

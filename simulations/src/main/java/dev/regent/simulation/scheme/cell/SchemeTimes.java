@@ -3,19 +3,19 @@ package dev.regent.simulation.scheme.cell;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * How long servers and machines take, in nanoseconds. These are what small servers need.
+ * The durations of operations on a small server, in nanoseconds.
  *
- * @param boot from power to the start of services
- * @param start of a server that was shut down
- * @param recovery of a server that crashed
- * @param promotion until clients can commit
- * @param rewind until an old primary can follow
- * @param backup until a copy of another server can start
+ * @param boot the time from power-on to the start of services
+ * @param start the startup time after a clean shutdown
+ * @param recovery the startup time after a crash
+ * @param promotion the time from a promotion until clients can commit
+ * @param rewind the time until an old primary can follow the new one
+ * @param backup the time that a base backup takes
  */
 public record SchemeTimes(
     long boot, long start, long recovery, long promotion, long rewind, long backup) {
 
-  /** What small servers need. */
+  /** Returns the typical durations for a small server. */
   public static SchemeTimes usual() {
     return new SchemeTimes(
         20 * Nanos.SECOND,

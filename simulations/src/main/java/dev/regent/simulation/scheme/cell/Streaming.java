@@ -3,7 +3,7 @@ package dev.regent.simulation.scheme.cell;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 
-/** Replication: every standby takes what its upstream has, each few milliseconds. */
+/** Models replication: every few milliseconds, each standby receives its upstream's new rows. */
 public final class Streaming {
   private static final long EACH = 10 * Nanos.MILLI;
 
@@ -28,14 +28,14 @@ public final class Streaming {
     }
   }
 
-  /** The last rows of a server that stops in good order go to all that are connected. */
+  /** Sends the last rows of a server that shuts down cleanly to its connected standbys. */
   void flush(SchemeHost stopping) {
     hosts.stream()
         .filter(standby -> standby.database().upstream() == stopping)
         .forEach(this::stream);
   }
 
-  /** Whether it is connected to its upstream and on its line. */
+  /** Returns whether the standby is connected to its upstream and has not diverged from it. */
   public boolean isStreaming(SchemeHost standby) {
     Database mine = standby.database();
     SchemeHost upstream = mine.upstream();
@@ -46,7 +46,7 @@ public final class Streaming {
         && mine.log().isPrefixOf(upstream.database().log());
   }
 
-  /** Whether {@code pg_stat_replication} there shows a standby. */
+  /** Returns whether {@code pg_stat_replication} on the upstream shows a standby. */
   public boolean hasStandby(SchemeHost upstream) {
     return hosts.stream()
         .anyMatch(standby -> standby.database().upstream() == upstream && isStreaming(standby));

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The network of a cell, twice: what daemons say to each other, and what servers and clients do. A
- * fault of the heartbeats alone cuts the first, a fault of the replication alone the second.
+ * The two networks of a cluster: one for the daemons, and one for servers and clients. A fault can
+ * cut the heartbeats on the first, or replication on the second, without affecting the other.
  */
 public final class Wires {
-  /** Where the clients are: beyond the switch that all nodes hang on. */
+  /** The clients' location, beyond the switch to which all nodes are connected. */
   public static final NodeId CLIENTS = new NodeId("clients");
 
   private final SimNetwork control;
@@ -26,27 +26,27 @@ public final class Wires {
     this.nodes = List.copyOf(nodes);
   }
 
-  /** A datagram between daemons: it may be lost, late or doubled. */
+  /** Sends a datagram between daemons. It may be lost, delayed or duplicated. */
   public void send(NodeId from, NodeId to, Runnable arrival) {
     control.send(from, to, arrival);
   }
 
-  /** Whether daemons there and here can hold a connection. */
+  /** Returns whether the daemons of two nodes can keep a connection. */
   public boolean daemonsConnect(NodeId from, NodeId to) {
     return from.equals(to) || control.connects(from, to);
   }
 
-  /** Whether a server or a client there and a server here can hold a connection. */
+  /** Returns whether a server or a client can keep a connection to a server. */
   public boolean serversConnect(NodeId from, NodeId to) {
     return from.equals(to) || data.connects(from, to);
   }
 
-  /** Whether a frame of one node gets to the clients. */
+  /** Returns whether a node's frames reach the clients. */
   boolean reachesClients(NodeId from) {
     return data.link(from, CLIENTS).carriesStreams();
   }
 
-  /** No other node and no client is reached, nor reaches it. */
+  /** Cuts a node off from all other nodes and the clients, in both directions. */
   public void isolate(NodeId node) {
     for (NodeId other : nodes) {
       if (!other.equals(node)) {
@@ -58,34 +58,34 @@ public final class Wires {
     cut(CLIENTS, node);
   }
 
-  /** Clients reach this node again. */
+  /** Restores the link between the clients and this node. */
   public void reconnectClients(NodeId node) {
     both(node, CLIENTS, Link::heal);
     both(CLIENTS, node, Link::heal);
   }
 
-  /** Nothing gets through in this direction. */
+  /** Cuts all traffic in this direction. */
   public void cut(NodeId from, NodeId to) {
     both(from, to, link -> link.cut(true));
   }
 
-  /** Only what daemons say gets lost in this direction. */
+  /** Cuts only the daemons' traffic in this direction. */
   public void cutHeartbeats(NodeId from, NodeId to) {
     control.link(from, to).cut(true);
   }
 
-  /** Only replication gets nothing through in this direction. */
+  /** Cuts only replication in this direction. */
   public void cutReplication(NodeId from, NodeId to) {
     data.link(from, to).cutStreams(true);
   }
 
-  /** Does something to both links of this direction. */
+  /** Changes the links of both networks in this direction. */
   public void both(NodeId from, NodeId to, Consumer<Link> change) {
     change.accept(control.link(from, to));
     change.accept(data.link(from, to));
   }
 
-  /** Everything is as a good cable. */
+  /** Repairs all links. */
   public void heal() {
     control.heal();
     data.heal();

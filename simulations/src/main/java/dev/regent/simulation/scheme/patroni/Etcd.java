@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The store that holds the leader key, with a member on every node. It serves who reaches a member
- * that reaches a majority; without any majority nothing changes, and the key does not expire.
+ * Models etcd, which holds the leader key and has a member on every node. A client is served if it
+ * reaches a member that reaches a majority. Without a majority, nothing changes, and the key does
+ * not expire.
  */
 final class Etcd {
   private static final long LOOKS_AGAIN = Nanos.SECOND;
@@ -28,12 +29,12 @@ final class Etcd {
     this.holder = Optional.of(cell.primary());
   }
 
-  /** Calls {@code what} whenever the leader key goes. */
+  /** Calls {@code what} whenever the leader key is released or expires. */
   void watch(Runnable what) {
     watchers.add(what);
   }
 
-  /** Whether a client on this node is served. */
+  /** Returns whether a client on this node is served. */
   boolean isAvailable(SchemeHost client) {
     return serves(client) || cell.reachable(client).anyMatch(this::serves);
   }
@@ -42,7 +43,7 @@ final class Etcd {
     return member.runs() && 2 * (cell.reachable(member).count() + 1) > cell.hosts().size();
   }
 
-  /** Whose the leader key is. */
+  /** Returns the holder of the leader key. */
   Optional<SchemeHost> leader() {
     return holder;
   }
@@ -51,17 +52,17 @@ final class Etcd {
     return holder.filter(it -> it == host).isPresent();
   }
 
-  /** Where the leader's log was when it last renewed. */
+  /** Returns the leader's log position at its last renewal. */
   int position() {
     return position;
   }
 
-  /** Who alone may have the key next, if a switchover says so. */
+  /** Returns the target of a switchover, which alone may take the key next. */
   Optional<SchemeHost> candidate() {
     return candidate;
   }
 
-  /** Takes the key when nobody has it; the first one wins. */
+  /** Takes the key if it is free, and returns whether that succeeded. */
   boolean acquire(SchemeHost host) {
     if (holder.isPresent() || !isAvailable(host)) {
       return false;
@@ -78,7 +79,7 @@ final class Etcd {
     expireLater(ttl);
   }
 
-  /** Gives the key back, perhaps for one other node. */
+  /** Releases the key, optionally for a specific successor. */
   void release(SchemeHost host, Optional<SchemeHost> next) {
     if (isHeldBy(host)) {
       candidate = next;

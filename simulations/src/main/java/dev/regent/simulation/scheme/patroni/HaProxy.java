@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * HAProxy on one node: asks each node's Patroni whether it is primary, and sends clients to the
- * first that is up.
+ * Models HAProxy on one node. It asks each node's Patroni whether it is the primary, and sends
+ * clients to the first server that is up.
  */
 final class HaProxy {
   private final SchemeHost host;
@@ -39,7 +39,7 @@ final class HaProxy {
     return life;
   }
 
-  /** Whether {@code pkill -0 haproxy} finds it, which says nothing of what it does. */
+  /** Returns whether {@code pkill -0 haproxy} finds the process, even if it is frozen. */
   boolean hasProcess() {
     return host.runs() && !life.isEnded();
   }
@@ -73,7 +73,7 @@ final class HaProxy {
     cell.agenda().after(settings.inter(), mine, () -> check(server, mine));
   }
 
-  /** Where it sends a client; nowhere when it stands still or takes no server for up. */
+  /** Returns the server for a client, or empty if HAProxy is not running or no server is up. */
   Optional<SchemeHost> route() {
     if (!life.isRunning()) {
       return Optional.empty();

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Patroni on one node: each {@code loop_wait} it looks at the leader key and does what {@code
- * _run_cycle} of its {@code ha.py} does. It is primary while it renews the key, as far as a daemon
- * that runs can see to it: one that stands still leaves its server writing.
+ * Models Patroni on one node. Every {@code loop_wait}, it reads the leader key and does what {@code
+ * _run_cycle} in Patroni's {@code ha.py} does. The node is the primary while it renews the key.
+ * Only a running daemon enforces that, so a frozen one leaves its server writable.
  */
 final class Patroni {
-  /** From the old server's end to the release of the key, as measured with Patroni 4.1. */
+  /**
+   * The time from the old server's stop to the release of the key, as measured with Patroni 4.1.
+   */
   private static final long HANDS_OVER = 2 * Nanos.SECOND;
 
   private final SchemeHost host;
@@ -60,7 +62,7 @@ final class Patroni {
     paused = is;
   }
 
-  /** A new daemon, which looks for the first time after so long. */
+  /** Starts a new daemon, whose first cycle runs after the given delay. */
   void start(long first) {
     life.end();
     life = host.process("patroni");
@@ -69,7 +71,7 @@ final class Patroni {
     loop.set(cell.now() + first);
   }
 
-  /** At rest: the leader has renewed its key for long. */
+  /** Starts in the settled state, in which the leader has just renewed its key. */
   void beginAtRest() {
     start(cell.random().between(1, settings.loopWait()));
     if (etcd.isHeldBy(host)) {
@@ -77,12 +79,12 @@ final class Patroni {
     }
   }
 
-  /** {@code kill -9}: the server goes on. */
+  /** Models {@code kill -9}, which leaves the server running. */
   void die() {
     life.end();
   }
 
-  /** {@code systemctl stop patroni}: stops the server and gives the key back, if it can. */
+  /** Models {@code systemctl stop patroni}: stops the server and releases the key if possible. */
   void stop() {
     cell.action(host, "Patroni stops, and its server with it");
     database.stop();
@@ -93,7 +95,7 @@ final class Patroni {
     }
   }
 
-  /** Whether {@code GET /primary} says 200. */
+  /** Returns whether {@code GET /primary} would answer 200. */
   boolean saysPrimary() {
     return isAlive() && database.isPrimary() && cell.now() < leaderUntil;
   }
@@ -120,7 +122,7 @@ final class Patroni {
     }
   }
 
-  /** A primary that cannot renew its key becomes read-only, however well it is. */
+  /** Demotes a primary that cannot renew its key, even if it is healthy. */
   private void withoutEtcd() {
     if (busy || paused || !database.isPrimary()) {
       return;
@@ -162,7 +164,7 @@ final class Patroni {
     }
   }
 
-  /** The key is another's. */
+  /** Runs a cycle in which another node holds the key. */
   private void follow(SchemeHost leader) {
     boolean isOnItsLine = database.log().isPrefixOf(leader.database().log());
     switch (database.state()) {
@@ -207,7 +209,7 @@ final class Patroni {
         });
   }
 
-  /** Nobody has the key. */
+  /** Runs a cycle in which no node holds the key. */
   private void race() {
     if (database.state() == Database.State.STOPPED) {
       database.follow(host);
@@ -228,7 +230,7 @@ final class Patroni {
     }
   }
 
-  /** Asks the others, and takes for dead who does not answer. */
+  /** Compares this node with the others, and ignores those that do not answer. */
   private boolean isHealthiest() {
     return others.stream()
         .filter(other -> other.isAlive() && other.database.answers())
@@ -237,7 +239,7 @@ final class Patroni {
             other.database.isPrimary() || other.database.log().size() > database.log().size());
   }
 
-  /** {@code patronictl switchover}: the leader stops in good order and hands the key over. */
+  /** Models {@code patronictl switchover}: the leader stops cleanly and releases the key. */
   void switchover(SchemeHost to) {
     cell.decision(host, "Patroni hands over to " + to);
     busy = true;

@@ -7,9 +7,9 @@ import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 import java.util.Optional;
 
-/** Patroni and HAProxy on every node with data, and etcd on all nodes. */
+/** Patroni and HAProxy on every data node, and etcd on all nodes. */
 public final class PatroniCluster {
-  /** {@code Restart=on-failure}, {@code RestartSec=5s} */
+  /** Models {@code Restart=on-failure} with {@code RestartSec=5s}. */
   private static final long RESTART = 5 * Nanos.SECOND;
 
   private static final long STARTS = Nanos.SECOND;
@@ -19,7 +19,7 @@ public final class PatroniCluster {
   private final List<Patroni> patronis;
   private final List<HaProxy> proxies;
 
-  /** A cluster that does nothing yet. */
+  /** Creates a cluster whose components have not started yet. */
   public PatroniCluster(Cell cell, PatroniSettings settings) {
     this.cell = cell;
     this.etcd = new Etcd(cell, settings.ttl());
@@ -32,7 +32,7 @@ public final class PatroniCluster {
     patronis.forEach(each -> each.others(patronis));
   }
 
-  /** Runs since long ago; each part starts again with its machine, if {@code boots}. */
+  /** Starts in the settled state. If {@code boots} is set, each component restarts at boot. */
   public void beginAtRest(boolean boots) {
     patronis.forEach(Patroni::beginAtRest);
     proxies.forEach(HaProxy::beginAtRest);
@@ -57,50 +57,49 @@ public final class PatroniCluster {
     return patronis.get(place(host));
   }
 
-  /** Whether the leader key is this node's. */
+  /** Returns whether this node holds the leader key. */
   public boolean leads(SchemeHost host) {
     return etcd.isHeldBy(host);
   }
 
-  /** Whether HAProxy's process is there. */
+  /** Returns whether HAProxy's process exists. */
   public boolean hasProxy(SchemeHost host) {
     return proxies.get(place(host)).hasProcess();
   }
 
-  /** The process of Patroni on this node. */
+  /** Returns the Patroni process of this node. */
   public Life daemon(SchemeHost host) {
     return patroni(host).life();
   }
 
-  /** The process of HAProxy on this node. */
+  /** Returns the HAProxy process of this node. */
   public Life proxy(SchemeHost host) {
     return proxies.get(place(host)).life();
   }
 
-  /** HAProxy is started. */
   public void startProxy(SchemeHost host) {
     proxies.get(place(host)).start();
   }
 
-  /** Patroni is killed, and systemd starts it again. */
+  /** Kills Patroni, which systemd then restarts. */
   public void kill(SchemeHost host) {
     patroni(host).die();
     cell.agenda().after(RESTART, host.process("systemd"), () -> start(host));
   }
 
-  /** {@code systemctl stop patroni} */
+  /** Models {@code systemctl stop patroni}. */
   public void stop(SchemeHost host) {
     patroni(host).stop();
   }
 
-  /** {@code systemctl start patroni}; nothing happens when it runs. */
+  /** Models {@code systemctl start patroni}, which does nothing if Patroni is running. */
   public void start(SchemeHost host) {
     if (patroni(host).life().isEnded() && host.runs()) {
       patroni(host).start(STARTS);
     }
   }
 
-  /** Hands the primary over; without a leader, gives this node the key. */
+  /** Switches over to this node, or gives it the key if there is no leader. */
   public void switchover(SchemeHost to) {
     Optional<SchemeHost> leader = etcd.leader();
     if (leader.isPresent() && leader.get() != to) {
@@ -110,7 +109,7 @@ public final class PatroniCluster {
     }
   }
 
-  /** {@code patronictl pause} and {@code resume} */
+  /** Models {@code patronictl pause} and {@code resume}. */
   public void pause(boolean paused) {
     patronis.forEach(each -> each.pause(paused));
   }

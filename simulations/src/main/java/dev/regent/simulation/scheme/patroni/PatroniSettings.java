@@ -1,16 +1,15 @@
 package dev.regent.simulation.scheme.patroni;
 
 /**
- * What {@code patroni.yml} and {@code haproxy.cfg} say; times in nanoseconds.
+ * The settings of {@code patroni.yml} and {@code haproxy.cfg}. Times are in nanoseconds.
  *
- * @param ttl of the leader key
- * @param loopWait between two looks of a daemon
+ * @param ttl the TTL of the leader key
+ * @param loopWait the time between two cycles of a daemon
  * @param retryTimeout how long a daemon tries to reach etcd before a primary demotes itself
- * @param maximumLagRows {@code maximum_lag_on_failover}, as rows
- * @param watches whether a daemon looks at once when the leader key goes
- * @param watchdogTimeout after which a machine resets whose daemon does not feed the watchdog; 0
- *     without one
- * @param proxy how HAProxy checks
+ * @param maximumLagRows {@code maximum_lag_on_failover}, in rows
+ * @param watches whether a daemon runs a cycle at once when the leader key disappears
+ * @param watchdogTimeout the time after which an unfed watchdog resets the machine, or 0 for none
+ * @param proxy the settings of HAProxy's health checks
  */
 public record PatroniSettings(
     long ttl,
@@ -21,6 +20,6 @@ public record PatroniSettings(
     long watchdogTimeout,
     Proxy proxy) {
 
-  /** {@code default-server inter 3s fall 3 rise 2} */
+  /** HAProxy's check settings, as in {@code default-server inter 3s fall 3 rise 2}. */
   public record Proxy(long inter, int fall, int rise) {}
 }

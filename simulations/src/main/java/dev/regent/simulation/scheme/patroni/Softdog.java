@@ -3,14 +3,16 @@ package dev.regent.simulation.scheme.patroni;
 import dev.regent.simulation.scheme.cell.SchemeHost;
 import dev.regent.simulation.world.base.SimTimer;
 
-/** softdog: resets a machine whose daemon opened it and does not feed it in time. */
+/**
+ * Models softdog, which resets the machine if a daemon has armed it and does not feed it in time.
+ */
 final class Softdog {
   private final SchemeHost host;
   private final long timeout;
   private boolean armed;
   private SimTimer alarm;
 
-  /** A watchdog of this machine; one with timeout 0 does nothing. */
+  /** Creates the machine's watchdog. A timeout of 0 disables it. */
   Softdog(SchemeHost host, long timeout) {
     this.host = host;
     this.timeout = timeout;

@@ -3,13 +3,13 @@ package dev.regent.simulation.scheme.vrrp;
 /** The script of a {@code vrrp_script}. */
 @FunctionalInterface
 public interface Check {
-  /** How a run of it ends. */
+  /** The result of one run of the script. */
   enum Result {
-    /** With exit status 0. */
+    /** The script exits with status 0. */
     SUCCESS,
-    /** With another exit status. */
+    /** The script exits with another status. */
     FAILURE,
-    /** Not before keepalived ends it. */
+    /** The script runs until keepalived kills it. */
     HANGS
   }
 

@@ -5,7 +5,7 @@ package dev.regent.simulation.scheme.vrrp;
  * keepalived's manual for {@code weight}.
  */
 public final class Election {
-  /** Sent by a master that leaves. */
+  /** The priority that a master advertises when it resigns. */
   public static final int LEAVING = 0;
 
   private static final int LOWEST = 1;
@@ -15,7 +15,7 @@ public final class Election {
 
   private Election() {}
 
-  /** The priority of a node, by what its check says. */
+  /** Returns a node's effective priority for the given result of its check. */
   public static int priority(VrrpSettings settings, boolean checkSucceeds) {
     int weight = settings.script().weight();
     boolean counts = weight > 0 ? checkSucceeds : !checkSucceeds;
@@ -23,31 +23,31 @@ public final class Election {
     return Math.clamp(priority, LOWEST, HIGHEST);
   }
 
-  /** Nanoseconds that a lower priority waits longer. */
+  /** Returns the skew time in nanoseconds, which makes a lower priority wait longer. */
   public static long skew(int priority, long advertEach) {
     return advertEach * (SCALE - priority) / SCALE;
   }
 
-  /** Nanoseconds without an advertisement after which a backup takes over. */
+  /** Returns the nanoseconds without an advertisement after which a backup takes over. */
   public static long patience(int priority, long advertEach) {
     return ADVERTS_MISSED * advertEach + skew(priority, advertEach);
   }
 
-  /** Whether a backup takes the sender for its master. */
+  /** Returns whether a backup accepts the sender as its master. */
   public static boolean isFollowed(Advert heard, int ownPriority, boolean preempt) {
     return !preempt || heard.priority() >= ownPriority;
   }
 
-  /** Whether a master gives way to the sender; between equals the higher address stays. */
+  /** Returns whether a master yields to the sender. At equal priority, the higher address wins. */
   public static boolean givesWay(Advert heard, int ownPriority, int ownAddress) {
     return heard.priority() > ownPriority
         || (heard.priority() == ownPriority && heard.address() > ownAddress);
   }
 
   /**
-   * What a master says each interval.
+   * A master's periodic advertisement.
    *
-   * @param address the last part of its IP address
+   * @param address the last part of the master's IP address
    */
   public record Advert(int address, int priority, int routerId, String password) {
     boolean isFor(VrrpSettings settings) {

@@ -2,15 +2,15 @@ package dev.regent.simulation.scheme.vrrp;
 
 /** The notify scripts of a {@code vrrp_instance}. */
 public interface Notify {
-  /** For an instance without any. */
+  /** Stands in for an instance without notify scripts. */
   Notify NOBODY = new Notify() {};
 
-  /** {@code notify_master} */
+  /** Runs {@code notify_master}. */
   default void master() {}
 
-  /** {@code notify_fault} */
+  /** Runs {@code notify_fault}. */
   default void fault() {}
 
-  /** Not a script: the process has started, so what else it does can begin. */
+  /** Signals that keepalived has started, so that its other checks can begin. It is no script. */
   default void started() {}
 }

@@ -4,7 +4,7 @@ import dev.regent.simulation.scheme.vrrp.VrrpSettings.TrackSettings;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.Life;
 
-/** Runs a check again and again, and counts until its state is another. */
+/** Runs a check periodically, and changes its state after enough consecutive results. */
 final class Track {
   private final Agenda agenda;
   private final TrackSettings settings;
@@ -24,7 +24,7 @@ final class Track {
     return succeeds;
   }
 
-  /** Begins in this state; the first run is after {@code first}, by a process of that life. */
+  /** Starts in the given state, and schedules the first run in that process after {@code first}. */
   void begin(Life life, boolean state, long first) {
     succeeds = state;
     inARow = 0;
@@ -36,7 +36,7 @@ final class Track {
     switch (check.run()) {
       case SUCCESS -> count(true);
       case FAILURE -> count(false);
-      // Ended just before the next run, so that two never run at once.
+      // A hung script is killed just before the next run, so that two never run at once.
       case HANGS -> agenda.after(settings.each() - 1, life, () -> count(false));
     }
   }

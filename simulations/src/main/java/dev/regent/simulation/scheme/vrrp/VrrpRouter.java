@@ -9,9 +9,9 @@ import dev.regent.simulation.world.base.SimTimer;
 import java.util.List;
 
 /**
- * keepalived on one node. It holds the virtual address while it is master; two routers that do not
- * hear each other are both master. Killed without a chance to clean up, it leaves the address where
- * it is.
+ * Models keepalived on one node. It holds the virtual IP address while it is the master. Two
+ * routers that do not hear each other both become master. A router that is killed without cleaning
+ * up leaves the address in place.
  */
 public final class VrrpRouter {
   private static final long ARP_AGAIN = 5 * Nanos.SECOND;
@@ -27,7 +27,7 @@ public final class VrrpRouter {
   private Life life = new Life("keepalived");
   private SimTimer patience;
 
-  /** What a router is. */
+  /** The state of a router. */
   private enum State {
     STOPPED,
     FAULT,
@@ -35,7 +35,7 @@ public final class VrrpRouter {
     MASTER
   }
 
-  /** A router of this node that does not run yet. */
+  /** Creates a router that is not running yet. */
   public VrrpRouter(SchemeHost host, VrrpSettings settings, Check check, Notify notify) {
     this.host = host;
     this.cell = host.cell();
@@ -47,12 +47,12 @@ public final class VrrpRouter {
     host.onLink(this::linkChanged);
   }
 
-  /** Whom it sends its advertisements to. */
+  /** Sets the routers that receive this one's advertisements. */
   public void peers(List<VrrpRouter> others) {
     peers = others.stream().filter(other -> other != this).toList();
   }
 
-  /** Whether its process is there. */
+  /** Returns whether the process exists. */
   public boolean isRunning() {
     return state != State.STOPPED && !life.isEnded();
   }
@@ -61,12 +61,12 @@ public final class VrrpRouter {
     return state == State.MASTER && !life.isEnded();
   }
 
-  /** Its process: what else keepalived does lives as long. */
+  /** Returns the process, with which keepalived's other activities end. */
   public Life life() {
     return life;
   }
 
-  /** Runs since long ago, as master or not, with a check that succeeds or not. */
+  /** Starts in a settled state, with the given role and result of the check. */
   public void beginAtRest(boolean isMaster, boolean checkSucceeds) {
     live();
     track.begin(life, checkSucceeds, cell.random().between(1, settings.script().each()));
@@ -81,7 +81,7 @@ public final class VrrpRouter {
     notify.started();
   }
 
-  /** {@code systemctl start keepalived} */
+  /** Models {@code systemctl start keepalived}. */
   public void start() {
     if (isRunning() || !host.runs()) {
       return;
@@ -101,7 +101,7 @@ public final class VrrpRouter {
     patience = new SimTimer(cell.agenda(), mine, this::silence);
   }
 
-  /** {@code systemctl stop keepalived}: the master says that it leaves. */
+  /** Models {@code systemctl stop keepalived}. A master announces that it resigns. */
   public void stop() {
     if (!isRunning()) {
       return;
@@ -112,13 +112,13 @@ public final class VrrpRouter {
     cell.action(host, "keepalived stops");
   }
 
-  /** {@code kill -9}, or a loss of power. */
+  /** Models {@code kill -9} or a power loss. */
   public void die() {
     state = State.STOPPED;
     life.end();
   }
 
-  /** The priority of now. */
+  /** Returns the current effective priority. */
   public int priority() {
     return Election.priority(settings, track.succeeds());
   }

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 
-/** The number of each message's arrival at each tick, worked out when first asked for. */
+/** Caches the number that identifies the arrival of each message at each tick. */
 final class Arrivals {
   private static final int UNKNOWN = -1;
 
   private final IntBinaryOperator numbering;
   private final List<int[]> byTick = new ArrayList<>();
 
-  /** Numbers by tick and message. */
+  /** Takes the function that computes the number from a tick and a message. */
   Arrivals(IntBinaryOperator numbering) {
     this.numbering = numbering;
   }

@@ -16,15 +16,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** A data node at one moment: its agent, its guard, and what its PostgreSQL does. */
+/** The state of a data node: its agent, its guard and its PostgreSQL server. */
 record DataNodeState(AgentState agent, GuardState guard, Server server) {
-  /** What PostgreSQL does; every change is made by the guard, in no time. */
+  /** The state of PostgreSQL. Only the guard changes it, and a change takes no time. */
   enum Server {
-    /** No process of the directory is left. */
+    /** No process of the data directory is left. */
     DOWN,
-    /** In recovery. */
+    /** The server is in recovery. */
     STANDBY,
-    /** It would commit a transaction. */
+    /** The server would commit a transaction. */
     WRITABLE
   }
 
@@ -34,21 +34,21 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
     return server == Server.WRITABLE;
   }
 
-  /** Whether the holder takes itself for the holder. */
+  /** Returns whether the agent believes that it holds the lease. */
   boolean holds(MonotonicTime now) {
     return agent.lease().isLive(now);
   }
 
-  /** When the guard must have killed, while it is armed (H3). */
+  /** Returns the time by which an armed guard must have killed PostgreSQL (H3). */
   Optional<MonotonicTime> killedBy() {
     Duration budget = agent.setup().lease().guardBudget();
     return guard.rights().armed().map(Armed::deadline).map(deadline -> deadline.plus(budget));
   }
 
   /**
-   * Without what no later step here can tell apart: reports and their times, how often jobs were
-   * tried, what only the log or the leader wants to know. A holder is patient for ever with a
-   * PostgreSQL that is not writable (R5), which only prolongs its lease.
+   * Drops the state that cannot affect a later step of this search: reports and their times, retry
+   * counts, and whatever only the log or the leader needs. As a result, a holder waits forever for
+   * a server that is not writable (R5), which only prolongs its lease.
    */
   DataNodeState forgetting() {
     return new DataNodeState(agent(agent), guard(guard), server);
@@ -73,7 +73,7 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
         Optional.empty());
   }
 
-  /** Acks count once each, in whatever order they came; a former round's count for nothing. */
+  /** Sorts the acks, whose order does not matter, and drops those of earlier rounds. */
   private static Lease lease(Lease lease) {
     return new Lease(
         lease.token(),

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the leader of a plot has to say, as numbers of messages; w says it, to itself too. */
+/** The numbered messages that the leader w sends for a grant sequence, including to itself. */
 final class LeaderMessages {
   private static final int NOTHING = -1;
 
@@ -48,12 +48,12 @@ final class LeaderMessages {
     return accepts[voter][entry];
   }
 
-  /** That everything up to the entry is committed. */
+  /** Returns the heartbeat which says that everything up to the entry is committed. */
   int beat(int voter, int entry) {
     return beats[voter][entry];
   }
 
-  /** The Instruction of a committed entry, if the session has anything to do with its lease. */
+  /** Returns the instruction for a committed entry, unless the node has never had a grant. */
   Optional<Integer> instruction(Session session, int entry) {
     int number = instructions.computeIfAbsent(new Told(session, entry), this::instruct);
     return number == NOTHING ? Optional.empty() : Optional.of(number);
@@ -82,7 +82,7 @@ final class LeaderMessages {
         : number(session.node(), instruction);
   }
 
-  /** Whoever was never granted anything stands in recovery, whatever the entry is. */
+  /** Returns whether the node has had no grant up to this entry, and so remains in recovery. */
   private boolean isBystander(NodeId node, int entry) {
     return plot.subList(0, entry + 1).stream()
         .map(each -> each.state().phase())

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What must hold of the data nodes in every state.
+ * The invariants of the data nodes in every state.
  *
  * <ol>
- *   <li>At most one holds a live lease by its own clock (V1, V5).
- *   <li>At most one PostgreSQL is writable (I1).
- *   <li>A writable PostgreSQL has an armed guard that kills in time, unless it is paused (I11, H3).
+ *   <li>At most one node holds a live lease by its own clock (V1, V5).
+ *   <li>At most one server is writable (I1).
+ *   <li>A writable server has an armed guard that kills it in time, unless the guard is paused
+ *       (I11, H3).
  * </ol>
  */
 final class LeaseChecks {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Where a row of the leases keeps what. */
+/** The layout of the row of numbers that encodes a state of the lease search. */
 final class LeaseRow {
   static final int VOTERS = Participants.NODES.size();
   static final int NODES = Participants.DATA_NODES.size();
@@ -29,7 +29,7 @@ final class LeaseRow {
     return SortedInts.put(row, bound, row[bound] - 1);
   }
 
-  /** With more messages on their way; the same row if all are known. */
+  /** Adds sent messages to a row. Returns the same row if it already has them all. */
   static int[] posting(int[] row, int[] more) {
     int[] posts = Arrays.copyOfRange(row, POSTS, row.length);
     int[] all = SortedInts.with(posts, more);
@@ -41,12 +41,12 @@ final class LeaseRow {
     return next;
   }
 
-  /** The same within a bound of rounds; beyond it they are lost. */
+  /** Adds sent messages at the cost of one round. If no round is left, the messages are lost. */
   static int[] sending(int[] row, int bound, int[] more) {
     return more.length == 0 || row[bound] == 0 ? row : posting(spending(row, bound), more);
   }
 
-  /** How far the plot is committed, which nothing takes back (L3, L6). */
+  /** Returns the index of the last committed entry, which never decreases (L3, L6). */
   static int committed(int[] row, List<Entry> plot, VoterSteps voters) {
     int committed = row[COMMITTED];
     while (committed + 1 < plot.size() && isCommitted(row, committed + 1, plot, voters)) {
@@ -55,7 +55,7 @@ final class LeaseRow {
     return committed;
   }
 
-  /** By those who vote on it: for a change of voters, the old set. */
+  /** Requires a majority of the voters before the entry, so the old set decides a voter change. */
   private static boolean isCommitted(int[] row, int at, List<Entry> plot, VoterSteps voters) {
     VoterSet electorate = plot.get(at - 1).state().voters();
     List<Voter> acks = new ArrayList<>();

@@ -24,16 +24,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The leases: three whole voters that learn a {@link GrantSequence}, and two data nodes, each a
- * real agent and a real guard. What may happen: the clock makes a step, a message arrives, an entry
- * or an Instruction reaches somebody, an agent or a guard looks at the clock or at PostgreSQL, a
- * job or a fence is carried out, a daemon or a machine dies and comes back.
+ * The state space of the lease. Three real voters learn a {@link GrantSequence}, and two data nodes
+ * each run a real agent and a real guard. In one step, the clock ticks, a message, entry or
+ * instruction arrives, an agent or a guard checks the clock or PostgreSQL, a job or a fence is
+ * carried out, or a daemon or a machine crashes and restarts.
  *
- * <p>Nobody is ever in haste: whoever does nothing while the clock goes on is frozen. Only a guard
- * kills at its deadline, at the latest when its budget is over (H3).
+ * <p>No process has to act in time, so the search includes frozen processes. The exception is a
+ * guard, which kills PostgreSQL between its deadline and the end of its budget (H3).
  *
- * <p>A row: three voters, two data nodes, ticks, entries committed, what is left of the bounds, and
- * all that was sent.
+ * <p>A row holds the three voters, the two data nodes, the tick, the last committed entry, the
+ * remaining bounds, and all messages that were sent.
  */
 public final class LeaseSpace implements Space {
   private static final MonotonicTime ORIGIN = MonotonicTime.ZERO.plus(Duration.ofHours(1));
@@ -84,7 +84,7 @@ public final class LeaseSpace implements Space {
     return row;
   }
 
-  /** A data node in recovery that obeys the first entry of the plot. */
+  /** Returns the initial state of a data node, after it has booted and run its first job. */
   private int instructed(NodeId node, MonotonicTime now) {
     Session session = Participants.session(node, 1);
     DataNodeState booted =
@@ -132,7 +132,7 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** L3: the next entry is proposed when the one before is committed; old ones are re-sent. */
+  /** Delivers entries (L3). One is proposed once its predecessor is committed; old ones recur. */
   private void learn(int[] row, int index, Sink sink) {
     int committed = row[LeaseRow.COMMITTED];
     for (int i = 1; i <= Math.min(committed + 1, plot.size() - 1); i++) {
@@ -146,7 +146,7 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** What a leader has to know before it proposes, beyond the ledger itself. */
+  /** Returns whether the entry's preconditions outside the ledger are met. */
   private boolean mayPropose(int[] row, Entry entry) {
     return ProposalPreconditions.of(entry.event())
         .isOpen(entry, nodes.node(row[LeaseRow.VOTERS]), atHolder(row[LeaseRow.TICKS]));
@@ -173,7 +173,7 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** How a step is told, and to whom. */
+  /** The description of a step, and the sink that receives the step. */
   private record Way(Supplier<String> words, Sink sink) {}
 
   private void tell(int[] row, int index, VoterSteps.Step step, Way way) {
@@ -217,7 +217,7 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** One daemon is both voter and agent. */
+  /** Restarts the node's voter, which runs in the same daemon as its agent. */
   private int[] voterReborn(int[] row, int index) {
     int[] next = row.clone();
     next[index] = voters.restart(row[index], atVoter(row[LeaseRow.TICKS])).next();
@@ -249,8 +249,8 @@ public final class LeaseSpace implements Space {
   }
 
   /**
-   * The clocks of all go on; a guard whose time is over has killed by then. A voter whose slot ran
-   * out notices at once: to V1 a slot that ran out and an empty one are the same.
+   * Advances all clocks. A guard whose budget has run out has killed PostgreSQL by then. A voter
+   * notices an expired lease grant at once, because V1 treats it like no grant at all.
    */
   private void tick(int[] row, Sink sink) {
     int[] next = SortedInts.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);

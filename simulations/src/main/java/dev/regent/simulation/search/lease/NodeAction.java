@@ -2,29 +2,29 @@ package dev.regent.simulation.search.lease;
 
 import dev.regent.simulation.search.model.SentMessage;
 
-/** What can happen to a data node. */
+/** An event at a data node. */
 sealed interface NodeAction {
-  /** A message arrives at its agent. */
+  /** A message arrives at the agent. */
   record Hear(SentMessage post) implements NodeAction {}
 
-  /** Its agent looks at the clock: fences in time, sends the next round. */
+  /** The agent checks the clock, to fence in time or to send the next round. */
   record Wake() implements NodeAction {}
 
-  /** Its agent looks at PostgreSQL. */
+  /** The agent probes PostgreSQL. */
   record Look() implements NodeAction {}
 
-  /** The job under way is carried out, some time after it was decided (trace 7). */
+  /** The pending job is carried out, some time after it was decided (trace 7). */
   record Work() implements NodeAction {}
 
-  /** The fence under way is carried out. */
+  /** The pending fence is carried out. */
   record Fence() implements NodeAction {}
 
-  /** Its guard looks at the clock. */
+  /** The guard checks the clock. */
   record Tick() implements NodeAction {}
 
-  /** Its daemon dies; the next one takes the session over from the guard (H3). */
+  /** The daemon crashes, and the next one takes over the session from the guard (H3). */
   record Restart() implements NodeAction {}
 
-  /** Its machine dies, guard and PostgreSQL with it, and comes back with a new session. */
+  /** The machine crashes with its guard and PostgreSQL, and boots with a new session. */
   record Reboot() implements NodeAction {}
 }

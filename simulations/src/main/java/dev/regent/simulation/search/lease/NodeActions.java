@@ -3,9 +3,9 @@ package dev.regent.simulation.search.lease;
 import dev.regent.simulation.search.model.SentMessage;
 import java.util.List;
 
-/** The acts of a data node that need no message. */
+/** The actions of a data node that need no message. */
 final class NodeActions {
-  /** Possible in every state; most change nothing in most. */
+  /** The actions that are possible in every state, although they usually change nothing. */
   static final List<NodeAction> ANY_TIME =
       List.of(
           new NodeAction.Wake(),

@@ -12,13 +12,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Steps of data nodes, each worked out once, as those of voters are. */
+/** Computes and caches the steps of data nodes, as {@link VoterSteps} does for voters. */
 final class NodeSteps {
   /**
-   * What one act does.
+   * The result of one action.
    *
-   * @param requests what it sent to ask for the lease
-   * @param releases what it sent to give it back
+   * @param requests the lease requests that the node sent
+   * @param releases the lease releases that the node sent
    */
   record Step(int next, IntRow requests, IntRow releases, Optional<String> broken) {}
 
@@ -43,7 +43,7 @@ final class NodeSteps {
     return nodes.of(node);
   }
 
-  /** The number by which {@link #step} knows an act at a time. */
+  /** Returns the number that identifies an action at a given time for {@link #step}. */
   int act(NodeAction act, MonotonicTime now) {
     return acts.of(new Timed(act, now));
   }

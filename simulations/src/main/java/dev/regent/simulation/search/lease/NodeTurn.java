@@ -44,9 +44,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One step of a data node while it is worked out: real agent and real guard, and a PostgreSQL that
- * obeys the guard in no time. Jobs and fences are only begun here: {@link NodeAction.Work} and
- * {@link NodeAction.Fence} carry them out when the search pleases.
+ * Computes one step of a data node, with a real agent, a real guard, and a PostgreSQL server that
+ * obeys the guard instantly. Jobs and fences stay pending until the search chooses {@link
+ * NodeAction.Work} or {@link NodeAction.Fence}.
  */
 final class NodeTurn {
   private static final long PIPE = 1;
@@ -70,7 +70,7 @@ final class NodeTurn {
     this.server = node.server();
   }
 
-  /** A node that has just booted: its guard runs, PostgreSQL does not. */
+  /** Returns a node that has just booted: its guard is running, but PostgreSQL is not. */
   static DataNodeState booted(
       DecisionFunctions core, AgentSetup setup, GuardState guard, MonotonicTime now) {
     GuardState served = core.guard(guard, new GuardInput.TakeOver(PIPE), now).next();
@@ -210,7 +210,7 @@ final class NodeTurn {
     };
   }
 
-  /** Asks the guard; whether it did it. */
+  /** Sends a command to the guard, and returns whether the guard carried it out. */
   private boolean ask(GuardCommand command) {
     guard(new GuardInput.Asked(ASKER, command));
     return answer instanceof Answer.Done;

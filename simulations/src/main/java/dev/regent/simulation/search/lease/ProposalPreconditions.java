@@ -6,16 +6,16 @@ import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 
-/** What must be so in the world before a leader proposes an event: only what safety rests on. */
+/** The preconditions of a leader's proposals, limited to those on which safety depends. */
 enum ProposalPreconditions {
-  /** Nothing: the lease alone has to keep two holders apart (V1). */
+  /** There is no precondition, so the lease alone must keep two holders apart (V1). */
   NONE {
     @Override
     boolean isOpen(Entry entry, DataNodeState former, MonotonicTime now) {
       return true;
     }
   },
-  /** H4, V1: that the holder's machine is off is confirmed by STONITH or a named person. */
+  /** H4, V1: STONITH or a named operator has confirmed that the holder's machine is off. */
   HOLDER_OFF {
     @Override
     boolean isOpen(Entry entry, DataNodeState former, MonotonicTime now) {

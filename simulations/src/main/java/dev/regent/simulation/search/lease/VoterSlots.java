@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A voter's state as far as it decides on leases: its replica and its slot. Who leads, who was
- * silent and what was reported is for role decisions; the plot stands for those.
+ * Reduces a voter's state to what decides about leases: its replica and its lease grant.
+ * Leadership, silence and reports only matter to role decisions, which the grant sequence replaces.
  */
 public final class VoterSlots implements VoterSteps.Forgetting {
   private static final MonotonicTime NEVER = MonotonicTime.ZERO.plus(Duration.ofDays(365));

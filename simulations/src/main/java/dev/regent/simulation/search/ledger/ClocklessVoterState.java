@@ -26,15 +26,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A voter's state without its clock: the search of the ledger tells each timer when to run out,
- * which is every speed of every clock at once. Also without its lease slot, without whom it last
- * heard, and with acks and promises in order and counted once, as the core counts them.
+ * Removes the clock from a voter's state. The ledger search lets each timer expire at any point,
+ * which covers all clock speeds at once. The lease grant and the last contact are removed too. Acks
+ * and promises are sorted and counted once, as the core counts them.
  */
 final class ClocklessVoterState implements VoterSteps.Forgetting {
-  /** The moment at which everything happens. */
+  /** The time at which everything happens. */
   static final MonotonicTime NOW = MonotonicTime.ZERO.plus(Participants.LONG.multipliedBy(10));
 
-  /** Later than every timer. */
+  /** A time at which every timer has expired. */
   static final MonotonicTime LATE = NOW.plus(Participants.LONG.multipliedBy(2));
 
   private static final MonotonicTime LONG_AGO = NOW.minus(Participants.LONG.multipliedBy(5));
@@ -76,7 +76,7 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
     };
   }
 
-  /** Its beat is always due, and its contacts suffice until it is told that they do not. */
+  /** Makes the leader's heartbeat due, and keeps its contacts fresh until its timer expires. */
   private static Leadership leading(VoterState state, Leadership.Leading leading) {
     List<Leadership.Contact> contacts =
         leading.committed().state().voters().voters().stream()
@@ -102,8 +102,8 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
   }
 
   /**
-   * What a leader was told of reports and slots is for role decisions, which are not searched; but
-   * a newcomer becomes a voter on its own word (M3).
+   * Drops the reports and lease grants that only role decisions use. The newcomer's own report is
+   * kept, because the newcomer becomes a voter on the strength of it (M3).
    */
   private static Observations observations(Observations observations) {
     SortedMap<NodeId, Observations.Heard<Observations.ToldSlot>> newcomer =
@@ -118,7 +118,7 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         Membership.NONE);
   }
 
-  /** L7's wait is over at any moment: it guards leases, not the ledger. */
+  /** Treats the wait of L7 as over, because it protects leases and not the ledger. */
   private static LeaderMemory leaderMemory() {
     return LeaderMemory.since(LONG_AGO);
   }

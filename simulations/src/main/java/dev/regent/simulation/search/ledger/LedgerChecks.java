@@ -17,13 +17,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * I4, from all that was ever sent and committed on the way to a state.
+ * Checks I4 against everything that was sent and committed on the path to a state.
  *
  * <ol>
- *   <li>A revision has one content (L2), and a term one leader (L3).
- *   <li>A voter promises a term to one candidate (L1).
- *   <li>Whatever a leader committed, or a majority of those who decide it acked, so that its leader
- *       may commit it, is one line: of two such entries the later descends from the earlier.
+ *   <li>A revision has one content (L2), and a term has one leader (L3).
+ *   <li>A voter promises a term to only one candidate (L1).
+ *   <li>The decided entries form one history: of any two, the later descends from the earlier. An
+ *       entry is decided if a leader committed it, or if a majority of its voters acked it, so that
+ *       its leader may commit it.
  * </ol>
  */
 final class LedgerChecks {

@@ -27,12 +27,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The ledger alone: whole voters, whose clocks the search moves. What may happen: somebody stands
- * (asked to, so that L8 shields no leader), a timer runs out, a message arrives, a leader beats, an
- * operator commands, a daemon dies, also while it stores, or loses its journal.
+ * The state space of the ledger, with real voters whose timers the search controls. In one step, a
+ * voter stands for election, a timer expires, a message arrives, a leader sends a heartbeat, an
+ * operator gives a command, or a daemon crashes (possibly while it writes) or loses its journal.
+ * Candidates stand as if by a handover, so that L8 does not protect the leader.
  *
- * <p>A row: up to four voters, what is left of the four bounds, how many entries leaders committed,
- * those, and all that was sent.
+ * <p>A row holds up to four voters, the four remaining bounds, the number of committed entries,
+ * those entries, and all messages that were sent.
  */
 public final class LedgerSpace implements Space {
   private static final int VOTERS = Participants.EVERYBODY.size();
@@ -75,7 +76,7 @@ public final class LedgerSpace implements Space {
       case Message.Prepare _, Message.Promise _, Message.Accept _, Message.Accepted _ -> true;
       case Message.PrepareRefused _, Message.AcceptRefused _ -> bounds.refusals();
       case Message.Hello _, Message.Beat _ -> newcomersSpeak();
-      // M3: only a newcomer's word on what it has decides anything here.
+      // M3: only the newcomer's report of its ledger affects a decision here.
       case Message.BeatReply reply -> reply.voter().node().equals(Participants.C);
       case Message other -> false;
     };
@@ -161,7 +162,7 @@ public final class LedgerSpace implements Space {
     }
   }
 
-  /** A candidate gives up, a leader stops, or it beats. */
+  /** Lets a timer expire: a candidate gives up, or a leader steps down or sends a heartbeat. */
   private void runOut(Actor actor) {
     Leadership leadership = steps.state(actor.voter()).leadership();
     if (!(leadership instanceof Leadership.Following)) {
@@ -173,7 +174,10 @@ public final class LedgerSpace implements Space {
     }
   }
 
-  /** What a beat says while an entry is pending was said before it, and may arrive at any time. */
+  /**
+   * Skips the heartbeats that add nothing. While an entry is pending, a heartbeat repeats an
+   * earlier one, which may arrive at any time.
+   */
   private boolean mayBeat(Leadership.Leading leading) {
     return bounds.losses() > 0 || (isChanging() && leading.pending().isEmpty());
   }
@@ -204,7 +208,7 @@ public final class LedgerSpace implements Space {
     return steps.act(input, ClocklessVoterState.NOW);
   }
 
-  /** The number of a message's arrival; worked out once for each. */
+  /** Returns the cached number that identifies the arrival of a message. */
   private int arrival(int post) {
     while (arrivals.size() <= post) {
       arrivals.add(now(posts.value(arrivals.size()).asInput()));
@@ -252,7 +256,7 @@ public final class LedgerSpace implements Space {
     }
   }
 
-  /** What the voter holds as committed by itself. */
+  /** Returns the last entry that the voter has committed, if it is an active leader. */
   private int[] committedBy(int voter) {
     return steps.state(voter).leadership() instanceof Leadership.Leading leading && leading.active()
         ? new int[] {entries.of(leading.committed())}

@@ -1,7 +1,7 @@
 package dev.regent.simulation.search.model;
 
-/** How far to search, and in which layer. */
+/** The layer and the limits of a search. */
 public sealed interface Bounds permits LedgerBounds, LeaseBounds, KeeperBounds {
-  /** The number of states after which the search gives up; a bound of memory and patience. */
+  /** Returns the number of states at which the search gives up, which limits memory and time. */
   long mostStates();
 }

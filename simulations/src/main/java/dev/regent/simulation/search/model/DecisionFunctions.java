@@ -19,12 +19,12 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Instant;
 
 /**
- * The functions under search: those that the daemon and the guard call, and nothing else.
+ * The functions that are searched, which are exactly those that the daemon and the guard call.
  *
- * <p>The wall clock stands still: it decides nothing, and two entries would differ by it alone.
+ * <p>The voters' wall clock stands still. It decides nothing, and would make equal entries differ.
  */
 public interface DecisionFunctions {
-  /** The core as it is. Only tests have another, to prove that the search notices. */
+  /** The real core. Only tests use another, to prove that the search finds bugs. */
   DecisionFunctions REAL = new DecisionFunctions() {};
 
   default VoterState voter(VoterSetup setup, Replica recovered, MonotonicTime now) {
@@ -47,7 +47,7 @@ public interface DecisionFunctions {
     return GuardRules.decide(state, input, now);
   }
 
-  /** V5: a wall clock that never jumps against the boot clock. */
+  /** Returns a wall clock time that never jumps relative to the boot clock (V5). */
   private static Instant wallAt(MonotonicTime now) {
     return Instant.EPOCH.plusNanos(now.nanos());
   }

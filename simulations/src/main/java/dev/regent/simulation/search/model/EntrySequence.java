@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Ledger entries one after the other, as a leader of one term would have them agreed on. */
+/** Builds a sequence of ledger entries, as the leader of one term would propose them. */
 public final class EntrySequence {
   public static final TimelineId TIMELINE = new TimelineId(1);
   public static final SystemId SYSTEM = new SystemId("7000000000000000001");
@@ -31,7 +31,7 @@ public final class EntrySequence {
 
   private final List<Entry> entries = new ArrayList<>();
 
-  /** Begins with a grant to the node's first session. */
+  /** Starts a sequence with a grant to the node's first session. */
   static EntrySequence grantedTo(NodeId node) {
     EntrySequence line = new EntrySequence();
     Entry genesis =
@@ -67,7 +67,7 @@ public final class EntrySequence {
         new LedgerEvent.PrimaryRevoked(token(), RevokeReason.SILENT, Optional.empty(), false));
   }
 
-  /** V1: a named person or STONITH confirmed that the holder is off. */
+  /** V1: a named operator or STONITH has confirmed that the holder is off. */
   EntrySequence fenced() {
     Phase.Revoked revoked = (Phase.Revoked) last().state().phase();
     return then(new LedgerEvent.PrimaryFenced(revoked.token(), "operator"));
@@ -95,27 +95,27 @@ public final class EntrySequence {
     return then(new LedgerEvent.Resumed(last().state().highestTimeline()));
   }
 
-  /** The node's voter lost its journal and is back with a new one. */
+  /** Records that the node's voter has lost its journal and returned with a new one. */
   EntrySequence replaced(NodeId node) {
     return then(new LedgerEvent.VoterReplaced(Participants.life(node, 1)));
   }
 
-  /** M8: from here on the ledger names the nodes. */
+  /** M8: from this entry on, the ledger lists the members. */
   EntrySequence withMembers() {
     return then(new LedgerEvent.MembersRecorded(Participants.members()));
   }
 
-  /** M1: the node is to vote, or to vote no more. */
+  /** M1: an operator gives the node a vote, or takes its vote away. */
   EntrySequence ordered(NodeId node, boolean votes) {
     return then(new LedgerEvent.VoteOrdered(node, votes, "operator"));
   }
 
-  /** The node is a voter from here on (M1). */
+  /** M1: the node becomes a voter. */
   EntrySequence added(NodeId node) {
     return then(new LedgerEvent.VoterAdded(Participants.life(node, 0)));
   }
 
-  /** The newest voter votes (M2). */
+  /** M2: the newest voter is known to vote. */
   EntrySequence settled() {
     return then(new LedgerEvent.VotersSettled());
   }

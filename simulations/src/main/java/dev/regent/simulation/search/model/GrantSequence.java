@@ -5,19 +5,19 @@ import dev.regent.protocol.journal.Entry;
 import java.util.List;
 
 /**
- * What the ledger agrees on while leases are searched: a grant to a, its end, and a grant to b. A
- * leader proposes the next entry as soon as the one before is committed; it waits for nothing that
- * the lease does not rest on, so that V1 has to hold by itself.
+ * The entries that the ledger commits during a lease search: a grant to a, its end, and a grant to
+ * b. The leader proposes each entry as soon as the previous one is committed. It waits only for
+ * what the safety of the lease depends on, so V1 must hold without other help.
  */
 public enum GrantSequence {
-  /** Granted, revoked, granted to the other. */
+  /** The grant to a is revoked, and b gets the next one. */
   FAILOVER {
     @Override
     public List<Entry> entries() {
       return EntrySequence.grantedTo(Participants.A).revoked().granted(Participants.B).entries();
     }
   },
-  /** The same after a's machine was confirmed off: V1's exception. */
+  /** A failover after a's machine was confirmed to be off, which is the exception in V1. */
   FENCED {
     @Override
     public List<Entry> entries() {
@@ -39,7 +39,7 @@ public enum GrantSequence {
           .entries();
     }
   },
-  /** The lease gets longer under a's token (V8), then as in a failover. */
+  /** The lease gets longer under a's token (V8), and a failover follows. */
   LONGER {
     @Override
     public List<Entry> entries() {
@@ -47,7 +47,7 @@ public enum GrantSequence {
     }
   },
 
-  /** The lease gets shorter under a's token (V8), then as in a failover. */
+  /** The lease gets shorter under a's token (V8), and a failover follows. */
   SHORTER {
     @Override
     public List<Entry> entries() {
@@ -55,7 +55,7 @@ public enum GrantSequence {
     }
   },
 
-  /** Promoted, paused, resumed under a token of its own (H6), then as in a failover. */
+  /** Node a is promoted, paused and resumed under a new token (H6), and a failover follows. */
   PAUSE {
     @Override
     public List<Entry> entries() {

@@ -3,11 +3,11 @@ package dev.regent.simulation.search.model;
 import dev.regent.config.settings.timing.LeaseTimings;
 
 /**
- * How far one voter and its keeper are searched, against holders that ask for anything at any time.
+ * The bounds for searching one voter and its keeper, while holders request anything at any time.
  *
- * @param plot the entries that the voter accepts meanwhile
- * @param ticks how many steps of half a TTL the clock makes
- * @param faults how many restarts of the daemon and reboots there are together
+ * @param plot the entries that the voter accepts during the search
+ * @param ticks the number of clock ticks, each of which is half a TTL
+ * @param faults the total number of daemon restarts and reboots
  */
 public record KeeperBounds(GrantSequence plot, int ticks, int faults, long mostStates)
     implements Bounds {

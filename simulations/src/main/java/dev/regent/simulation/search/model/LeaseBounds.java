@@ -4,16 +4,16 @@ import dev.regent.config.settings.timing.LeaseTimings;
 import java.time.Duration;
 
 /**
- * How far the leases are searched: three voters, and two data nodes that would hold the lease.
+ * The bounds of a lease search, with three voters and two data nodes that compete for the lease.
  *
- * @param plot what the ledger agrees on meanwhile
- * @param ticksPerTtl into how many steps of the clock a TTL is cut
- * @param ticks how many steps the clock makes
- * @param rounds how many rounds of requests a sends that are not lost altogether; b sends one, and
- *     each one round of releases
- * @param crashes how often a daemon dies and comes back, or its whole machine, all together
- * @param rho in percent, what the holder allows for (V5)
- * @param mostStates where to give up
+ * @param plot the entries that the ledger commits during the search
+ * @param ticksPerTtl the number of clock ticks in one TTL
+ * @param ticks the total number of clock ticks
+ * @param rounds the number of a's rounds of requests that are not lost entirely; b sends one, and
+ *     each node sends one round of releases
+ * @param crashes the total number of daemon crashes and reboots
+ * @param rho the clock drift that the holder allows for, in percent (V5)
+ * @param mostStates the number of states at which the search gives up
  */
 public record LeaseBounds(
     GrantSequence plot,
@@ -25,7 +25,9 @@ public record LeaseBounds(
     long mostStates)
     implements Bounds {
 
-  /** How much slower than a voter's a holder's clock runs here, in percent: as slow as may be. */
+  /**
+   * The percentage by which a holder's clock is slower than a voter's: the most that is allowed.
+   */
   public static final int SLOWER = 20;
 
   static final Duration TTL = Duration.ofSeconds(6);
@@ -41,12 +43,12 @@ public record LeaseBounds(
         Duration.ZERO);
   }
 
-  /** What a voter's clock shows after so many ticks. */
+  /** Returns the time on a voter's clock after the given number of ticks. */
   public Duration atVoter(int ticks) {
     return TTL.multipliedBy(ticks).dividedBy(ticksPerTtl);
   }
 
-  /** What a holder's clock shows after so many ticks. */
+  /** Returns the time on a holder's clock after the given number of ticks. */
   public Duration atHolder(int ticks) {
     return atVoter(ticks).multipliedBy(100 - SLOWER).dividedBy(100);
   }

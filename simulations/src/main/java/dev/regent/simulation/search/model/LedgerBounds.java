@@ -1,15 +1,15 @@
 package dev.regent.simulation.search.model;
 
 /**
- * How far the ledger is searched: three voters, of which a and w stand for leader.
+ * The bounds of a ledger search, with three voters, of which a and w stand for election.
  *
- * @param change what becomes of the voters meanwhile
- * @param candidacies how often somebody stands, all together
- * @param commands how many commands an operator gives to leaders, all together
- * @param crashes how often a daemon dies and comes back with its journal, also while it stores
- * @param losses how often a voter comes back without its journal, as a learner (L6)
- * @param refusals whether refusals travel too; without them terms collide more often
- * @param mostStates where to give up
+ * @param change the change of the voters during the search
+ * @param candidacies the total number of candidacies
+ * @param commands the total number of commands that an operator gives to leaders
+ * @param crashes how often a daemon crashes, possibly while it writes, and keeps its journal
+ * @param losses how often a voter returns without its journal, as a learner (L6)
+ * @param refusals whether refusals are delivered; without them, terms collide more often
+ * @param mostStates the number of states at which the search gives up
  */
 public record LedgerBounds(
     VoterChange change,

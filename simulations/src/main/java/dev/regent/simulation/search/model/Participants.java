@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who takes part in a search: two data nodes a and b, a witness w; all three vote. A second witness
- * c is there where voters change.
+ * The nodes of a search: the data nodes a and b and the witness w, which all vote. A second witness
+ * c takes part when the voters change.
  */
 public final class Participants {
   public static final NodeId A = new NodeId("a");
@@ -36,7 +36,7 @@ public final class Participants {
   public static final List<NodeId> DATA_NODES = List.of(A, B);
   static final String SETTINGS = "settings";
 
-  /** Far longer than a search: what waits for it is told to happen, or never does. */
+  /** Far longer than any search, so a timer of this length expires only if the search says so. */
   public static final Duration LONG = Duration.ofHours(1);
 
   public static final ElectionTimings ELECTION =
@@ -75,18 +75,21 @@ public final class Participants {
     return new AgentSetup(node, DATABASE, lease, ELECTION, Optional.empty());
   }
 
-  /** The node's voter in the given life of its journal, from 0. */
+  /** Returns the node's voter for the given incarnation of its journal, counted from 0. */
   static Voter life(NodeId node, int life) {
     return new Voter(
         node, new Incarnation(10L * life + EVERYBODY.indexOf(node) + 1), machine(node));
   }
 
-  /** The node's session in the given life of its guard, from 1. */
+  /** Returns the node's session for the given start of its guard, counted from 1. */
   public static Session session(NodeId node, int life) {
     return new Session(node, life, 0);
   }
 
-  /** Who accepted this entry, and promised its leader w; a learner, unless the entry names it. */
+  /**
+   * Returns a replica that has accepted this entry and promised its term to w. It is a learner
+   * unless the entry names it as a voter.
+   */
   public static Replica replica(NodeId node, Entry accepted) {
     Term term = accepted.revision().term();
     return new Replica(
@@ -99,7 +102,7 @@ public final class Participants {
         accepted.state().voters().of(node).isPresent());
   }
 
-  /** The nodes as the ledger names them; c has no vote yet. */
+  /** Returns the members as the ledger lists them. Node c has no vote yet. */
   static List<Member> members() {
     return EVERYBODY.stream().map(Participants::member).toList();
   }

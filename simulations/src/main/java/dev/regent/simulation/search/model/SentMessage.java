@@ -7,8 +7,8 @@ import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
 /**
- * A message that was sent. It is never taken back: it may be delivered at any later moment, any
- * number of times or never, which is loss, duplication, delay and reordering in one.
+ * A message that was sent. It stays in the state and may be delivered at any later time, any number
+ * of times, or never. This models loss, duplication, delay and reordering.
  */
 public record SentMessage(NodeId from, NodeId to, Message message) {
   public VoterInput asInput() {
@@ -16,7 +16,6 @@ public record SentMessage(NodeId from, NodeId to, Message message) {
         new Envelope(Participants.database(), Optional.empty(), from, to, message));
   }
 
-  /** For people. */
   @Override
   public String toString() {
     return from + " -> " + to + " " + TraceFormat.of(message);

@@ -6,7 +6,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import java.time.Duration;
 
-/** Steps of a trace in few words: a whole state in each message would bury them. */
+/** Formats the steps of a trace briefly, without the full state that many messages carry. */
 public final class TraceFormat {
   private TraceFormat() {}
 
@@ -30,7 +30,7 @@ public final class TraceFormat {
     };
   }
 
-  /** A round is the holder's time of sending (V5). */
+  /** Formats a round, which is the holder's time of sending (V5). */
   private static String of(Round round) {
     return Duration.ofNanos(round.bootTimeNanos()).toString();
   }

@@ -4,9 +4,9 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.journal.Entry;
 import java.util.List;
 
-/** A change of the voters that is ordered when a search of the ledger begins (M1 to M5). */
+/** A change of the voters that is in progress when a ledger search begins (M1 to M5). */
 public enum VoterChange {
-  /** The three voters stay. */
+  /** The three voters do not change. */
   NONE {
     @Override
     public List<NodeId> nodes() {
@@ -18,21 +18,23 @@ public enum VoterChange {
       return EntrySequence.grantedTo(Participants.B).promoted().last();
     }
   },
-  /** A fourth node has the ledger, and is to vote. */
+  /** A fourth node has the ledger and has been ordered to vote. */
   JOINS {
     @Override
     public Entry root() {
       return joining().last();
     }
   },
-  /** A fourth node has just been added to the voters, and the ledger is to learn that it votes. */
+  /**
+   * A fourth node has just been added to the voters, and the ledger has yet to learn that it votes.
+   */
   SETTLES {
     @Override
     public Entry root() {
       return joining().added(Participants.C).last();
     }
   },
-  /** One of four voters, which stands for leader, is to vote no more. */
+  /** One of four voters, which also stands for election, has been ordered to stop voting. */
   LEAVES {
     @Override
     public Entry root() {
@@ -47,16 +49,16 @@ public enum VoterChange {
         .ordered(Participants.C, true);
   }
 
-  /** Whether the newcomer still has to say what it has (M3). */
+  /** Returns whether the newcomer still has to report how much of the ledger it has (M3). */
   public boolean isJoining() {
     return this == JOINS || this == SETTLES;
   }
 
-  /** Who has the ledger. */
+  /** Returns the nodes that have the ledger. */
   public List<NodeId> nodes() {
     return Participants.EVERYBODY;
   }
 
-  /** The last entry that all of them have. */
+  /** Returns the last entry that all nodes have at the start. */
   public abstract Entry root();
 }

@@ -23,24 +23,24 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Steps of real voters, each worked out once: a voter in one state answers one input at one time in
- * one way, wherever in the search that is.
+ * Computes and caches the steps of real voters. A step depends only on the voter's state, the input
+ * and the time, so it is the same wherever it occurs in the search.
  */
 public final class VoterSteps {
-  /** A voter's shell for the search: which messages travel, and what is forgotten between steps. */
+  /** A voter's environment: which messages are delivered, and what is dropped between steps. */
   public record Shell(
       DecisionFunctions core,
       LeaseTimings lease,
       Predicate<Message> travels,
       Forgetting forgetting) {}
 
-  /** Maps states that no later step can tell apart, or only by what is left out, to one. */
+  /** Maps states to one if they differ only in what cannot affect a later step of the search. */
   public interface Forgetting extends UnaryOperator<VoterState> {}
 
   /**
-   * What one input does.
+   * The result of one input.
    *
-   * @param torn what it does if the daemon dies while it stores
+   * @param torn the possible results if the daemon crashes while it writes its journal
    */
   public record Step(int next, IntRow posted, List<Torn> torn, Optional<String> broken) {
     public int[] sent() {
@@ -48,7 +48,7 @@ public final class VoterSteps {
     }
   }
 
-  /** A step of which only a part became durable and only the early messages left. */
+  /** An interrupted step: only a part of it is durable, and only its early messages were sent. */
   public record Torn(Replica left, IntRow posted) {
     public int[] sent() {
       return posted.all();
@@ -74,7 +74,7 @@ public final class VoterSteps {
     return states.value(voter);
   }
 
-  /** A voter that has been up for longer than anything here lasts. */
+  /** Returns a voter that has been up for so long that its waits after a start are over. */
   public int settled(Replica replica, MonotonicTime now) {
     NodeId node = replica.self();
     MonotonicTime before = now.minus(shell.lease().ttl().multipliedBy(10));
@@ -84,7 +84,7 @@ public final class VoterSteps {
     return states.of(shell.forgetting().apply(free));
   }
 
-  /** The number by which {@link #step} knows an input at a time. */
+  /** Returns the number that identifies an input at a given time for {@link #step}. */
   public int act(VoterInput input, MonotonicTime now) {
     return acts.of(new Act(input, now));
   }
@@ -114,7 +114,7 @@ public final class VoterSteps {
     }
   }
 
-  /** The next life of a daemon that finds this voter's journal on its disk. */
+  /** Restarts a voter from its journal. */
   public Step restart(int voter, MonotonicTime now) {
     long key = (long) voter << Integer.SIZE | times.of(now);
     Step step = restarts.get(key);
@@ -125,7 +125,7 @@ public final class VoterSteps {
     return step;
   }
 
-  /** The same with what is left of a journal, and what the voter says first. */
+  /** Restarts a voter from what is left of its journal. The step includes its first messages. */
   public Step restart(Replica replica, MonotonicTime now) {
     NodeId node = replica.self();
     VoterState born = shell.core().voter(Participants.voter(node, shell.lease()), replica, now);
@@ -144,14 +144,17 @@ public final class VoterSteps {
     return numbers;
   }
 
-  /** What a leader says of the voters' health is for people. */
+  /** Removes the voters' health from a heartbeat, because it is only displayed. */
   private static Message plain(Message message) {
     return message instanceof Message.Beat beat
         ? new Message.Beat(beat.term(), beat.committed(), beat.sequence(), Optional.empty())
         : message;
   }
 
-  /** All but the whole, and but nothing at all: those are a crash after it and before it. */
+  /**
+   * Returns the partial results of a step. No effect and the full effect are left out, because they
+   * equal a crash before and after the step.
+   */
   private List<Torn> torn(Replica before, VoterStep step) {
     int[] early = sent(before.self(), step.early());
     List<Torn> torn = new ArrayList<>();

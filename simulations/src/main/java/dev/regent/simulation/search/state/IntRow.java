@@ -1,6 +1,6 @@
 package dev.regent.simulation.search.state;
 
-/** A row or a set of numbers on its way; not compared, and not changed. */
+/** Wraps an array of numbers that is passed around, but never compared or changed. */
 public final class IntRow {
   private final int[] all;
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Gives equal values the same small number, in the order in which they are first met. The map is
- * only asked, never walked, so the numbers are the same in every run.
+ * Gives equal values the same small number, in the order in which they first occur. The map is
+ * never iterated, so the numbers are the same in every run.
  */
 public final class Interner<T> {
   private final Map<T, Integer> numbers = new HashMap<>();

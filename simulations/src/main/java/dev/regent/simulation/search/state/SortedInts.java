@@ -2,11 +2,11 @@ package dev.regent.simulation.search.state;
 
 import java.util.Arrays;
 
-/** Sorted sets of numbers as arrays, the parts of a state's row that grow. */
+/** Sorted sets of numbers, stored as arrays. They form the growing parts of a state's row. */
 public final class SortedInts {
   private SortedInts() {}
 
-  /** The set with more members; the same array when it has them all. */
+  /** Returns the set with the given numbers added, or the same array if it has them all. */
   public static int[] with(int[] set, int... more) {
     int[] result = set;
     for (int number : more) {
@@ -26,7 +26,7 @@ public final class SortedInts {
     return result;
   }
 
-  /** A copy with one number changed. */
+  /** Returns a copy with one number changed. */
   public static int[] put(int[] row, int at, int number) {
     int[] result = row.clone();
     result[at] = number;

@@ -4,27 +4,27 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What is searched: where it begins, what may happen next, and what must hold.
+ * A state space: the initial state, the steps that can follow a state, and the invariants.
  *
- * <p>A state is a row of non-negative numbers, the same row for the same state; most of them name
- * values that a {@link Interner} keeps. So two states are one only if all their parts are equal: no
- * hash decides it.
+ * <p>A state is a row of non-negative numbers, and equal states have equal rows. Most numbers refer
+ * to values in an {@link Interner}. States are compared in full, so a hash collision cannot merge
+ * two of them.
  */
 public interface Space {
   int[] start();
 
-  /** Tells every step that may follow; the same steps in the same order each time. */
+  /** Passes every possible next step to the sink, always in the same order. */
   void expand(int[] state, Sink sink);
 
-  /** What is wrong in this state. */
+  /** Returns the invariant that this state violates, if any. */
   Optional<String> violation(int[] state);
 
-  /** Takes the steps that follow a state. */
+  /** Receives the steps that can follow a state. */
   interface Sink {
-    /** A step, told in words only when asked. */
+    /** Receives a step, whose description is only computed on demand. */
     void reached(int[] next, Supplier<String> how);
 
-    /** A step in which the core itself found a broken invariant. */
+    /** Receives a step in which the core itself detected a violated invariant. */
     void broken(Supplier<String> how, String what);
   }
 }

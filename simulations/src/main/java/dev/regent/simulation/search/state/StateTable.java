@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * All states met so far, each once, numbered in the order of meeting. Exact: rows are compared
- * whole, and stored as bytes (seven bits each, as in Protocol Buffers), about one for each number.
+ * The set of states reached so far, numbered in the order of their discovery. Rows are compared in
+ * full. They are stored as varints, as in Protocol Buffers, at about one byte for each number.
  */
 public final class StateTable {
   private static final int CHUNK = 1 << 22;
@@ -24,12 +24,12 @@ public final class StateTable {
     return size;
   }
 
-  /** The state from which this one was first met; the first is its own. */
+  /** Returns the state from which this one was first reached. State 0 is its own parent. */
   public int parent(int number) {
     return parents[number];
   }
 
-  /** Keeps the state if it is new; whether it was. */
+  /** Adds the state if it is new, and returns whether it was. */
   public boolean add(int[] state, int parent) {
     int length = encode(state);
     int slot = find(length);
@@ -139,7 +139,7 @@ public final class StateTable {
     return hash;
   }
 
-  /** Spreads what differs in the last bytes only over the whole table. */
+  /** Spreads hashes that differ only in their low bits over the whole table. */
   private static int mix(int hash) {
     int mixed = hash * 0x9E3779B9;
     return mixed ^ (mixed >>> 15);

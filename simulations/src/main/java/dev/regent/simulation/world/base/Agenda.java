@@ -2,7 +2,10 @@ package dev.regent.simulation.world.base;
 
 import java.util.PriorityQueue;
 
-/** Virtual time: what is to happen, in order. Ties are broken by the order of asking. */
+/**
+ * The event queue, which defines virtual time. Simultaneous events run in the order in which they
+ * were scheduled.
+ */
 public final class Agenda {
   private static final Life WORLD = new Life("world");
 
@@ -23,7 +26,7 @@ public final class Agenda {
     return now;
   }
 
-  /** How many events have happened. */
+  /** Returns the number of events that have run. */
   public long happened() {
     return happened;
   }
@@ -36,12 +39,12 @@ public final class Agenda {
     at(now + nanos, life, what);
   }
 
-  /** Of the world itself, which is never frozen. */
+  /** Schedules an event that belongs to no process, and so is never frozen or canceled. */
   public void after(long nanos, Runnable what) {
     at(now + nanos, WORLD, what);
   }
 
-  /** Lets the next event happen, if it is due by {@code limit}; otherwise time moves there. */
+  /** Runs the next event if it is due by {@code limit}, or else advances the time to the limit. */
   public boolean step(long limit) {
     Due due = queue.peek();
     if (due == null || due.at > limit) {

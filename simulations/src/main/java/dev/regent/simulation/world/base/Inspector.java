@@ -1,7 +1,7 @@
 package dev.regent.simulation.world.base;
 
-/** Who looks at the world after every event, besides what it is told. */
+/** A probe that also examines the world after every event. */
 public interface Inspector extends WorldProbe {
-  /** An event has happened, with all that it brought about at once. */
+  /** Called after an event and all its immediate effects. */
   void happened();
 }

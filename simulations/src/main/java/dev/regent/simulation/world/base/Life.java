@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * One life of a process: what is to happen in it waits while it is frozen, and never happens once
- * it ended.
+ * The lifetime of one process. Its events wait while it is frozen, and are dropped once it has
+ * ended.
  */
 public final class Life {
   private final String name;
@@ -19,7 +19,7 @@ public final class Life {
     this.name = name;
   }
 
-  /** Another process beside it: as frozen, or as lately woken, as this one. */
+  /** Returns a new process that inherits when this one was frozen or woken. */
   public Life fork(String other) {
     Life forked = new Life(other);
     forked.frozen = frozen;
@@ -28,7 +28,7 @@ public final class Life {
     return forked;
   }
 
-  /** Now, or when it wakes up, or never. */
+  /** Runs the action now, defers it if the process is frozen, or drops it if it has ended. */
   public void run(Runnable what) {
     if (ended) {
       return;
@@ -52,7 +52,7 @@ public final class Life {
     frozen = true;
   }
 
-  /** Does at once, and in order, all that it missed. */
+  /** Wakes the process, and runs its deferred actions at once and in order. */
   public void wake(long now) {
     if (!frozen) {
       return;
@@ -72,7 +72,7 @@ public final class Life {
     return frozen;
   }
 
-  /** Neither ended nor frozen. */
+  /** Returns whether the process is alive and not frozen. */
   public boolean isRunning() {
     return !ended && !frozen;
   }

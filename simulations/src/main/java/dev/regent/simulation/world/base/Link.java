@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.base;
 
-/** One direction between two nodes, and how badly it behaves. */
+/** One direction of the link between two nodes, with its faults. */
 public final class Link {
   boolean cut;
   boolean streamsCut;
@@ -11,17 +11,17 @@ public final class Link {
   long delayMin = 150 * Nanos.MICRO;
   long delayMax = 800 * Nanos.MICRO;
 
-  /** Nothing gets through. */
+  /** Blocks or unblocks all traffic. */
   public void cut(boolean is) {
     cut = is;
   }
 
-  /** Only replication gets nothing through: a firewall that knows PostgreSQL's port. */
+  /** Blocks or unblocks only replication, like a firewall rule for PostgreSQL's port. */
   public void cutStreams(boolean is) {
     streamsCut = is;
   }
 
-  /** Only what the controllers say to each other gets nothing through. */
+  /** Blocks or unblocks only the messages between the controllers. */
   public void cutMessages(boolean is) {
     messagesCut = is;
   }
@@ -30,7 +30,7 @@ public final class Link {
     return !cut && !messagesCut;
   }
 
-  /** Whether bytes of a connection between two servers get through. */
+  /** Returns whether connections between two servers get through. */
   public boolean carriesStreams() {
     return !cut && !streamsCut;
   }
@@ -45,7 +45,7 @@ public final class Link {
     return this;
   }
 
-  /** This share of messages comes up to ten seconds late. */
+  /** Delays this percentage of the messages by up to ten seconds. */
   public Link late(int percent) {
     latePercent = percent;
     return this;
@@ -57,7 +57,7 @@ public final class Link {
     return this;
   }
 
-  /** As a good cable. */
+  /** Removes all faults. */
   public void heal() {
     cut = false;
     streamsCut = false;

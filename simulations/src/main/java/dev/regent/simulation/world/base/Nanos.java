@@ -14,7 +14,7 @@ public final class Nanos {
     return duration.toNanos();
   }
 
-  /** As people read it: seconds with four decimals. */
+  /** Formats a time as seconds with four decimals. */
   public static String text(long nanos) {
     return "%9.4f".formatted(nanos / 1e9);
   }

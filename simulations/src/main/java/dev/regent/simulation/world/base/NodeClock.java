@@ -15,9 +15,9 @@ public final class NodeClock {
   private Duration wallError = Duration.ZERO;
 
   /**
-   * A clock.
+   * Creates a clock.
    *
-   * @param ratePpm how much faster than virtual time it runs, in parts per million
+   * @param ratePpm how much faster than virtual time the clock runs, in parts per million
    */
   public NodeClock(Agenda agenda, long offset, long ratePpm) {
     this.agenda = agenda;
@@ -33,7 +33,7 @@ public final class NodeClock {
     return EPOCH.plusNanos(local(agenda.now())).plus(wallError);
   }
 
-  /** The virtual time at which this clock shows {@code time} or a little more. */
+  /** Returns the virtual time at which this clock shows {@code time} or slightly more. */
   public long virtualAt(MonotonicTime time) {
     long elapsed = time.nanos() - offset;
     long guess = elapsed - elapsed / (MILLION + ratePpm) * ratePpm;
@@ -43,7 +43,7 @@ public final class NodeClock {
     return guess;
   }
 
-  /** Somebody sets the wall clock; the boot clock does not care. */
+  /** Moves the wall clock. The boot clock is not affected. */
   public void jumpWall(Duration by) {
     wallError = wallError.plus(by);
   }

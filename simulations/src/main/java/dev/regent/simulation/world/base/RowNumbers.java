@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.base;
 
-/** The numbers of the rows that clients write: each is written once. */
+/** Gives each row that clients write a unique number. */
 public final class RowNumbers {
   private int last = -1;
 

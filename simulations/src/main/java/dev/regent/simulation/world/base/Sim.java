@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.base;
 
-/** What everything in a world shares. */
+/** The infrastructure that all parts of a world share. */
 public record Sim(
     Agenda agenda,
     SplitMix random,
@@ -8,7 +8,7 @@ public record Sim(
     Trace trace,
     WorldProbe probe,
     RowNumbers rows) {
-  /** A new world's; everything random in it comes from there. */
+  /** Creates the infrastructure of a new world, which takes all randomness from {@code random}. */
   public static Sim of(Agenda agenda, SplitMix random, WorldProbe probe) {
     SimNetwork network = new SimNetwork(agenda, random.fork());
     return new Sim(agenda, random, network, new Trace(agenda), probe, new RowNumbers());
@@ -19,7 +19,7 @@ public record Sim(
     return new Sim(agenda, random, network, trace, other, rows);
   }
 
-  /** Numbers every row that is ever written. */
+  /** Returns a unique number for a new row. */
   public int nextRow() {
     return rows.next();
   }
@@ -28,12 +28,12 @@ public record Sim(
     return agenda.now();
   }
 
-  /** Evenly between so many and so many microseconds. */
+  /** Returns a uniformly random delay in nanoseconds, for bounds in microseconds. */
   public long briefDelay(long low, long high) {
     return random.between(low * Nanos.MICRO, high * Nanos.MICRO);
   }
 
-  /** Evenly between so many and so many milliseconds. */
+  /** Returns a uniformly random delay in nanoseconds, for bounds in milliseconds. */
   public long delay(long low, long high) {
     return random.between(low * Nanos.MILLI, high * Nanos.MILLI);
   }

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The network between nodes: messages get lost, late, doubled and overtaken; connections only
- * stall.
+ * The network between the nodes. Messages can be lost, delayed, duplicated and reordered, whereas
+ * connections can only stall.
  */
 public final class SimNetwork {
   private static final long LATEST = 10 * Nanos.SECOND;
@@ -30,7 +30,7 @@ public final class SimNetwork {
         .computeIfAbsent(to, node -> new Link());
   }
 
-  /** A message: each copy that gets through arrives in its own time. */
+  /** Sends a message. Each copy that gets through has its own delay. */
   public void send(NodeId from, NodeId to, Runnable arrival) {
     if (from.equals(to)) {
       agenda.after(20 * Nanos.MICRO, arrival);
@@ -57,7 +57,9 @@ public final class SimNetwork {
     }
   }
 
-  /** A machine without power: nobody there says that a connection is no more. */
+  /**
+   * Marks a machine as powered off or on. While it is off, its connections stall without a reset.
+   */
   public void silence(NodeId node, boolean is) {
     if (is) {
       silent.add(node);
@@ -66,17 +68,17 @@ public final class SimNetwork {
     }
   }
 
-  /** Whether a connection between the two gets through, both ways. */
+  /** Returns whether a connection between the two nodes works in both directions. */
   public boolean connects(NodeId a, NodeId b) {
     return carries(a, b) && carries(b, a);
   }
 
-  /** Whether bytes of a connection get through. */
+  /** Returns whether a connection's bytes get through in this direction. */
   public boolean carries(NodeId from, NodeId to) {
     return link(from, to).carriesStreams() && !silent.contains(from) && !silent.contains(to);
   }
 
-  /** How long bytes of a connection take: loss costs retransmissions. */
+  /** Returns the delay of a connection's bytes. Packet loss adds retransmissions. */
   public long streamDelay(NodeId from, NodeId to) {
     Link link = link(from, to);
     long delay = delay(link);

@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.base;
 
-/** One timer of a process, set anew with every step; an earlier setting is forgotten. */
+/** A timer of a process. Setting it again replaces the earlier setting. */
 public final class SimTimer {
   private static final long NONE = Long.MAX_VALUE;
 
@@ -16,7 +16,7 @@ public final class SimTimer {
     this.ring = ring;
   }
 
-  /** Rings at {@code time}, but never at this very moment: a shell's timer takes a while. */
+  /** Fires at {@code time}, but no sooner than in a millisecond, as a real timer would. */
   public void set(long time) {
     target = Math.max(time, agenda.now() + Nanos.MILLI);
     if (target < pending) {

@@ -2,7 +2,7 @@ package dev.regent.simulation.world.base;
 
 import java.util.List;
 
-/** A small generator of chance; everything random in a world comes from one seed (SplitMix64). */
+/** A small random number generator (SplitMix64). All randomness in a world comes from one seed. */
 public final class SplitMix {
   private long state;
 
@@ -18,7 +18,7 @@ public final class SplitMix {
     return z ^ (z >>> 31);
   }
 
-  /** Evenly in {@code low..high}, both included. */
+  /** Returns a uniformly random number from {@code low} to {@code high}, inclusive. */
   public long between(long low, long high) {
     return low + Long.remainderUnsigned(next(), high - low + 1);
   }
@@ -31,7 +31,7 @@ public final class SplitMix {
     return choices.get((int) between(0, choices.size() - 1));
   }
 
-  /** A generator of its own, so that drawing from one does not change what the other gives. */
+  /** Returns an independent generator, so that drawing from one does not affect the other. */
   public SplitMix fork() {
     return new SplitMix(next());
   }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** The last things that happened, kept as values and written out only for a failure. */
+/** The most recent events, which are kept as values and only formatted after a failure. */
 public final class Trace {
   private static final int EVENTS_KEPT = 3_000;
   private static final int NEWS_KEPT = 400;
@@ -27,23 +27,23 @@ public final class Trace {
     this.agenda = agenda;
   }
 
-  /** Prints news at once, for whoever looks at one run. */
+  /** Prints important events as they happen, for debugging a single run. */
   public void loud() {
     loud = true;
   }
 
-  /** Tells every line as it happens, so that whole runs can be compared. */
+  /** Passes every line to the consumer as it happens, so that whole runs can be compared. */
   public void tell(Consumer<String> each) {
     listener = each;
     told = true;
   }
 
-  /** One of very many. */
+  /** Records a routine event. */
   public void event(Object who, String verb, Object what) {
     addEvent(new Line(agenda.now(), who, verb, what));
   }
 
-  /** What somebody who looks for the cause of a failure wants to know. */
+  /** Records an important event, which helps to find the cause of a failure. */
   public void news(Object who, String verb, Object what) {
     Line line = new Line(agenda.now(), who, verb, what);
     add(news, NEWS_KEPT, line);
@@ -67,7 +67,7 @@ public final class Trace {
     }
   }
 
-  /** The news, and the last {@code count} events. */
+  /** Formats the important events, followed by the last {@code count} events of any kind. */
   public String text(int count) {
     StringBuilder text = new StringBuilder("news:\n");
     news.forEach(line -> text.append("  ").append(line).append('\n'));

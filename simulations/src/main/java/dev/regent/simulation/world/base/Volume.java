@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A volume of a machine. One that stalls lets every write wait, and whoever waits cannot be killed;
- * one that is full refuses every write. What is in memory can be read all the same.
+ * A machine's storage volume. A stalled volume blocks every write, and the blocked process cannot
+ * be killed. A full volume rejects every write. Data in memory can still be read in both cases.
  */
 public final class Volume {
   private final Agenda agenda;
@@ -19,17 +19,17 @@ public final class Volume {
     this.agenda = agenda;
   }
 
-  /** Nothing that is written from now on comes to an end. */
+  /** Blocks all writes from now on. */
   public void stall() {
     stalled = true;
   }
 
-  /** Nothing more fits. */
+  /** Rejects all writes from now on. */
   public void fill() {
     full = true;
   }
 
-  /** It answers again and has room; what waited is written now, in order. */
+  /** Repairs the volume, and completes the blocked writes in order. */
   public void mend() {
     stalled = false;
     full = false;
@@ -47,12 +47,12 @@ public final class Volume {
     return full;
   }
 
-  /** Whether what is written now is there at once. */
+  /** Returns whether the volume is neither stalled nor full. */
   public boolean takesWrites() {
     return !stalled && !full;
   }
 
-  /** At once, or when the volume answers again. Whether it has room is for the writer to ask. */
+  /** Runs the write now, or when the stall ends. The caller must check for a full volume. */
   public void whenItAnswers(Life life, Runnable what) {
     if (stalled) {
       waiting.add(new Waiting(life, what));

@@ -8,25 +8,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** An agent in one life of its daemon. */
+/** Runs an agent for the lifetime of one daemon. */
 public interface AgentHost {
-  /** The guard is taken over: the agent takes part. */
+  /** Starts the agent, after the daemon has taken over the guard. */
   void begin();
 
-  /** An envelope for the agent arrived. */
+  /** Delivers an envelope to the agent. */
   void receive(Envelope envelope);
 
-  /** The daemon died. */
+  /** Ends the agent, because the daemon has died. */
   void crash();
 
-  /** What it is; empty where a shipped actor keeps that to itself. */
+  /** Returns the agent's state, or empty if it is hidden inside a real actor. */
   Optional<AgentState> state();
 
   /**
-   * What is around an agent on its node.
+   * The agent's environment on its node.
    *
    * @param voter what the node's own voter knows
-   * @param lost the guard is gone, or did not answer: the daemon ends itself
+   * @param lost ends the daemon when the guard is gone or does not answer
    */
   record Surroundings(
       GuardHost guard,

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** An agent's pure core in a shell of the simulator's own. */
+/** Runs an agent's pure core in the simulator's own shell, without actors. */
 final class CoreAgent implements AgentHost {
   private final Sim sim;
   private final NodeClock clock;
@@ -127,7 +127,7 @@ final class CoreAgent implements AgentHost {
     input(new AgentInput.Received(envelope.from(), envelope.message()));
   }
 
-  /** Nothing of it outlives the daemon's life. */
+  /** Does nothing, because no state of the agent outlives the daemon. */
   @Override
   public void crash() {}
 
@@ -136,7 +136,7 @@ final class CoreAgent implements AgentHost {
     goOn();
   }
 
-  /** One thread, as the daemon's: while it waits for the guard, it does nothing else. */
+  /** Processes inputs on one thread, as the daemon does, so a wait for the guard blocks them. */
   private void goOn() {
     while (!waiting && !(effects.isEmpty() && mailbox.isEmpty())) {
       if (effects.isEmpty()) {
@@ -157,7 +157,7 @@ final class CoreAgent implements AgentHost {
     effects.addAll(step.effects());
   }
 
-  /** The daemon's call returns when the guard has answered; a frozen guard answers later. */
+  /** Blocks the agent until the guard answers, which a frozen guard does only after it wakes up. */
   private void await(GuardCommand command, Consumer<Answer> then) {
     waiting = true;
     ask(

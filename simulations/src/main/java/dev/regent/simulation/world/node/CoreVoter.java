@@ -28,7 +28,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** A voter's pure core in a shell of the simulator's own: stores first, then does the rest. */
+/**
+ * Runs a voter's pure core in the simulator's own shell, which stores a step before its effects.
+ */
 final class CoreVoter implements VoterHost {
   private final Sim sim;
   private final NodeClock clock;
@@ -57,7 +59,7 @@ final class CoreVoter implements VoterHost {
     this.latency = latency;
     this.keeper = parts.keeper().link();
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new VoterInput.Wake()));
-    // Each life's questions have numbers of their own: a late answer finds nobody.
+    // Each daemon uses its own request numbers, so that a late answer matches no request.
     this.asked = sim.now();
     this.state =
         VoterRules.initial(setup, disk.recovered(), clock.now(), disk.journalOpened(clock.now()));
@@ -125,7 +127,7 @@ final class CoreVoter implements VoterHost {
     }
   }
 
-  /** A write that fails ends the voter's life; the next reads the journal as it is. */
+  /** Restarts the voter after a failed write. It then recovers from the journal as it is. */
   private void startOver() {
     sim.trace().news(setup.self(), "cannot write", "its journal");
     writing = List.of();

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a machine keeps: the voter's journal and, apart from it, the voter's mark, the guard's
- * counter and pause.
+ * A machine's persistent state: the voter's journal and, separately, the voter's high-water mark,
+ * the guard's session counter and the pause flag.
  */
 public final class Disk implements HighWaterMarkStore {
   private final List<Stored> journal = new ArrayList<>();
@@ -34,9 +34,9 @@ public final class Disk implements HighWaterMarkStore {
 
   private record Stored(JournalEvent event, long at) {}
 
-  /** A file that holds the journal's events once more, in their order. */
+  /** A file that holds another copy of the journal's events, in order. */
   public interface Copy {
-    /** Only the first events are left. */
+    /** Keeps only the given number of events from the beginning. */
     void cut(int events);
   }
 
@@ -47,7 +47,7 @@ public final class Disk implements HighWaterMarkStore {
     this.replica = Replica.blank(node);
   }
 
-  /** How long a write takes: now and then a disk stalls for longer than an election. */
+  /** Returns the duration of a write. Occasionally, a disk stalls for longer than an election. */
   public static long latency(Sim sim) {
     if (sim.random().between(0, 1_999) == 0) {
       return sim.delay(500, 2_500);
@@ -55,7 +55,7 @@ public final class Disk implements HighWaterMarkStore {
     return sim.random().percent(2) ? sim.delay(20, 200) : sim.briefDelay(500, 4_000);
   }
 
-  /** How long a write takes on a good disk that nothing else writes to. */
+  /** Returns the duration of a write on a healthy, otherwise idle disk. */
   static long calmLatency(Sim sim) {
     return sim.briefDelay(500, 4_000);
   }
@@ -64,18 +64,18 @@ public final class Disk implements HighWaterMarkStore {
     return node;
   }
 
-  /** Where all of it is kept. */
+  /** Returns the volume that holds this state. */
   public Volume volume() {
     return volume;
   }
 
-  /** An event is on the disk. */
+  /** Makes an event durable. */
   public void append(JournalEvent event) {
     journal.add(new Stored(event, agenda.now()));
     replica = replica.apply(event);
   }
 
-  /** A file of the journal beside the events, empty when first asked for; lost with them. */
+  /** Returns a file that belongs to the journal and is lost with it. It is created on first use. */
   public <T> T file(Class<T> kind, Supplier<T> empty) {
     Object found =
         files.stream().filter(kind::isInstance).findFirst().orElseGet(() -> create(empty.get()));
@@ -87,19 +87,19 @@ public final class Disk implements HighWaterMarkStore {
     return file;
   }
 
-  /** What reading the journal gives. */
+  /** Returns the replica that a recovery from the journal yields. */
   public Replica recovered() {
     return replica;
   }
 
-  /** The journal is lost; the rest of the disk is not. */
+  /** Deletes the journal, and keeps the rest of the disk. */
   public void loseJournal() {
     journal.clear();
     files.clear();
     replica = Replica.blank(node);
   }
 
-  /** An older copy of the journal is restored, or its newest part gets lost. */
+  /** Rolls the journal back, as if an older copy were restored or its end were lost. */
   public void setJournalBack(Duration time) {
     long until = agenda.now() - Nanos.of(time);
     journal.removeIf(stored -> stored.at() > until);
@@ -136,7 +136,7 @@ public final class Disk implements HighWaterMarkStore {
     return sessions;
   }
 
-  /** A pause that outlives the guard (H6). */
+  /** Returns the pause flag, which outlives the guard (H6). */
   public boolean isPaused() {
     return paused;
   }

@@ -7,12 +7,12 @@ import dev.regent.simulation.world.base.Sim;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** How much of the daemon is real in a world: what runs the decision cores on its nodes. */
+/** Chooses what runs the decision cores on the nodes, and so how much of the daemon is real. */
 public interface Fidelity {
-  /** Shells of the simulator's own: quick, and able to model any order and any delay. */
+  /** The simulator's own shells, which are fast and can model any order and any delay. */
   Fidelity CORE = core(Disk::latency);
 
-  /** The same on disks that never stall, for what is measured and not searched for faults. */
+  /** The same shells on disks that never stall, for measurements instead of fault searches. */
   Fidelity CORE_ON_CALM_DISKS = core(Disk::calmLatency);
 
   private static Fidelity core(ToLongFunction<Sim> latency) {

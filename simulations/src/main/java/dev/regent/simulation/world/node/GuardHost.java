@@ -24,7 +24,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The guard's process in one life: the rules, and the hands that carry their effects out. */
+/** One guard process: it runs the guard's real rules, and simulates their effects. */
 public final class GuardHost {
   private final Sim sim;
   private final NodeClock clock;
@@ -43,7 +43,7 @@ public final class GuardHost {
   private long connections;
   private long pids;
 
-  /** When the last write of the flag is on disk: one thread writes, in the order of asking. */
+  /** When the last write of the pause flag completes. One thread does these writes in order. */
   private long stored;
 
   private GuardState state;
@@ -69,12 +69,12 @@ public final class GuardHost {
                 () -> input(new GuardInput.PostgresExited(pid))));
   }
 
-  /** A file of the node: it outlives daemons. One of another guard's time would not fit. */
+  /** Stores the last instruction. It outlives daemons, but is of no use to a later guard. */
   public void keep(Instruction instruction) {
     kept = Optional.of(instruction);
   }
 
-  /** What was kept last. */
+  /** Returns the instruction that was stored last. */
   public Optional<Instruction> kept() {
     return kept;
   }
@@ -83,7 +83,7 @@ public final class GuardHost {
     input(new GuardInput.Tick());
   }
 
-  /** A new daemon is served from now on; the older one's pipe closes. */
+  /** Connects a new daemon, and closes the pipe of the previous one. */
   public long takeOver(Runnable postgresGone, Runnable pipeClosed) {
     connections++;
     closed.run();
@@ -98,7 +98,7 @@ public final class GuardHost {
     input(new GuardInput.RenewalsUnwanted());
   }
 
-  /** One of its daemons asks; answered when it is done, and never if the guard dies. */
+  /** Takes a daemon's command. The answer follows when it is done, or never if the guard dies. */
   public void ask(long connection, GuardCommand command, Consumer<Answer> then) {
     requests++;
     askers.put(requests, then);
@@ -135,7 +135,7 @@ public final class GuardHost {
       case GuardEffect.Store store -> store(store);
       case GuardEffect.Scan scan -> scan(scan);
       case GuardEffect.VipChange change -> vip.change(change);
-      // No simulated machine has one (H4).
+      // No simulated machine has a watchdog (H4).
       case GuardEffect.WatchdogChange change -> {}
     }
   }
@@ -145,7 +145,7 @@ public final class GuardHost {
     boolean orderly = kill.manner() == KillMode.QUIT_THEN_KILL;
     boolean isAnythingLeft = postgres.isAnythingLeft();
     if (orderly) {
-      // Only what runs now is asked: a server that starts right after is none of it.
+      // Signal only what runs now, and not a server that starts right afterward.
       Runnable ask = isAnythingLeft ? postgres::quit : () -> {};
       sim.agenda().after(sim.delay(5, 36), life, ask);
     }
@@ -186,7 +186,7 @@ public final class GuardHost {
             });
   }
 
-  /** Asked again right before the signal (trace 7). */
+  /** Promotes the server, after checking the right to do so just before the signal (trace 7). */
   private void promote(GuardEffect.SignalPromote promote) {
     sim.agenda()
         .after(

@@ -3,8 +3,8 @@ package dev.regent.simulation.world.node;
 import dev.regent.simulation.world.base.Agenda;
 
 /**
- * A machine's network card. The kernel keeps the VIP on it until the time is up that was given with
- * it, whatever became of the process that added it.
+ * A machine's network interface. The kernel keeps the VIP on it until the address's lifetime ends,
+ * regardless of the process that added it.
  */
 final class NetworkCard {
   private static final long FOREVER = Long.MAX_VALUE;
@@ -29,12 +29,12 @@ final class NetworkCard {
     return agenda.now() < until;
   }
 
-  /** Whether the kernel takes it away by itself. */
+  /** Returns whether the address has a lifetime, after which the kernel removes it. */
   boolean isLimited() {
     return until != FOREVER;
   }
 
-  /** The machine stands still: nobody answers for its addresses. */
+  /** Freezes or wakes the interface. A frozen machine does not answer for its addresses. */
   void freeze(boolean is) {
     frozen = is;
   }

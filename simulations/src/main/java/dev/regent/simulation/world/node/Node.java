@@ -59,7 +59,7 @@ public final class Node {
     this.disk = new Disk(setup.self(), sim.agenda());
   }
 
-  /** Who a node is. */
+  /** The settings and the environment from which a node is built. */
   public record Identity(
       Sim sim, NodeClock clock, VoterSetup setup, Fidelity fidelity, Segment segment) {}
 
@@ -71,14 +71,14 @@ public final class Node {
     return setup.self();
   }
 
-  /** Power on: everything starts. */
+  /** Powers the machine on and starts its daemon. */
   public void start() {
     powered = true;
     sim.network().silence(id(), false);
     startDaemon();
   }
 
-  /** A new daemon; it takes over a living guard, or begins a session after killing all (H3). */
+  /** Starts a daemon. It takes over a running guard, or kills PostgreSQL and starts one (H3). */
   public void startDaemon() {
     if (!powered || daemon.isPresent()) {
       return;
@@ -146,7 +146,7 @@ public final class Node {
     host.begin();
   }
 
-  /** A daemon that lost its guard ends itself, and the service manager starts a new one. */
+  /** Ends a daemon that has lost its guard. The service manager then starts a new one. */
   private void endAndRestart(Life life) {
     sim.agenda()
         .after(
@@ -158,7 +158,7 @@ public final class Node {
             });
   }
 
-  /** An envelope arrives at this machine. */
+  /** Delivers an envelope to this machine. */
   public void receive(Envelope envelope) {
     daemon.ifPresent(life -> life.run(() -> deliver(envelope)));
   }
@@ -171,12 +171,12 @@ public final class Node {
     }
   }
 
-  /** A person gives this node a command. */
+  /** Gives an operator's command to this node. */
   public void ask(Command command) {
     daemon.ifPresent(life -> life.run(() -> voter.ifPresent(host -> host.ask(command))));
   }
 
-  /** Akka's opinion, right or wrong. */
+  /** Passes on Akka Cluster's view of the members, which may be wrong. */
   public void hint(Map<NodeId, Membership.State> view) {
     daemon.ifPresent(life -> life.run(() -> voter.ifPresent(host -> host.hint(view))));
   }
@@ -196,13 +196,15 @@ public final class Node {
     agent = Optional.empty();
   }
 
-  /** SIGINT to the daemon: it ends what it is writing. Guard and PostgreSQL go on. */
+  /**
+   * Sends SIGINT to the daemon, which finishes its write. The guard and PostgreSQL keep running.
+   */
   public void stopDaemon() {
     voter.ifPresent(VoterHost::finish);
     killDaemon();
   }
 
-  /** SIGKILL to the guard; PostgreSQL is told to quit by the kernel, and the daemon ends itself. */
+  /** Kills the guard. The daemon then ends itself, and the kernel may tell PostgreSQL to quit. */
   public void killGuard(boolean postgresGoesWithIt) {
     guard.ifPresent(found -> {
       sim.trace().news(id(), "dies", "guard");
@@ -215,7 +217,7 @@ public final class Node {
     sim.agenda().after(sim.briefDelay(100, 1_000), this::killDaemon);
   }
 
-  /** The machine loses power. */
+  /** Cuts the machine's power. */
   public void powerOff() {
     powered = false;
     sim.network().silence(id(), true);
@@ -230,7 +232,7 @@ public final class Node {
     sim.trace().news(id(), "is", "off");
   }
 
-  /** Another machine takes its name and place: with an empty disk, and off. */
+  /** Replaces the machine with one of the same name that is off and has empty disks. */
   public void replaceMachine(String machine) {
     powerOff();
     disk.loseJournal();
@@ -249,12 +251,12 @@ public final class Node {
             Optional.empty());
   }
 
-  /** The lease's timings of its file. */
+  /** Returns the lease timings in the node's configuration file. */
   public LeaseTimings lease() {
     return setup.lease();
   }
 
-  /** Its next daemon reads another file. */
+  /** Changes the timings in the file that the next daemon reads. */
   public void configure(Profile profile) {
     configure(setup.database(), profile.lease(), profile.election());
   }
@@ -278,12 +280,12 @@ public final class Node {
             Optional.empty());
   }
 
-  /** Whether the VIP is on its network card. */
+  /** Returns whether the VIP is on the node's network interface. */
   public boolean hasVip() {
     return card.hasVip();
   }
 
-  /** Whether somebody or something on this machine sees to it that the VIP goes. */
+  /** Returns whether a guard or the address's lifetime ensures that the VIP will be removed. */
   public boolean watchesVip() {
     return guard.isPresent() || card.isLimited();
   }
@@ -292,7 +294,7 @@ public final class Node {
     return powered;
   }
 
-  /** The whole machine stands still; its clocks do not. */
+  /** Freezes the whole machine. Its clocks keep running. */
   public void freeze() {
     sim.trace().news(id(), "is", "frozen");
     frozen = true;
@@ -300,7 +302,7 @@ public final class Node {
     lives().forEach(life -> life.freeze(sim.now()));
   }
 
-  /** Each process goes on at a moment of its own. */
+  /** Wakes the machine. Each process resumes at a slightly different time. */
   public void wake() {
     sim.trace().news(id(), "is", "awake");
     frozen = false;
@@ -316,19 +318,19 @@ public final class Node {
     return lives;
   }
 
-  /** The machine may stand still again by now. */
+  /** Wakes a process, unless the machine has been frozen again in the meantime. */
   private void wakeUnlessFrozen(Life life) {
     if (!frozen) {
       life.wake(sim.now());
     }
   }
 
-  /** Freezes or wakes the daemon alone. */
+  /** Freezes or wakes only the daemon. */
   public void freezeDaemon(boolean frozen) {
     daemon.ifPresent(life -> set(life, frozen));
   }
 
-  /** Freezes or wakes PostgreSQL alone: it hangs. */
+  /** Freezes or wakes only PostgreSQL. */
   public void freezePostgres(boolean frozen) {
     postgres.flatMap(Postgres::life).ifPresent(life -> set(life, frozen));
   }

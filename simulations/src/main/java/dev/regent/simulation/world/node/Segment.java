@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The Ethernet that the machines share with their clients: who has the VIP on its card, and where
- * clients believe that it is (their ARP cache).
+ * The Ethernet segment that the machines share with their clients. It tracks which interfaces have
+ * the VIP, and where the clients' ARP cache points.
  *
- * <p>A client goes on sending to whom it believes in until a gratuitous ARP tells it better, or
- * until nobody has answered there for a minute and it asks anew.
+ * <p>Clients keep sending to the cached node until a gratuitous ARP updates the cache, or until
+ * that node has not answered for a minute.
  */
 public final class Segment {
   private static final long STALE = 60 * Nanos.SECOND;
@@ -32,19 +32,19 @@ public final class Segment {
     this.network = network;
   }
 
-  /** The card of a machine. */
+  /** Returns the network interface of a machine. */
   NetworkCard card(NodeId node) {
     return cards.computeIfAbsent(node, _ -> new NetworkCard(agenda));
   }
 
-  /** Duplicate-address detection: somebody else has the VIP, and answers (P1). */
+  /** Returns whether duplicate address detection finds the VIP on another node (P1). */
   boolean isTaken(NodeId asking) {
     return cards.entrySet().stream()
         .filter(other -> !other.getKey().equals(asking) && other.getValue().answersForVip())
         .anyMatch(other -> network.connects(asking, other.getKey()));
   }
 
-  /** A gratuitous ARP: every client hears it, unless the network loses it. */
+  /** Sends a gratuitous ARP, which reaches every client unless the network drops it. */
   void announce(NodeId node) {
     if (!unheard.contains(node)) {
       believe(node);
@@ -56,17 +56,17 @@ public final class Segment {
     confirmedAt = agenda.now();
   }
 
-  /** What this node announces gets lost from now on. */
+  /** Drops this node's announcements from now on. */
   public void lose(NodeId node) {
     unheard.add(node);
   }
 
-  /** Everything that is announced is heard again. */
+  /** Delivers all announcements again. */
   public void heal() {
     unheard.clear();
   }
 
-  /** Whether a client that sends to the VIP now reaches this node. */
+  /** Returns whether a client that sends to the VIP now reaches this node. */
   public boolean leadsTo(NodeId node) {
     if (believed.filter(it -> card(it).answersForVip()).isPresent()) {
       confirmedAt = agenda.now();

@@ -9,7 +9,7 @@ import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.base.Sim;
 import java.util.Optional;
 
-/** The virtual address on this node's network card; the kernel drops it when its time is up. */
+/** Adds and removes a node's virtual IP address. The kernel drops it when its lifetime ends. */
 final class SimVip {
   private final Sim sim;
   private final NodeClock clock;
@@ -39,7 +39,7 @@ final class SimVip {
             });
   }
 
-  /** What went wrong, if anything. */
+  /** Applies the change, and returns the error if it failed. */
   private Optional<String> carryOut(GuardEffect.VipChange change) {
     return switch (change) {
       case GuardEffect.AddVip add -> add(add);
@@ -54,7 +54,7 @@ final class SimVip {
     };
   }
 
-  /** Told to the neighbours each time, so that one who missed it hears the next. */
+  /** Adds or renews the address, and announces it each time in case an announcement was lost. */
   private Optional<String> add(GuardEffect.AddVip add) {
     if (!card.hasVip() && segment.isTaken(node)) {
       return Optional.of("somebody else has the VIP");

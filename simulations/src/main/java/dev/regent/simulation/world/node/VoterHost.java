@@ -9,30 +9,30 @@ import dev.regent.protocol.message.Envelope;
 import java.util.Map;
 import java.util.Optional;
 
-/** A voter in one life of its daemon. */
+/** Runs a voter for the lifetime of one daemon. */
 public interface VoterHost {
-  /** The daemon has started: the journal is read, and the voter takes part. */
+  /** Starts the voter, which recovers from its journal. */
   void begin();
 
-  /** An envelope for the voter arrived. */
+  /** Delivers an envelope to the voter. */
   void receive(Envelope envelope);
 
-  /** A person gives it a command. */
+  /** Gives an operator's command to the voter. */
   void ask(Command command);
 
-  /** Akka's opinion, right or wrong. */
+  /** Passes on Akka Cluster's view of the members, which may be wrong. */
   void hint(Map<NodeId, Membership.State> view);
 
-  /** The daemon dies: what was being written may be on the disk or not. */
+  /** Models a crash of the daemon. A pending write may or may not reach the disk. */
   void crash();
 
-  /** The daemon ends in order: what was being written is on the disk. */
+  /** Models a clean stop of the daemon, which completes a pending write. */
   default void finish() {}
 
-  /** What it is, once its journal is read. */
+  /** Returns the voter's state, once it has read its journal. */
   Optional<VoterState> state();
 
-  /** The formation that it knows, if any (L6). */
+  /** Returns the formation that the voter knows, if any (L6). */
   default Optional<FormationId> formation() {
     return state().flatMap(known -> known.replica().state()).map(known -> known.formation());
   }

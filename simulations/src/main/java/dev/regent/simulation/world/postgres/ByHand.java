@@ -6,7 +6,7 @@ import dev.regent.protocol.report.WarningCode;
 import dev.regent.simulation.world.base.Sim;
 import java.util.List;
 
-/** What people do to a server past Regent, and what users do to it. */
+/** The actions of operators and clients on a server that bypass Regent. */
 public final class ByHand {
   private final Postgres postgres;
 
@@ -14,14 +14,14 @@ public final class ByHand {
     this.postgres = postgres;
   }
 
-  /** {@code pg_ctl start}: in recovery, as its directory says (H1). */
+  /** Models {@code pg_ctl start}. The server starts in recovery, as its directory demands (H1). */
   public void start() {
     postgres.startByHand();
   }
 
   /**
-   * {@code pg_ctl stop -m fast}: it ends when its standbys have all that it wrote. A standby writes
-   * nothing of its own.
+   * Models {@code pg_ctl stop -m fast}. The server exits once its standbys have all its WAL. A
+   * standby writes no WAL of its own.
    */
   public void stop() {
     postgres
@@ -50,17 +50,17 @@ public final class ByHand {
             });
   }
 
-  /** {@code pg_ctl promote}. */
+  /** Models {@code pg_ctl promote}. */
   public void promote() {
     postgres.server().ifPresent(server -> server.life().run(server::promoteByHand));
   }
 
-  /** Clients take every connection, or give them back. */
+  /** Lets clients take all connections, or frees them. */
   public void crowd(boolean is) {
     postgres.server().ifPresent(server -> server.crowd(is));
   }
 
-  /** {@code pg_wal_replay_pause()}, or {@code pg_wal_replay_resume()}. */
+  /** Models {@code pg_wal_replay_pause()} and {@code pg_wal_replay_resume()}. */
   public void holdReplay(boolean is) {
     postgres.server().ifPresent(server -> server.replay().hold(is));
   }
@@ -75,12 +75,12 @@ public final class ByHand {
     postgres.server().ifPresent(server -> server.commits().cancel());
   }
 
-  /** The WAL that a standby may still need is gone: its slot is lost. */
+  /** Removes WAL that a standby may still need, as if its replication slot were lost. */
   public void dropOldWal() {
     postgres.server().ifPresent(SimPostmaster::dropOldWal);
   }
 
-  /** Another database's directory takes this one's place. */
+  /** Replaces the data directory with that of an unrelated database cluster. */
   public void takeForeignData() {
     postgres.loseDisk();
     Wal wal = new Wal();

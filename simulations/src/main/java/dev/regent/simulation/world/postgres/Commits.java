@@ -12,11 +12,11 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Which commits wait for standbys, and which are done: {@code synchronous_standby_names}.
+ * Models the commits that wait for standbys under {@code synchronous_standby_names}.
  *
- * <p>While a reload is on its way some processes go by the old rule and some by the new one, so a
- * commit is released as soon as any of them would release it. A rule that requires no standby
- * releases nothing by itself: the checkpointer or the agent must clear the shared flag (S8).
+ * <p>During a reload, some processes follow the old rule and some the new one, so a commit is
+ * released as soon as either rule would release it. A rule that requires no standby releases
+ * nothing by itself: the checkpointer or the agent must clear the shared flag (S8).
  */
 final class Commits {
   private List<SyncRule> rules;
@@ -25,7 +25,7 @@ final class Commits {
   private boolean protectsCommits = true;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  /** What a reader sees. */
+  /** The rows that a reader sees. */
   final BitSet visible = new BitSet();
 
   private record Waiting(Lsn end, int row, IntConsumer acknowledged) {}
@@ -40,7 +40,7 @@ final class Commits {
     return rules;
   }
 
-  /** A reload begins: old and new rule go side by side. */
+  /** Begins a reload, during which both the old and the new rule apply. */
   void announce(SyncRule rule) {
     newest = rule;
     if (!rules.contains(rule)) {
@@ -50,7 +50,7 @@ final class Commits {
     }
   }
 
-  /** The rule is in force for every backend. */
+  /** Completes a reload, after which only this rule applies. */
   void settle(SyncRule rule) {
     rules = List.of(rule);
     newest = rule;
@@ -92,7 +92,7 @@ final class Commits {
     cancel();
   }
 
-  /** Whether a commit is done that needs nobody's confirmation. */
+  /** Returns whether any rule in force requires no synchronous standby. */
   boolean isAsynchronous() {
     return rules.stream().anyMatch(rule -> rule.required() == 0);
   }

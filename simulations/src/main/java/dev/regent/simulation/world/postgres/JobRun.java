@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * One job under way: a chain of steps in the daemon's life, ended once, cancelled between steps.
+ * A running job: a chain of steps in the daemon's process. It ends once, and can be canceled
+ * between steps.
  */
 public final class JobRun {
   private static final long STEP = 5 * Nanos.MILLI;
@@ -34,7 +35,7 @@ public final class JobRun {
     cancelled = true;
   }
 
-  /** Its files are there: it waits while that volume stalls, and fails once it is full. */
+  /** Sets the job's volume. The job waits while that volume stalls, and fails once it is full. */
   void writeTo(Volume where) {
     volume = Optional.of(where);
   }
@@ -80,12 +81,12 @@ public final class JobRun {
     }
   }
 
-  /** Waits for something, at most so long; then fails with this code. */
+  /** Waits for a condition, and fails with this code when the limit has passed. */
   void until(BooleanSupplier ready, long limit, ProblemCode code, Runnable then) {
     poll(ready, sim.now() + limit, () -> fail(code, code + " within its limit", true), then);
   }
 
-  /** Waits for something as long as {@code done} changes, and with patience when it does not. */
+  /** Waits for a condition, and fails if {@code done} does not change for a whole period. */
   void whileAdvancing(BooleanSupplier ready, LongSupplier done, Patience patience, Runnable then) {
     long before = done.getAsLong();
     poll(
@@ -101,10 +102,10 @@ public final class JobRun {
         then);
   }
 
-  /** How long something may stand still, and the code of the failure after that. */
+  /** How long a job may make no progress, and the code with which it then fails. */
   record Patience(long nanos, ProblemCode code) {}
 
-  /** Waits for something, and goes on in one way or the other. */
+  /** Runs {@code then} once the condition holds, or {@code otherwise} at the deadline. */
   void poll(BooleanSupplier ready, long end, Runnable otherwise, Runnable then) {
     if (ready.getAsBoolean()) {
       then.run();

@@ -16,12 +16,12 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** PostgreSQL on one node: its directory, and whatever runs in it. */
+/** PostgreSQL on one node: its data directory and the processes that run in it. */
 public final class Postgres {
-  /** Process ids that no guard gives. */
+  /** The base of the process ids of servers started by hand, which no guard uses. */
   private static final long FIRST_BY_HAND = 1_000L;
 
-  /** One that nothing ever freezes. */
+  /** A process that is never frozen. */
   private static final Life KERNEL = new Life("kernel");
 
   private final NodeId node;
@@ -49,7 +49,7 @@ public final class Postgres {
     this.peers = peers;
   }
 
-  /** Calls with the process id of every postmaster that ends. */
+  /** Sets the listener that receives the process id of every postmaster that exits. */
   public void onExit(LongConsumer listener) {
     exited = listener;
   }
@@ -66,7 +66,7 @@ public final class Postgres {
     return sim;
   }
 
-  /** Where the data directory is. */
+  /** Returns the volume of the data directory. */
   public Volume volume() {
     return volume;
   }
@@ -83,13 +83,13 @@ public final class Postgres {
     return server;
   }
 
-  /** The old one is kept aside (D1). */
+  /** Replaces the data directory, and sets the old one aside (D1). */
   void replace(SimDirectory next) {
     aside = directory.or(() -> aside);
     directory = Optional.of(next);
   }
 
-  /** What was kept aside is deleted. */
+  /** Deletes the directory that was set aside. */
   void clean() {
     if (aside.isPresent()) {
       aside = Optional.empty();
@@ -109,7 +109,7 @@ public final class Postgres {
     return restore;
   }
 
-  /** The server over there, if it can be connected to from here and answers. */
+  /** Returns another node's server if it is reachable from here and answers. */
   Optional<SimPostmaster> reachable(NodeId other) {
     return sim.network().connects(node, other)
         ? peers
@@ -124,7 +124,7 @@ public final class Postgres {
     return peers.apply(other).flatMap(Postgres::directory);
   }
 
-  /** Whether the postmaster hangs, so that it hears no signal. */
+  /** Returns whether the postmaster hangs, so that it does not react to signals. */
   public boolean isHung() {
     return server.filter(SimPostmaster::isHung).isPresent();
   }
@@ -145,7 +145,7 @@ public final class Postgres {
     return server.isPresent() || orphan.isPresent() || unkillable.isPresent();
   }
 
-  /** The roots among the directory's processes, as a scan finds them. */
+  /** Returns the roots of the directory's process trees, as the guard's scan finds them. */
   public List<Long> roots() {
     List<Long> roots = new ArrayList<>();
     server.ifPresent(found -> roots.add(found.pid()));
@@ -158,12 +158,12 @@ public final class Postgres {
     return server.filter(found -> found.phase() != SimPostmaster.Phase.PRIMARY).isPresent();
   }
 
-  /** The timeline that the next promotion takes, made so by empty history files (S5). */
+  /** Reserves the timeline of the next promotion, as empty history files do (S5). */
   void reserve(Optional<TimelineId> timeline) {
     reserved = timeline;
   }
 
-  /** The promote signal. */
+  /** Sends the promote signal to this postmaster. */
   public void promote(long pid) {
     server
         .filter(found -> found.pid() == pid)
@@ -178,7 +178,7 @@ public final class Postgres {
     }
   }
 
-  /** Every process is killed, but a postmaster that is to be spared. */
+  /** Kills all processes, except for the given postmaster. */
   public void killAll(Optional<Long> spared) {
     orphan.ifPresent(found -> found.life().end());
     boolean had = orphan.isPresent();
@@ -190,7 +190,7 @@ public final class Postgres {
     }
   }
 
-  /** SIGQUIT: a stopped postmaster does not hear it, a frozen machine hears it later. */
+  /** Sends SIGQUIT. A hung postmaster ignores it, and a frozen one reacts when it wakes up. */
   public void quit() {
     server
         .filter(found -> !found.isHung())
@@ -203,7 +203,7 @@ public final class Postgres {
     }
   }
 
-  /** SIGKILL to the postmaster alone; a busy backend may live on. */
+  /** Sends SIGKILL to the postmaster only. A busy backend may survive. */
   public void killPostmaster(boolean leavesOrphan) {
     server.ifPresent(found -> {
       if (!leavesOrphan || found.phase() != SimPostmaster.Phase.PRIMARY) {
@@ -217,7 +217,7 @@ public final class Postgres {
     });
   }
 
-  /** Stops in order; the last record was written already. */
+  /** Completes a clean shutdown, whose last record has already been written. */
   void stopped(SimPostmaster was) {
     end(was);
   }
@@ -227,7 +227,7 @@ public final class Postgres {
     server = Optional.empty();
     reserved = Optional.empty();
     if (volume.isStalled()) {
-      // A process that waits for the disk dies when the disk answers, and commits nothing more.
+      // A process blocked on the disk dies only when the disk answers, but commits nothing more.
       unkillable = Optional.of(was.pid() + 2);
       volume.whenItAnswers(KERNEL, () -> unkillable = Optional.empty());
     }
@@ -239,7 +239,7 @@ public final class Postgres {
     exited.accept(was.pid());
   }
 
-  /** The machine is off: nothing is left, not even what waited for the disk. */
+  /** Ends all processes, even those that are blocked on the disk. */
   public void cutPower() {
     killAll(Optional.empty());
     unkillable = Optional.empty();
@@ -255,24 +255,24 @@ public final class Postgres {
     start(byHand);
   }
 
-  /** Whether what runs was promoted by hand, and not before {@code since}. */
+  /** Returns whether the running server was promoted by hand at or after {@code since}. */
   public boolean isPromotedByHand(long since) {
     return server.flatMap(SimPostmaster::promotedByHandAt).filter(at -> at >= since).isPresent();
   }
 
-  /** The disk is gone. */
+  /** Destroys the disk with the data directory. */
   public void loseDisk() {
     lostData = true;
     killAll(Optional.empty());
     directory = Optional.empty();
   }
 
-  /** Whether what a member had promised to keep was ever taken from it by force. */
+  /** Returns whether a fault has ever destroyed this node's data. */
   public boolean hasLostData() {
     return lostData;
   }
 
-  /** A client's transaction; false when it is refused at once. */
+  /** Starts a client's transaction, or returns false if the server refuses it at once. */
   public boolean write(int row, IntConsumer acknowledged) {
     Optional<SimPostmaster> open = welcoming();
     open.ifPresent(found ->
@@ -285,7 +285,7 @@ public final class Postgres {
     return open.isPresent();
   }
 
-  /** A client of a primary reads all there is. */
+  /** Lets a client read all visible rows, if this is a primary that accepts it. */
   public void read() {
     welcoming().ifPresent(found -> sim.probe().read(node, found.commits().visible));
   }
@@ -300,12 +300,12 @@ public final class Postgres {
     return open().filter(found -> !found.isCrowded());
   }
 
-  /** Whether clients can write here. */
+  /** Returns whether this is a primary that is open to clients. */
   public boolean isOpenPrimary() {
     return open().isPresent();
   }
 
-  /** Whether a transaction could be committed here at this moment. */
+  /** Returns whether a transaction could commit here now, even in an orphaned backend. */
   public boolean isWritable() {
     return orphan.filter(found -> found.life().isRunning()).isPresent()
         || server
@@ -314,19 +314,19 @@ public final class Postgres {
             .isPresent();
   }
 
-  /** Whether it just came out of a freeze: a machine may run a moment before its guard does. */
+  /** Returns whether the server has just woken up, possibly a moment before its guard. */
   public boolean isJustWoken(long shortlyBefore) {
     return server.filter(found -> found.life().isWokenSince(shortlyBefore)).isPresent()
         || orphan.filter(found -> found.life().isWokenSince(shortlyBefore)).isPresent();
   }
 
-  /** Whatever hangs goes on. */
+  /** Wakes a frozen server or a hung postmaster. */
   public void wake() {
     life().ifPresent(found -> found.wake(sim.now()));
     hangPostmaster(false);
   }
 
-  /** SIGSTOP to the postmaster alone: open sessions go on committing. */
+  /** Stops or continues only the postmaster (SIGSTOP). Open sessions keep committing. */
   public void hangPostmaster(boolean is) {
     server.ifPresent(found -> found.hang(is));
   }
@@ -347,12 +347,12 @@ public final class Postgres {
     return directory.map(found -> found.wal.timeline()).orElse(TimelineId.NONE);
   }
 
-  /** Whether this standby streams from that primary on its timeline. */
+  /** Returns whether this standby streams from that primary and is on its timeline. */
   public boolean isFollowing(Postgres primary) {
     return isStreamingFrom(primary) && timeline().equals(primary.timeline());
   }
 
-  /** Whether this standby streams from that server, which may be a timeline further. */
+  /** Returns whether this standby streams from that server, which may be on a later timeline. */
   public boolean isStreamingFrom(Postgres source) {
     return server
         .flatMap(SimPostmaster::receiver)
@@ -360,30 +360,30 @@ public final class Postgres {
         .isPresent();
   }
 
-  /** The rules by which commits are released now: two while a reload is on its way. */
+  /** Returns the rules that release commits now. There are two during a reload. */
   public List<SyncRule> rulesInForce() {
     return server.map(found -> found.commits().inForce()).orElse(List.of());
   }
 
-  /** Whether a server out of recovery runs here, open or not. */
+  /** Returns whether a server runs here out of recovery, whether or not it is open. */
   public boolean isPrimary() {
     return server.filter(found -> found.phase() == SimPostmaster.Phase.PRIMARY).isPresent();
   }
 
-  /** Those of these rows that a crash would take away. */
+  /** Returns those of the given rows that are not flushed here. */
   public BitSet unflushed(BitSet rows) {
     BitSet missing = (BitSet) rows.clone();
     directory.or(upgrade::incoming).ifPresent(found -> missing.andNot(found.wal.flushedRows()));
     return missing;
   }
 
-  /** Whether a receiver runs here, or would run again after a restart. */
+  /** Returns whether a WAL receiver runs here, or would run after a restart. */
   public boolean isReceiving() {
     return server.flatMap(SimPostmaster::receiver).isPresent()
         || directory.flatMap(found -> found.upstream).isPresent();
   }
 
-  /** The last record that no crash takes away. */
+  /** Returns the end of the last flushed record. */
   public WalPosition flushed() {
     return directory.map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
   }

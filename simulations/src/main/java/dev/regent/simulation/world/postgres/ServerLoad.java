@@ -3,9 +3,9 @@ package dev.regent.simulation.world.postgres;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
-/** What a server's clients and its machine ask of it. */
+/** The load on a server, and the speed of its machine. */
 public final class ServerLoad {
-  /** Megabytes that one startup process replays in a second on an idle machine. */
+  /** The megabytes per second that the startup process replays on an idle machine. */
   public static final long USUAL_REPLAY = 200;
 
   private static final long RECORD = 1L << 20;
@@ -28,9 +28,9 @@ public final class ServerLoad {
   }
 
   /**
-   * A client whose transaction writes 50 MB a second, whenever it is let in, and does not end. Its
-   * records reach the disk and the standbys page by page, so that the last one is there in part at
-   * any moment.
+   * Starts or ends a bulk load: an endless transaction that writes 50 MB per second whenever the
+   * server accepts it. Its records reach the disk and the standbys page by page, so the last record
+   * is always incomplete.
    */
   public void load(boolean is) {
     load.end();
@@ -45,7 +45,7 @@ public final class ServerLoad {
     postgres.sim().agenda().after(EACH_RECORD, load, this::write);
   }
 
-  /** The machine lets the startup process replay so many megabytes a second; with 0 it hangs. */
+  /** Sets the replay speed in megabytes per second. With 0, replay hangs. */
   public void replayAt(long megabytesASecond) {
     megabytes = megabytesASecond;
   }
@@ -59,7 +59,7 @@ public final class ServerLoad {
     return failsChecks;
   }
 
-  /** Nothing strains it any more. */
+  /** Ends the load and the failing checks, and restores the usual replay speed. */
   public void end() {
     failChecks(false);
     load(false);

@@ -11,7 +11,7 @@ import dev.regent.protocol.report.PostgresView;
 import java.util.List;
 import java.util.Optional;
 
-/** What a look at PostgreSQL gives at one moment. */
+/** Computes what a probe of PostgreSQL returns at the current moment. */
 public final class ServerObservations {
   private static final String NO_SUCH_DATABASE = "3D000";
 
@@ -23,7 +23,7 @@ public final class ServerObservations {
     this.postgres = postgres;
   }
 
-  /** Whether a look has to wait for its deadline. */
+  /** Returns whether a probe would time out. */
   public boolean isSilent() {
     return postgres.server().filter(server -> !server.answers()).isPresent();
   }

@@ -11,7 +11,7 @@ import dev.regent.simulation.world.base.Sim;
 import java.util.List;
 import java.util.Optional;
 
-/** A data directory, as the disk has it. */
+/** The contents of a data directory on disk. */
 final class SimDirectory {
   final SystemId systemId;
   Wal wal;
@@ -22,7 +22,7 @@ final class SimDirectory {
   /** What the node reports about this directory, such as damaged pages. */
   List<NodeReport.Warning> warnings = List.of();
 
-  /** A copy that becomes consistent only with its upstream's WAL. */
+  /** Whether this is a new copy, which needs its upstream's WAL to become consistent. */
   boolean fresh;
 
   Optional<Revision> cut = Optional.empty();
@@ -30,13 +30,13 @@ final class SimDirectory {
   SyncRule names = SyncRule.BLOCK;
   boolean open;
 
-  /** How far it was replayed, or written: up to here its pages are on the disk. */
+  /** The position up to which the data pages on disk have been replayed or written. */
   Lsn replayed;
 
-  /** Where the oldest WAL begins that can still be sent. */
+  /** The start of the oldest WAL that can still be sent. */
   Lsn oldest = Lsn.ZERO;
 
-  /** The timeline that the control file shows: that of the last checkpoint. */
+  /** The timeline of the last checkpoint, as the control file shows it. */
   TimelineId checkpointed = TimelineId.NONE;
 
   /** The end of the shutdown checkpoint, while the control file says that a primary shut down. */
@@ -52,7 +52,7 @@ final class SimDirectory {
     return new SystemId(Long.toUnsignedString(sim.random().next() >>> 1));
   }
 
-  /** A rewind brought the pages and the WAL of another. */
+  /** Takes over the pages and the WAL of another server, as a rewind does. */
   void rewindTo(Wal other) {
     wal = other;
     replayed = other.flushedEnd().lsn();

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
-/** One life of a postmaster and its children. */
+/** One postmaster and its children, from their start to their exit. */
 final class SimPostmaster {
   private static final long RETRIEVE_INTERVAL = 500 * Nanos.MILLI;
   private static final long REPLY_INTERVAL = 500 * Nanos.MILLI;
 
-  /** How far a server has come. */
+  /** The stage that a server has reached. */
   enum Phase {
     STARTING,
     RECOVERY,
@@ -59,7 +59,7 @@ final class SimPostmaster {
     this.replay = new SimReplay(home, life, directory, this::advanced);
   }
 
-  /** It answers where it was before, and follows others when all that is here is replayed. */
+  /** Starts recovery. The server answers once consistent, and streams after the local replay. */
   void start() {
     wal().forgetTorn();
     Runnable recover =
@@ -84,7 +84,7 @@ final class SimPostmaster {
     retrieve();
   }
 
-  /** Once the volume answers; a server that cannot write its log or its lock file ends. */
+  /** Runs a write once the volume answers. If the volume is full, the server exits instead. */
   void onDisk(Runnable written) {
     home.volume()
         .whenItAnswers(
@@ -103,7 +103,7 @@ final class SimPostmaster {
     sim.agenda().after(REPLY_INTERVAL, life, this::replyNowAndThen);
   }
 
-  /** The receiver starts, and starts again, while there is somebody to follow. */
+  /** Tries periodically to start the WAL receiver while the server is in recovery. */
   private void retrieve() {
     if (phase == Phase.RECOVERY) {
       retrieveSoon();
@@ -111,7 +111,7 @@ final class SimPostmaster {
     }
   }
 
-  /** The startup process asks for a receiver, and does so only when it has nothing to replay. */
+  /** Starts the WAL receiver. The startup process does so only when it has nothing to replay. */
   void retrieveSoon() {
     if (consistent
         && phase == Phase.RECOVERY
@@ -165,7 +165,7 @@ final class SimPostmaster {
     commits.release(this::walSenders, List.of());
   }
 
-  /** A transaction of one row; told when it is committed, if ever. */
+  /** Commits one row, and calls {@code acknowledged} if and when the commit completes. */
   void commit(int row, IntConsumer acknowledged) {
     Lsn end = wal().append(wal().timeline(), row, sim.random().between(50, 200));
     sim.agenda()
@@ -180,7 +180,7 @@ final class SimPostmaster {
     confirmed();
   }
 
-  /** All records so far are flushed, and of one more the first bytes. */
+  /** Flushes all records so far, and the first part of a new one. */
   void writePart(long bytes) {
     Lsn begin = wal().insertEnd();
     wal().append(wal().timeline(), Wal.NO_ROW, bytes);
@@ -192,8 +192,8 @@ final class SimPostmaster {
   }
 
   /**
-   * Leaves recovery, onto this timeline, when all that is here is replayed, also if that was
-   * paused; the end-of-recovery record is flushed before.
+   * Leaves recovery onto this timeline after replaying all local WAL, even if replay was paused.
+   * The end-of-recovery record is flushed first.
    */
   void promote(TimelineId timeline) {
     if (phase != Phase.RECOVERY || promoting || hung) {
@@ -228,7 +228,7 @@ final class SimPostmaster {
     home.promoted(this);
   }
 
-  /** Somebody promotes it past its guard: {@code pg_ctl promote}. */
+  /** Models a {@code pg_ctl promote} that bypasses the guard. */
   void promoteByHand() {
     if (phase == Phase.RECOVERY && !promoting) {
       promotedByHandAt = Optional.of(sim.now());
@@ -236,12 +236,12 @@ final class SimPostmaster {
     }
   }
 
-  /** When somebody promoted it by hand, if ever. */
+  /** Returns when the server was promoted by hand, if ever. */
   Optional<Long> promotedByHandAt() {
     return promotedByHandAt;
   }
 
-  /** Every connection is taken: clients get none, the agent keeps those that it has. */
+  /** Takes or frees all connections. The agent keeps the connections that it has. */
   void crowd(boolean is) {
     crowded = is;
   }
@@ -262,7 +262,7 @@ final class SimPostmaster {
     });
   }
 
-  /** Whether every standby that is connected has all of the WAL. */
+  /** Returns whether every connected standby has all of the WAL. */
   boolean isSentToAll() {
     return senders.values().stream().allMatch(Stream::isCaughtUp);
   }
@@ -301,7 +301,7 @@ final class SimPostmaster {
     confirmed();
   }
 
-  /** The postmaster stands still: nobody new gets in, whoever is in goes on (SIGSTOP). */
+  /** Stops or continues the postmaster (SIGSTOP). Only existing sessions keep working. */
   void hang(boolean is) {
     hung = is;
   }
@@ -310,12 +310,12 @@ final class SimPostmaster {
     return hung;
   }
 
-  /** Whether the postmaster takes new connections and hears signals. */
+  /** Returns whether the postmaster accepts connections and reacts to signals. */
   boolean answers() {
     return life.isRunning() && !hung;
   }
 
-  /** Its processes are gone. */
+  /** Ends all processes of the server. */
   void halt() {
     life.end();
     if (phase == Phase.PRIMARY) {
@@ -357,12 +357,12 @@ final class SimPostmaster {
     return phase == Phase.PRIMARY ? wal().byteEnd().lsn() : replay.reached();
   }
 
-  /** A primary's flushed bytes; of a standby's WAL the end of the last record that is whole. */
+  /** Returns the end of a primary's flushed bytes, or of a standby's last complete record. */
   WalPosition end() {
     return phase == Phase.PRIMARY ? wal().byteEnd() : wal().flushedEnd();
   }
 
-  /** The WAL up to here is gone: whoever still needs it cannot be sent it (a lost slot). */
+  /** Removes the WAL so far, and disconnects the standbys that still need it (a lost slot). */
   void dropOldWal() {
     directory.oldest = wal().flushedEnd().lsn();
     List.copyOf(senders.values()).stream()

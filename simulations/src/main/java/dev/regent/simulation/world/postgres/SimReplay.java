@@ -6,12 +6,11 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * The startup process: it replays whole records, one after the other, as fast as its machine lets
- * it, unless it is told to pause. After a restart it repeats what came since the last restart
- * point.
+ * Models the startup process. It replays complete records in order, as fast as the machine allows,
+ * unless it is paused. After a restart, it repeats the records since the last restartpoint.
  */
 final class SimReplay {
-  /** A start repeats so much at most. */
+  /** The most WAL that a restart replays again, in bytes. */
   private static final long BETWEEN_RESTART_POINTS = 256L << 20;
 
   private final Postgres home;
@@ -24,9 +23,9 @@ final class SimReplay {
   private boolean held;
 
   /**
-   * Of one life of a server.
+   * Creates the startup process of one postmaster.
    *
-   * @param advanced called after each of its steps
+   * @param advanced called after each step of the replay
    */
   SimReplay(Postgres home, Life life, SimDirectory directory, Runnable advanced) {
     this.home = home;
@@ -49,7 +48,7 @@ final class SimReplay {
     return end.bytesSince(directory.replayed) > -BETWEEN_RESTART_POINTS;
   }
 
-  /** There may be more to replay. */
+  /** Continues the replay, because more WAL may have arrived. */
   void goOn() {
     if (!working && !held && !isDone()) {
       working = true;
@@ -85,23 +84,23 @@ final class SimReplay {
     return directory.wal.record(records).end().bytesSince(reached());
   }
 
-  /** {@code pg_wal_replay_pause()} and {@code pg_wal_replay_resume()}. */
+  /** Models {@code pg_wal_replay_pause()} and {@code pg_wal_replay_resume()}. */
   void hold(boolean is) {
     held = is;
     goOn();
   }
 
-  /** The end of the last record that it replayed. */
+  /** Returns the end of the last replayed record. */
   Lsn reached() {
     return records == 0 ? Lsn.ZERO : directory.wal.record(records - 1).end();
   }
 
-  /** Of the last record that it replayed. */
+  /** Returns the timeline of the last replayed record. */
   TimelineId timeline() {
     return records == 0 ? TimelineId.NONE : directory.wal.record(records - 1).timeline();
   }
 
-  /** Whether no whole record is left. */
+  /** Returns whether all complete records have been replayed. */
   boolean isDone() {
     return records == directory.wal.flushedRecords();
   }

@@ -7,9 +7,8 @@ import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 
 /**
- * One replication connection, with the walsender at its one end and the receiver at the other. A
- * cut, or a machine without power, stalls it; after the lease's time without progress both ends
- * give it up, each by itself.
+ * One replication connection between a WAL sender and a WAL receiver. A cut link or a power loss
+ * stalls it. After a stall as long as the lease, each end gives up independently.
  */
 final class Stream {
   private static final long POLL = 100 * Nanos.MILLI;
@@ -48,7 +47,7 @@ final class Stream {
     return upstream.node();
   }
 
-  /** What the walsender knows to be flushed over there. */
+  /** Returns the standby's flush position, as the WAL sender knows it. */
   Lsn confirmed() {
     return confirmed;
   }
@@ -57,12 +56,12 @@ final class Stream {
     return new PostgresView.WalSender(standby(), "streaming", confirmed, replayed);
   }
 
-  /** Whether everything that the upstream has was flushed over there. */
+  /** Returns whether the standby has confirmed all of the upstream's WAL. */
   boolean isCaughtUp() {
     return confirmed.isAtLeast(upstream.wal().insertEnd());
   }
 
-  /** Sends what there is; one batch at a time. */
+  /** Sends the new WAL, one batch at a time. */
   void pump() {
     if (inFlight || senderGone) {
       return;
@@ -97,7 +96,7 @@ final class Stream {
     sim.agenda().after(0, upstream.life(), this::pump);
   }
 
-  /** The standby's feedback: what it flushed and what it replayed. */
+  /** Sends the standby's feedback with its flush and replay positions. */
   void reply() {
     Lsn flush = downstream.wal().byteEnd().lsn();
     Lsn replay = downstream.replayed();
@@ -147,13 +146,14 @@ final class Stream {
   }
 
   /**
-   * As the other end sees it: a kernel says that a process ended, a machine without power does not.
+   * Returns whether the peer can tell that this end is gone. A kernel reports a process that has
+   * ended, but a machine without power does not.
    */
   private boolean isNoMore(SimPostmaster end, boolean stalls) {
     return end.life().isFrozenSince(sim.now() - FROZEN_PEER) || (end.life().isEnded() && !stalls);
   }
 
-  /** What one end gave up while the network was cut, the other learns when it is not. */
+  /** Tells one end, once the network works again, that the other has given up. */
   private void noticeHalfOpen() {
     if (senderGone) {
       downstream.life().run(this::dropReceiver);
@@ -163,7 +163,7 @@ final class Stream {
     }
   }
 
-  /** The walsender ends; over there it is noticed if the network lets it be. */
+  /** Ends the WAL sender. The receiver notices this only if the network works. */
   void dropSender() {
     if (!senderGone) {
       senderGone = true;

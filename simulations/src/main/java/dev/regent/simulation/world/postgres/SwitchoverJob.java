@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 import java.util.Optional;
 
-/** The orderly stop of a switchover (R3). */
+/** The clean shutdown of the primary in a switchover (R3). */
 final class SwitchoverJob {
   private final Sim sim;
   private final Postgres postgres;
@@ -30,7 +30,7 @@ final class SwitchoverJob {
     }
   }
 
-  /** It stopped before: the control file tells how. */
+  /** Reads from the control file how a server that has already stopped was shut down. */
   private void read(Job.StopForSwitchover job, JobRun run) {
     postgres
         .directory()
@@ -61,7 +61,7 @@ final class SwitchoverJob {
                 }));
   }
 
-  /** The walsenders wait until the shutdown checkpoint is confirmed. */
+  /** Shuts down. The WAL senders wait until the shutdown checkpoint is confirmed. */
   private void shutDown(Job.StopForSwitchover job, JobRun run, SimPostmaster server) {
     run.after(
         sim.delay(10, 100),

@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A write-ahead log: records with their timelines, how many of them are flushed, and where the
- * flushed bytes end. Under load that is hardly ever a record's end: WAL goes to the disk, and to
- * the standbys, in pages. What is there of a record whose rest never comes is torn: no replay gets
- * past it, and a promotion writes over it.
+ * A write-ahead log: records with their timelines, the number of flushed records, and the end of
+ * the flushed bytes. Under load, that end is rarely a record boundary, because WAL is flushed and
+ * sent in pages. A record whose rest never arrives is torn: replay stops before it, and a promotion
+ * overwrites it.
  *
- * <p>Two logs are compared as PostgreSQL compares them, by timelines and positions alone, so that
- * what is different behind equal positions stays unnoticed, as it does there (trace 22).
+ * <p>Two logs are compared only by timelines and positions, as PostgreSQL compares them. Different
+ * contents at equal positions therefore go unnoticed here too (trace 22).
  */
 public final class Wal {
-  /** No row: a checkpoint, an end of recovery, what a transaction wrote that is not at its end. */
+  /** Marks a record without a row: a checkpoint, an end of recovery, or an uncommitted write. */
   public static final int NO_ROW = -1;
 
   private final List<Entry> records = new ArrayList<>();
@@ -28,21 +28,21 @@ public final class Wal {
   private final BitSet flushedRows = new BitSet();
   private int flushed;
 
-  /** Where the flushed bytes end; what lies past the last flushed record is torn. */
+  /** The end of the flushed bytes. Anything past the last flushed record is torn. */
   private WalPosition end = WalPosition.NONE;
 
-  /** A record; {@code end} is where the next begins. */
+  /** A WAL record. Its {@code end} is where the next record begins. */
   public record Entry(TimelineId timeline, Lsn end, int row) {}
 
   /**
-   * What a walsender sends at once.
+   * One batch that a WAL sender sends.
    *
-   * @param records those that are whole with it
-   * @param end of its bytes, maybe within the next record
+   * @param records the records that this batch completes
+   * @param end the end of its bytes, which may be inside the next record
    */
   record Chunk(List<Entry> records, WalPosition end) {}
 
-  /** Adds a record, not flushed yet. */
+  /** Appends a record without flushing it. */
   public Lsn append(TimelineId timeline, int row, long bytes) {
     add(new Entry(timeline, new Lsn(insertEnd().value() + bytes), row));
     return insertEnd();
@@ -55,7 +55,7 @@ public final class Wal {
     records.add(entry);
   }
 
-  /** Flushes the bytes up to here: whole records, and the beginning of the next. */
+  /** Flushes the bytes up to this position, which may be inside a record. */
   public void flush(Lsn upTo) {
     while (flushed < records.size() && upTo.isAtLeast(records.get(flushed).end())) {
       flushNext();
@@ -74,7 +74,7 @@ public final class Wal {
     end = new WalPosition(next.timeline(), next.end());
   }
 
-  /** Bytes of an upstream: its records are appended where they follow, dropped where known. */
+  /** Appends and flushes a batch from the upstream, and skips the records that are known. */
   void receive(Chunk more) {
     for (Entry entry : more.records()) {
       if (!insertEnd().isAtLeast(entry.end())) {
@@ -89,7 +89,7 @@ public final class Wal {
     return records.isEmpty() ? Lsn.ZERO : records.getLast().end();
   }
 
-  /** The end of the last record that is flushed as a whole. */
+  /** Returns the end of the last completely flushed record. */
   public WalPosition flushedEnd() {
     if (flushed == 0) {
       return WalPosition.NONE;
@@ -98,32 +98,32 @@ public final class Wal {
     return new WalPosition(last.timeline(), last.end());
   }
 
-  /** Where the flushed bytes end, within a record or not. */
+  /** Returns the end of the flushed bytes, which may be inside a record. */
   WalPosition byteEnd() {
     return end;
   }
 
-  /** Nobody remembers how far a torn record came: recovery ends before it. */
+  /** Discards the bytes of a torn record, because recovery ends before it. */
   void forgetTorn() {
     end = flushedEnd();
   }
 
-  /** How many records are flushed. */
+  /** Returns the number of flushed records. */
   int flushedRecords() {
     return flushed;
   }
 
-  /** Of these, from the first. */
+  /** Returns the record with this index. */
   Entry record(int number) {
     return records.get(number);
   }
 
-  /** Of the last record. */
+  /** Returns the timeline of the last record. */
   public TimelineId timeline() {
     return records.isEmpty() ? TimelineId.NONE : records.getLast().timeline();
   }
 
-  /** Where this timeline leaves its parent. */
+  /** Returns the position at which this timeline forks from its parent. */
   public Lsn begin(TimelineId timeline) {
     return forks.stream()
         .filter(fork -> fork.timeline().equals(timeline))
@@ -150,7 +150,7 @@ public final class Wal {
     flushFirst(stays);
   }
 
-  /** What a walsender has to send to whoever has all bytes up to there. */
+  /** Returns the batch for a standby that has all bytes up to this position. */
   Chunk flushedAfter(Lsn lsn) {
     int from = flushed;
     while (from > 0 && !lsn.isAtLeast(records.get(from - 1).end())) {
@@ -159,7 +159,7 @@ public final class Wal {
     return new Chunk(List.copyOf(records.subList(from, flushed)), end);
   }
 
-  /** Whether this position lies on the line of this log, by timeline history. */
+  /** Returns whether this position is part of the log's timeline history. */
   public boolean contains(WalPosition position) {
     if (position.equals(WalPosition.NONE)) {
       return true;
@@ -208,12 +208,12 @@ public final class Wal {
     }
   }
 
-  /** The rows that no crash takes away; a view. */
+  /** Returns the flushed rows. The set is live, and not a copy. */
   BitSet flushedRows() {
     return flushedRows;
   }
 
-  /** All rows in it, flushed or not. */
+  /** Returns all rows, whether or not they are flushed. */
   public BitSet rows() {
     BitSet rows = new BitSet();
     for (Entry entry : records) {

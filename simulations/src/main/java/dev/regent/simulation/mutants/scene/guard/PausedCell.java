@@ -7,7 +7,7 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
-/** H6: paused, nobody renews and nobody kills: the primary serves on. */
+/** H6: during a pause, the lease is not renewed, but the guard lets the primary keep serving. */
 public final class PausedCell implements Directed {
   @Override
   public void play() {

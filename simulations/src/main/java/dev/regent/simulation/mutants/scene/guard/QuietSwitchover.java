@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.Optional;
 
-/** V7: the deadline of a token that was released is nothing to the standby that came after it. */
+/** V7: the deadline of a released token must not kill the standby that was started afterward. */
 public final class QuietSwitchover implements Directed {
   @Override
   public void play() {

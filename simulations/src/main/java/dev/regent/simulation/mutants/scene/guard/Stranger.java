@@ -5,7 +5,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.postgres.Postgres;
 
-/** H3: somebody starts a server by hand, under a guard that is armed with nothing. */
+/** H3: a server is started by hand while the guard is not armed. */
 public final class Stranger implements Directed {
   @Override
   public void play() {

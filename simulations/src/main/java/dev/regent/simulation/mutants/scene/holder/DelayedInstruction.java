@@ -8,8 +8,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.Mail;
 
 /**
- * L5: an Instruction of before several others comes late, to a new daemon that has heard none yet
- * (traces 4, 24).
+ * L5: an outdated instruction arrives late, at a restarted daemon that has not received any other
+ * yet (traces 4, 24).
  */
 public final class DelayedInstruction implements Directed {
   @Override

@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H2: the daemon of a primary that is cut off fences it by itself, before its guard has to. */
+/** H2: the daemon of an isolated primary fences it before the guard has to. */
 public final class IsolatedPrimary implements Directed {
 
   @Override

@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L5: the leader has not heard of a new life of the primary and goes on instructing the former one.
+ * L5: the leader has not learned of the primary's new session, and keeps instructing the old one.
  */
 public final class OldLife implements Directed {
   @Override

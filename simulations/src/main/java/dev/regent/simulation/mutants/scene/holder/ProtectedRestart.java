@@ -7,8 +7,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * R6: in protection mode the primary restarts in place while its standby is off. Crash recovery
- * makes rows visible that nobody confirmed, so nobody may read them yet (trace 12).
+ * R6: in protection mode, the primary restarts in place while its standby is off. Crash recovery
+ * makes unconfirmed rows visible, so clients must not be let in yet (trace 12).
  */
 public final class ProtectedRestart implements Directed {
   @Override

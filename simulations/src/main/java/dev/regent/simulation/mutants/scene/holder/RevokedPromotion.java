@@ -7,8 +7,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * V4: a grant is revoked while its promotion is on the way. What looks like a standby still is not
- * released until that has ended.
+ * V4: a grant is revoked during its promotion. The server still looks like a standby, but the lease
+ * must not be released until the promotion has ended.
  */
 public final class RevokedPromotion implements Directed {
   @Override

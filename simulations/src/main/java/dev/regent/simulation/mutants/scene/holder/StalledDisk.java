@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** R5: the primary's disk takes no more writes, and whoever only looks sees a healthy server. */
+/** R5: the primary's disk stops taking writes, while a read-only check finds a healthy server. */
 public final class StalledDisk implements Directed {
 
   @Override

@@ -6,7 +6,7 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.postgres.Postgres;
 
-/** R5: PostgreSQL hangs in its start, on the only node that may serve. */
+/** R5: PostgreSQL hangs during startup on the only node that may become the primary. */
 public final class StartingForEver implements Directed {
 
   @Override

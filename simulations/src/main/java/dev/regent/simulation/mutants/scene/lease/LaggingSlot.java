@@ -8,8 +8,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R2: a voter that has not heard of the revocation says that its slot is free, and nobody else
- * does. Its state still names the old token, which may have the slot again after it was counted.
+ * R2: the only other voter that reports a free lease grant has not learned of the revocation. Its
+ * state still names the old token, so it could grant that token again after it was counted.
  */
 public final class LaggingSlot implements Directed {
 

@@ -11,7 +11,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
-/** V4: the Release of a former holder comes late, when the slot is the next one's. */
+/** V4: a former holder's release arrives late, when the next holder has the lease grant. */
 public final class LateRelease implements Directed {
   @Override
   public void play() {

@@ -7,8 +7,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * V3: a voter renews, loses its journal and is replaced before its former life's word has run out.
- * Then the next holder asks it for its slot (trace 20).
+ * V3: a voter renews the lease, loses its journal, and is replaced before that renewal has expired.
+ * The next holder then asks it for a lease grant (trace 20).
  */
 public final class LearnersSlot implements Directed {
   @Override

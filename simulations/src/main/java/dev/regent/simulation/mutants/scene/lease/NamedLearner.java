@@ -9,9 +9,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R2, V3: the primary's machine comes back without its journal, and its token is revoked before it
- * hears that it votes again. Its former life and the witness still hold that token; the standby's
- * slot ran out, since the last requests did not come there.
+ * R2, V3: the primary's machine returns without its journal, and its token is revoked before it
+ * learns that it votes again. The lease grants of its former incarnation and of the witness are
+ * still valid. The standby's has expired, because the last requests did not reach it.
  */
 public final class NamedLearner implements Directed {
   @Override
@@ -41,7 +41,7 @@ public final class NamedLearner implements Directed {
         && envelope.to().equals(SceneKit.B);
   }
 
-  /** It is slower to start than the voter. */
+  /** Matches the agent's messages, which are held back as if it started later than the voter. */
   private static boolean isOfTheAgent(Envelope envelope) {
     return SceneKit.is(envelope, Message.Report.class, SceneKit.A)
         || SceneKit.is(envelope, Message.Release.class, SceneKit.A)

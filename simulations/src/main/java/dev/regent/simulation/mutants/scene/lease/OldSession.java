@@ -8,7 +8,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** V2: a request under the right token comes from a life that the grant does not name. */
+/** V2: a request has the right token, but comes from a session that the grant does not name. */
 public final class OldSession implements Directed {
 
   @Override

@@ -9,9 +9,9 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
 /**
- * V1, V3, V5: machines get a file with another TTL one after the other, as in a rolling change.
- * Slots are kept and counted on for the TTL of the formation all the same; or the holder has a
- * rival as soon as it is cut off.
+ * V1, V3, V5: the nodes get a configuration file with another TTL one by one. Voters and holder
+ * must keep using the TTL with which the cluster was formed. Otherwise, there would be a second
+ * holder as soon as the first is cut off.
  */
 public final class OtherTtl implements Directed {
   @Override

@@ -7,8 +7,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * V3: a voter restarts just after it renewed, does not hear the Release, and is asked for its slot
- * by the next holder (trace 14).
+ * V3: a voter restarts just after a renewal, misses the release, and is then asked for a lease
+ * grant by the next holder (trace 14).
  */
 public final class RestartedVoter implements Directed {
   @Override
@@ -23,7 +23,7 @@ public final class RestartedVoter implements Directed {
     cluster.settle();
   }
 
-  /** It hears nothing of the old token any more: neither a renewal nor its Release. */
+  /** Matches the renewals and the release that the old holder sends to the witness. */
   static boolean isOfTheOldHolder(Envelope envelope) {
     boolean lease =
         envelope.message() instanceof Message.Release

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * V3: a shorter TTL comes into force with the end of a pause, but not while a slot may still be
- * taken that was given for the longer one: a voter that restarts then waits for the shorter one.
+ * V3: a shorter TTL takes effect when a pause ends, but not while a lease grant with the longer TTL
+ * may still be valid, because a voter that restarts would wait only for the shorter one.
  */
 public final class TtlAtResume implements Directed {
   private static final Profile LONGER =
@@ -53,7 +53,7 @@ public final class TtlAtResume implements Directed {
     cluster.heal().settle();
   }
 
-  /** An operator tries again and again. */
+  /** Repeats the command to resume, as an operator would, and returns whether the pause is over. */
   private static boolean isResumed(Cluster cluster) {
     if (isPaused(cluster)) {
       cluster.world().leader().ifPresent(leader -> leader.ask(new Command.Resume("test")));

@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** V5: somebody sets a voter's wall clock forward. Its slot does not run on that. */
+/** V5: a voter's wall clock is set forward, which must not shorten its lease grant. */
 public final class WallClock implements Directed {
   @Override
   public void play() {

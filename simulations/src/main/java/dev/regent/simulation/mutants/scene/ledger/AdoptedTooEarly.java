@@ -10,9 +10,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L3: the highest accepted state that a candidate adopts may be one voter's alone. The new leader
- * cannot commit it again under its own term, so nobody may act on it; and it is lost with that
- * voter.
+ * L3: the entry that a candidate adopts may have been accepted by only one voter. Here the new
+ * leader cannot commit it under its own term, so no node may act on it. The entry is then lost with
+ * that voter.
  */
 public final class AdoptedTooEarly implements Directed {
   @Override
@@ -33,7 +33,7 @@ public final class AdoptedTooEarly implements Directed {
     cluster.powerOn(SceneKit.W).settle();
   }
 
-  /** No Accept arrives, and whoever is elected has heard the witness. */
+  /** Holds back every Accept, and lets no candidate win without the witness. */
   private static boolean isKept(Envelope envelope) {
     boolean fromADataNodeToTheOther =
         !envelope.from().equals(SceneKit.W) && !envelope.to().equals(SceneKit.W);
@@ -51,7 +51,7 @@ public final class AdoptedTooEarly implements Directed {
         .isPresent();
   }
 
-  /** The highest term that anybody was promised. */
+  /** Returns the highest term that a data node has promised. */
   private static long term(Cluster cluster) {
     return Math.max(promised(cluster, SceneKit.A), promised(cluster, SceneKit.B));
   }

@@ -7,9 +7,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/**
- * L4: a voter that was asked to stand in a hand-over promised a higher term and refuses the leader.
- */
+/** L4: a voter has promised a higher term during a handover, and refuses the leader's entry. */
 public final class DeposedLeader implements Directed {
 
   @Override

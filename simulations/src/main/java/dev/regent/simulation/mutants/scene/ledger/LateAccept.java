@@ -9,8 +9,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.Mail;
 
 /**
- * L2: the Accept of an old leader reaches a voter between its promise to a new one and the new
- * one's first Accept. Stored and acked, it would be committed beside the new line (I4).
+ * L2: an old leader's Accept reaches a voter between its promise to a new leader and that leader's
+ * first Accept. If the voter acked it, the committed history would fork (I4).
  */
 public final class LateAccept implements Directed {
 

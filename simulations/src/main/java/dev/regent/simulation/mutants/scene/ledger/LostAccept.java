@@ -8,7 +8,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L6: an Accept gets lost. The next beat brings it again, long before the leader would give up. */
+/** L6: an Accept is lost. The next heartbeat repeats it, long before the leader would give up. */
 public final class LostAccept implements Directed {
   @Override
   public void play() {

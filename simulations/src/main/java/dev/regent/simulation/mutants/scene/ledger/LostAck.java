@@ -10,8 +10,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L6: all acks of an entry get lost, while the answers to beats say that it is stored. The next
- * beats bring the Accept again; without it one lost message would cost the leader its lead.
+ * L6: all acks of an entry are lost, while the replies to heartbeats say that it is stored. The
+ * next heartbeats must repeat the Accept, or one lost message would depose the leader.
  */
 public final class LostAck implements Directed {
   @Override

@@ -12,8 +12,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * L6: the replacement of a lost journal reaches nobody but the newcomer itself, whose vote for it
- * must not count, and which must not vote before it is committed (trace 9).
+ * L6: the entry that replaces a lost journal reaches only the newcomer. Its ack must not count, and
+ * it must not vote before the entry is committed (trace 9).
  */
 public final class NewcomerDecides implements Directed {
   @Override

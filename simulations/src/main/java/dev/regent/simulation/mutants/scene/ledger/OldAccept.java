@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L2: a copy of an old Accept comes once more, after newer entries. */
+/** L2: a duplicate of an old Accept arrives after newer entries. */
 public final class OldAccept implements Directed {
 
   @Override

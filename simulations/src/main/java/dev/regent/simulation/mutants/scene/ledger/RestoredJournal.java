@@ -5,9 +5,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L6: the standby is off, and the primary acknowledges alone. An older copy of the witness's
- * journal is restored, from before k = 0, and the primary dies. The two that are left hold a ledger
- * in which the standby has everything.
+ * L6: the standby is off, and the primary commits alone. The witness's journal is then restored to
+ * a copy from before k = 0, and the primary dies. According to the ledger of the two remaining
+ * nodes, the standby has every commit.
  */
 public final class RestoredJournal implements Directed {
   @Override

@@ -6,7 +6,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L1: a second candidate of a promised term, and one of a lower term, ask a voter late. */
+/**
+ * L1: a voter gets late requests from a second candidate of its promised term, and for a lower
+ * term.
+ */
 public final class SecondCandidate implements Directed {
 
   @Override

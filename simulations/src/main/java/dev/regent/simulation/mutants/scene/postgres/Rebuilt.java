@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** D1: a rewind is cut off in the middle, so that the directory has to be copied anew. */
+/** D1: a rewind is interrupted, so the data directory has to be reinitialized. */
 public final class Rebuilt implements Directed {
   @Override
   public void play() {

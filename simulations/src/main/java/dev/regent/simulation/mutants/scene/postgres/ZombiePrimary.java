@@ -5,8 +5,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * H5, S2: the primary's machine stands still, its connections do not end. Whoever may take over
- * cuts its receiver by itself, long before it notices (trace 10).
+ * H5, S2: the primary's machine freezes, and its connections stay open. A candidate must disconnect
+ * its WAL receiver itself, long before the receiver would time out (trace 10).
  */
 public final class ZombiePrimary implements Directed {
   @Override

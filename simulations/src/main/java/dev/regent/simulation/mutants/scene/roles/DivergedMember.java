@@ -8,8 +8,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * S2, D1: in protection mode the only member of S leaves recovery and dies before {@code Promoted}
- * is committed. The last promoted node takes over and waits for it (R6), and it cannot leave S.
+ * S2, D1: in protection mode, the only member of S leaves recovery and dies before {@code Promoted}
+ * is committed. The last promoted node takes over and waits for that member (R6), which cannot
+ * leave S.
  */
 public final class DivergedMember implements Directed {
   @Override

@@ -7,7 +7,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * R3: the target freezes before the stop is through. The abort ends in a new grant for the old one.
+ * R3: the target of a switchover freezes before the primary has stopped. The switchover is aborted,
+ * and the old primary gets a new grant.
  */
 public final class FrozenTarget implements Directed {
   @Override

@@ -6,8 +6,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: b alone of two members confirmed the last rows, is granted, and fails before it has promoted.
- * With its answer there are enough; that does not make the other one hold what b confirmed.
+ * S2: of two synchronous standbys, only b confirmed the last rows. It gets the grant and fails
+ * before its promotion. Its earlier answer completes the quorum, but c still lacks those rows.
  */
 public final class GranteeAlone implements Directed {
   @Override

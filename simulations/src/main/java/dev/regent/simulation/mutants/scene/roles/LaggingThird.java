@@ -5,7 +5,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S4, S2: the best of two members is promoted; the other lacks rows that the first confirmed. */
+/**
+ * S4, S2: the more advanced of two synchronous standbys is promoted. The other one lacks rows that
+ * it confirmed.
+ */
 public final class LaggingThird implements Directed {
   @Override
   public void play() {

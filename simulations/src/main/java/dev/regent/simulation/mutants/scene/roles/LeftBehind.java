@@ -5,8 +5,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: alone, rows are acknowledged that the standby lacks; then the primary is off, and with a new
- * daemon at the leader nobody remembers how far it was.
+ * S2: the primary commits alone, and is then powered off. The leader's daemon restarts too, so no
+ * node remembers how far ahead of the standby the primary was.
  */
 public final class LeftBehind implements Directed {
   @Override

@@ -9,8 +9,8 @@ import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * R7, R1: the leader loses sight of the primary, which loses its standby. Nobody could tell it to
- * go on alone (trace 15); and that the leader does not see it is no reason to revoke it.
+ * R7, R1: the leader loses contact with the primary, which loses its standby. This leader cannot
+ * tell the primary to commit alone (trace 15), and the lost contact is no reason to revoke it.
  */
 public final class OutOfTouch implements Directed {
 

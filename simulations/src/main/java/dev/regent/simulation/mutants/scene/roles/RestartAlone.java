@@ -5,7 +5,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** R5: with nobody to take over, a dead primary is restarted in place under its lease. */
+/** R5: if no standby can take over, a crashed primary is restarted in place under its lease. */
 public final class RestartAlone implements Directed {
   @Override
   public void play() {

@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H6: the guard of the resuming holder dies in the middle (trace 30). */
+/** H6: the holder's guard dies while the cluster resumes from a pause (trace 30). */
 public final class ResumeAfterTheGuard implements Directed {
   @Override
   public void play() {

@@ -5,7 +5,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H6: the primary is down in a pause, and the one before it wakes just before the resume. */
+/** H6: the primary is down during a pause, and its predecessor wakes up just before the resume. */
 public final class ResumeAfterWaking implements Directed {
   @Override
   public void play() {
@@ -30,7 +30,7 @@ public final class ResumeAfterWaking implements Directed {
     cluster.ask(new Command.Resume("test")).settle().requireNothingLost();
   }
 
-  /** The number of the last one that the leader has of the frozen node. */
+  /** Returns the sequence number of the frozen node's last report to the leader. */
   private static long lastReport(Cluster cluster) {
     return cluster
         .node(SceneKit.W)

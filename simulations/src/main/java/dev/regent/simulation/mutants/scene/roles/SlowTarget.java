@@ -8,7 +8,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
-/** R3: the target of a switchover does not get the last WAL: it is aborted, not carried on. */
+/** R3: the target of a switchover does not get the last WAL, so the switchover is aborted. */
 public final class SlowTarget implements Directed {
   @Override
   public void play() {

@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S2: one member confirmed the last rows and is silent now, the other one answers at once. */
+/** S2: the standby that confirmed the last rows is silent, while the other answers at once. */
 public final class TheBetterOneIsSilent implements Directed {
   @Override
   public void play() {

@@ -4,7 +4,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S5: two promotions from one position, the first of which nobody heard of (trace 22). */
+/**
+ * S5: two nodes are promoted from one position, and the first promotion is never committed (trace
+ * 22).
+ */
 public final class UncommittedTwice implements Directed {
   @Override
   public void play() {

@@ -4,7 +4,9 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S1, R1: a PostgreSQL that hangs says nothing of its standbys, which can take over from it. */
+/**
+ * S1, R1: a hung primary reports nothing about its standbys, which must still be able to take over.
+ */
 public final class HungPrimary implements Directed {
   @Override
   public void play() {

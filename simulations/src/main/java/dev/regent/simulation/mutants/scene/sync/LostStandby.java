@@ -4,10 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/**
- * S1: in availability mode a lost standby, or one that stands still, stalls writes for a while
- * only.
- */
+/** S1: in availability mode, a lost or frozen standby stalls writes only briefly. */
 public final class LostStandby implements Directed {
   @Override
   public void play() {

@@ -7,8 +7,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * S1: with two confirmations wanted, one of both standbys is lost, and as soon as the ledger says
- * so the primary's PostgreSQL dies. The standby that lives has every acknowledged write.
+ * S1: one of two required synchronous standbys is lost, and the primary's server crashes as soon as
+ * the ledger records that. The remaining standby has every acknowledged write.
  */
 public final class OneOfBothLost implements Directed {
   @Override

@@ -8,7 +8,10 @@ import dev.regent.simulation.script.Cluster;
 import java.util.List;
 import java.util.Optional;
 
-/** M12: a standby that lacks what was promised takes over in no mode, also not in performance. */
+/**
+ * M12: a standby that lacks synchronously committed rows must not take over, even after a change to
+ * performance mode.
+ */
 public final class PerformanceAfterAPromise implements Directed {
   @Override
   public void play() {

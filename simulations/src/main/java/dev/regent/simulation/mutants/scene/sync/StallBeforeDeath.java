@@ -5,8 +5,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S1, R1: the primary dies just when its standby has got over a short stall. What the last look
- * showed of the stall must not grow old until k = 0 is committed for the dead one.
+ * S1, R1: the primary dies just as its standby recovers from a short stall. The last report still
+ * shows the stall, and must not lead to k = 0 being committed for the dead primary.
  */
 public final class StallBeforeDeath implements Directed {
   @Override

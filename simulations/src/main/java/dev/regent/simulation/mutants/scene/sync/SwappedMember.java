@@ -9,8 +9,8 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
 /**
- * S1: in protection mode the only member of S is lost and another standby comes. Until the ledger
- * counts on it, a row that it alone confirmed is not acknowledged (trace 1).
+ * S1: in protection mode, the only member of S is lost and another standby connects. A row that
+ * only the new standby has confirmed is not acknowledged until the ledger counts on it (trace 1).
  */
 public final class SwappedMember implements Directed {
   @Override

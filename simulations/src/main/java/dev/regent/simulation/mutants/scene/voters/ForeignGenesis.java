@@ -11,7 +11,7 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
-/** L6: a genesis of another vector than the confirmed one comes first. */
+/** L6: the first genesis entry to arrive has another vector of voters than the confirmed one. */
 public final class ForeignGenesis implements Directed {
   @Override
   public void play() {

@@ -9,8 +9,8 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
 /**
- * M3: a node gives its vote back and is to have one again. Sets from before still count the life
- * that voted, so it votes only with a journal begun anew.
+ * M3: a node loses its vote and gets it back. Earlier voter sets still count its old incarnation,
+ * so it may vote again only with a new journal.
  */
 public final class FormerVoter implements Directed {
   private static final String BY = "test";

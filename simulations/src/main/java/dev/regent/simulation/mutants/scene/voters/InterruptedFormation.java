@@ -6,8 +6,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * L6: a voter loses power, and what it had written, at any moment of the first exchanges, while
- * late messages of the exchange before are still on their way (traces 18, 23).
+ * L6: a voter loses power and its journal at some point of the cluster's formation, while late
+ * messages of the previous exchange are still in transit (traces 18, 23).
  */
 public final class InterruptedFormation implements Directed {
   @Override

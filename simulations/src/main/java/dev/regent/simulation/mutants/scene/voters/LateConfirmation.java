@@ -11,8 +11,9 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * L6: the first exchange dies with its coordinator, a journal is lost, and a late hello makes the
- * next exchange have the same number. A confirmation of the first arrives in the second (trace 23).
+ * L6: the first exchange dies with its coordinator, a journal is lost, and a late hello gives the
+ * next exchange the same number. A confirmation from the first exchange then arrives during the
+ * second (trace 23).
  */
 public final class LateConfirmation implements Directed {
   @Override

@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L8: everybody hears the leader, and it hears nobody. */
+/** L8: all voters hear the leader, but the leader hears none of them. */
 public final class LonelyLeader implements Directed {
 
   @Override

@@ -5,9 +5,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/**
- * L8: the Accepts of the leader get lost, its beats do not. It must not lead for ever (trace 28).
- */
+/** L8: the leader's Accepts are lost, but its heartbeats arrive. It must step down (trace 28). */
 public final class MuteLeader implements Directed {
 
   @Override

@@ -6,8 +6,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L8: a voter that was cut off comes back in the middle of its election timeout, as often as it
- * takes. The leader that all others hear goes on leading.
+ * L8: a voter that was cut off returns at various points of its election timeout. It must not
+ * depose the leader, which the other voters still hear.
  */
 public final class ReturningVoter implements Directed {
 
