@@ -55,7 +55,7 @@ record BusyBackend() implements Fault {
     try {
       session.run("CALL busy()");
     } catch (SQLException killed) {
-      // As it should be.
+      // The backend was killed, as intended.
     }
   }
 

@@ -7,7 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file that takes all room of a data node's small disk, beside its data. */
+/** A file next to the data directory that takes all free space on a data node's small disk. */
 public record DiskFiller(Path file) {
   private static final int CHUNK = 4096;
   private static final long LARGEST_DISK_BYTES = 4L << 30;

@@ -24,7 +24,7 @@ public final class ShutdownHook implements AutoCloseable {
     cleanup.run();
   }
 
-  /** Waits for ever: only a signal ends it. */
+  /** Blocks until a signal ends the process, or the thread is interrupted. */
   public static void awaitSignal() {
     try {
       new CountDownLatch(1).await();

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 public final class StallDetector implements Runnable {
   public static final Duration BEAT = Duration.ofMillis(10);
 
-  /** A stall this long disturbs a run. It is half the renewal interval of the default lease. */
+  /** A run with a stall this long counts as disturbed. */
   public static final Duration LONG = Duration.ofMillis(200);
 
   private final Supplier<MonotonicTime> clock;

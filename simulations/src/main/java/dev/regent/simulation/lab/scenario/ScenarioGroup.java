@@ -72,7 +72,7 @@ enum ScenarioGroup {
         .orElseThrow();
   }
 
-  /** Heading and text of the section. */
+  /** Returns the heading and the text of the group's section. */
   String introduction() {
     return "\n## %s\n\n%s\n".formatted(heading, text);
   }
