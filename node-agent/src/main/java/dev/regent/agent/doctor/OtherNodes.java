@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  */
 record OtherNodes(Map<NodeId, String> metrics) {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final int MAX_METRICS_BYTES = 2 << 20;
 
   static OtherNodes ask(LoadResult.Loaded settings) {
     return new OtherNodes(
@@ -43,7 +44,7 @@ record OtherNodes(Map<NodeId, String> metrics) {
       connection.setConnectTimeout((int) PATIENCE.toMillis());
       connection.setReadTimeout((int) PATIENCE.toMillis());
       try (InputStream body = connection.getInputStream()) {
-        return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        return new String(body.readNBytes(MAX_METRICS_BYTES), StandardCharsets.UTF_8);
       }
     } catch (IOException away) {
       // PortChecks reports unreachable nodes.
