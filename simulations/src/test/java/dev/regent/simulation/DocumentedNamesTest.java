@@ -34,10 +34,12 @@ class DocumentedNamesTest {
       List.of(
           "binaries",
           "overwritten_for",
+          "repair_failures",
           "restore_accepted",
           "role",
           "stall_copies",
-          "upgrade_undo");
+          "upgrade_undo",
+          "wal_link");
 
   @BeforeAll
   static void readSources() throws IOException {
