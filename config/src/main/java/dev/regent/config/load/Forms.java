@@ -11,6 +11,7 @@ import dev.regent.config.settings.PostgresTls;
 import dev.regent.config.settings.check.DurationText;
 import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.PgBouncer;
 import dev.regent.config.settings.local.WatchdogSettings;
@@ -50,6 +51,8 @@ final class Forms {
           AccessToken::parse);
   static final Form<PostgresTls> POSTGRES_TLS = Form.word(PostgresTls.values());
   static final Form<EngineKind> ENGINE = Form.word(EngineKind.values());
+  static final Form<CopyTransfer.Compression> COMPRESSION =
+      Form.word(CopyTransfer.Compression.values());
   static final Form<NodeRole> ROLE = Form.word(NodeRole.values());
   static final Form<ProtectionMode> MODE = Form.word(ProtectionMode.values());
   static final Form<WatchdogSettings.Mode> WATCHDOG = Form.word(WatchdogSettings.Mode.values());
@@ -89,6 +92,18 @@ final class Forms {
           "an amount of memory as in postgresql.conf, such as 512MB or 2GB",
           "128MB",
           text -> text.matches("[1-9][0-9]{0,8} ?[kMGT]B"));
+
+  /** The upper limit is that of pg_basebackup. */
+  static final Form<Integer> RATE =
+      new Form<>(
+          "megabytes per second, from 1MB to 1024MB",
+          100,
+          text ->
+              Optional.of(text)
+                  .filter(one -> one.matches("[1-9][0-9]{0,3} ?MB"))
+                  .map(one -> Integer.valueOf(one.replaceAll("\\D", "")))
+                  .filter(megabytes -> megabytes <= 1024));
+
   static final Form<String> LISTEN_ADDRESSES =
       new Form<>(LINE.allowed(), "*", text -> QuotedValue.read(text).filter(Forms::isLine));
   static final Form<String> SETTING_NAME =

@@ -1,6 +1,7 @@
 package dev.regent.config.load;
 
 import dev.regent.config.settings.local.ContainerSettings;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.config.settings.local.Hooks;
 import dev.regent.config.settings.local.JournalSettings;
 import dev.regent.config.settings.local.LocalPostgres;
@@ -76,7 +77,12 @@ final class LocalReader {
         server.path("copy-program"),
         server.value("engine", Forms.ENGINE),
         container(server),
-        server.optional("default-shared-buffers", Forms.MEMORY));
+        server.optional("default-shared-buffers", Forms.MEMORY),
+        new CopyTransfer(
+            server
+                .optional("copy-compression", Forms.COMPRESSION)
+                .orElse(CopyTransfer.Compression.NONE),
+            server.optional("copy-max-rate", Forms.RATE)));
   }
 
   private static Optional<ContainerSettings> container(Section server) {

@@ -104,6 +104,8 @@ record Schema(String where, String nameKey, List<String> keys) {
               "listen-addresses",
               "pgbouncer",
               "copy-program",
+              "copy-compression",
+              "copy-max-rate",
               "engine",
               "container",
               "container-program",

@@ -154,8 +154,13 @@ class BadNodeTest {
         .containsExactly(
             "node.conf:32: regent.node.postgres[orders].dataDirectory: unknown key, did you mean "
                 + "data-directory?; allowed: database, data-directory, bin-directory, os-user, "
-                + "listen-addresses, pgbouncer, copy-program, engine, container, "
+                + "listen-addresses, pgbouncer, copy-program, copy-compression, copy-max-rate, "
+                + "engine, container, "
                 + "container-program, default-shared-buffers, settings");
+    assertThat(problems("data-directory =", "copy-max-rate = 1025MB, data-directory ="))
+        .singleElement()
+        .asString()
+        .contains("copy-max-rate", "from 1MB to 1024MB");
     assertThat(problems("self = a", "self = a, suspect-time = 3 s"))
         .containsExactly(
             "node.conf:2: regent.suspect-time: unknown key, it belongs in regent.cell.lease; "

@@ -118,7 +118,8 @@ public record LocalServer(
         extra,
         SecretStore.authorities(settings).map(authorities -> security(authorities, latest)),
         container(),
-        postgres.defaultSharedBuffers());
+        postgres.defaultSharedBuffers(),
+        postgres.copyTransfer());
   }
 
   private void requireWithinEngine() throws Refused {

@@ -16,6 +16,7 @@ import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.controller.tls.Authority;
@@ -81,7 +82,8 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
           Map.of("listen_addresses", "127.0.0.1"),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          CopyTransfer.PLAIN);
     }
   }
 

@@ -18,6 +18,7 @@ import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.process.Killer;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.ProtectionMode;
@@ -100,7 +101,8 @@ public final class EngineNode implements AutoCloseable {
             Map.of("shared_buffers", "16MB", "listen_addresses", "127.0.0.1"),
             Optional.empty(),
             container,
-            Optional.empty());
+            Optional.empty(),
+            CopyTransfer.PLAIN);
     guarding =
         new GuardSettings(
             self.node(),

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.layout.DataLocation;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.LocalPostgres;
 import dev.regent.protocol.DatabaseName;
@@ -151,6 +152,7 @@ class MovedDirectoryTest {
         Optional.empty(),
         EngineKind.POSTGRESQL,
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        CopyTransfer.PLAIN);
   }
 }

@@ -12,6 +12,7 @@ import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
 import dev.regent.agent.postgres.layout.ServerSecurity;
 import dev.regent.config.settings.PostgresTls;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -59,6 +60,8 @@ public final class TestNode implements AutoCloseable {
   /** After the last change of its file. */
   public PostgresSettings latest;
 
+  private CopyTransfer transfer = CopyTransfer.PLAIN;
+
   private long revision = 1;
 
   /** Its directory, and the programs that work in it, writing that much WAL. */
@@ -93,7 +96,8 @@ public final class TestNode implements AutoCloseable {
                 "wal_level", place.walLevel()),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            CopyTransfer.PLAIN);
     this.latest = settings;
     this.guard = new DirectGuard(Layout.of(settings));
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
@@ -102,6 +106,12 @@ public final class TestNode implements AutoCloseable {
   /** As a daemon whose file names a program for copies. */
   public void copyBy(Path program) throws IOException {
     reopen(Optional.of(program), Optional.empty(), settings.extraSettings());
+  }
+
+  /** Restarts as a daemon whose file compresses or limits its base backups. */
+  public void copyWith(CopyTransfer chosen) throws IOException {
+    transfer = chosen;
+    reopen(Optional.empty(), Optional.empty(), settings.extraSettings());
   }
 
   /** As a daemon whose file leaves that setting to the whole database. */
@@ -150,7 +160,8 @@ public final class TestNode implements AutoCloseable {
             own,
             security,
             Optional.empty(),
-            Optional.of("24MB"));
+            Optional.of("24MB"),
+            transfer);
     engine = PostgresEngine.open(latest, guard, System::nanoTime);
   }
 
@@ -174,7 +185,8 @@ public final class TestNode implements AutoCloseable {
         settings.extraSettings(),
         settings.security(),
         settings.container(),
-        settings.defaultSharedBuffers());
+        settings.defaultSharedBuffers(),
+        settings.copyTransfer());
   }
 
   /** As a daemon that restarts. */

@@ -34,20 +34,26 @@ final class EngineRules {
       if (server.binDirectory().isEmpty()) {
         found.add(at(server, "engine", "no bin-directory", "bin-directory = GAUSSHOME/bin"));
       }
-      if (server.container().isPresent()
-          || server.copyProgram().isPresent()
-          || !server.pgbouncers().isEmpty()
-          || server.defaultSharedBuffers().isPresent()
-          || !server.extra().isEmpty()) {
+      if (hasKeysOfPostgres(server)) {
         found.add(
             at(
                 server,
                 "engine",
                 "these keys are not supported with openGauss",
-                "none of container, copy-program, default-shared-buffers, pgbouncer and settings"));
+                "none of container, copy-program, default-shared-buffers, pgbouncer and settings,"
+                    + " nor copy-compression or copy-max-rate"));
       }
     }
     return found;
+  }
+
+  private static boolean hasKeysOfPostgres(LocalPostgres server) {
+    return server.container().isPresent()
+        || server.copyProgram().isPresent()
+        || !server.copyTransfer().equals(CopyTransfer.PLAIN)
+        || !server.pgbouncers().isEmpty()
+        || server.defaultSharedBuffers().isPresent()
+        || !server.extra().isEmpty();
   }
 
   private static Violation at(LocalPostgres server, String key, String wrong, String expected) {

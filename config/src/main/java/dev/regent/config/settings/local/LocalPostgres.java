@@ -29,7 +29,8 @@ public record LocalPostgres(
     Optional<String> copyProgram,
     EngineKind engine,
     Optional<ContainerSettings> container,
-    Optional<String> defaultSharedBuffers) {
+    Optional<String> defaultSharedBuffers,
+    CopyTransfer copyTransfer) {
   public LocalPostgres {
     extra = List.copyOf(extra);
     pgbouncers = List.copyOf(pgbouncers);
@@ -50,7 +51,8 @@ public record LocalPostgres(
         copyProgram,
         engine,
         container,
-        defaultSharedBuffers);
+        defaultSharedBuffers,
+        copyTransfer);
   }
 
   /** One PostgreSQL setting, with its value as in postgresql.conf but without quotes. */

@@ -3,6 +3,7 @@ package dev.regent.agent.postgres.layout;
 import dev.regent.agent.container.Container;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
@@ -60,7 +61,8 @@ public record PostgresSettings(
     Map<String, String> extraSettings,
     Optional<ServerSecurity> security,
     Optional<Container> container,
-    Optional<String> defaultSharedBuffers) {
+    Optional<String> defaultSharedBuffers,
+    CopyTransfer copyTransfer) {
 
   private static final int PORTS = 65_535;
 
@@ -102,7 +104,8 @@ public record PostgresSettings(
         extraSettings,
         security,
         container,
-        defaultSharedBuffers);
+        defaultSharedBuffers,
+        copyTransfer);
   }
 
   /**
@@ -135,7 +138,8 @@ public record PostgresSettings(
                 own.names(),
                 other -> own.isDataNode().test(shifted(other, -offset)))),
         container,
-        defaultSharedBuffers);
+        defaultSharedBuffers,
+        copyTransfer);
   }
 
   /** Returns the same host with another port. Ports above 65535 continue at 1. */

@@ -15,6 +15,7 @@ import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.agent.postgres.wal.ArchiveStatus;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
@@ -22,8 +23,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A new copy of the upstream, taken into a side directory while the old directory stays as it is,
@@ -36,6 +40,7 @@ import java.util.function.BooleanSupplier;
  * is there, so it is renamed.
  */
 record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job) {
+  private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
   static final Duration LIMIT = Duration.ofDays(2);
   static final String NEW = "new";
   static final String FRESH = "copied";
@@ -156,6 +161,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     WalSenderLimit.makeRoom(upstream.session(), 2);
     List<String> command = command(upstream, side, volumes);
     command.addAll(slot);
+    command.addAll(transferOptions(upstream));
     List<Path> places = new ArrayList<>(outside().list());
     places.add(side);
     try (var _ = server.copying().of(places, volumes.sizes().all())) {
@@ -234,6 +240,21 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
       command.add("--waldir=" + outside().create(wal.get(), ""));
     }
     return command;
+  }
+
+  private List<String> transferOptions(UpstreamServer source) throws JobFailed {
+    CopyTransfer transfer = server.settings().copyTransfer();
+    List<String> options = new ArrayList<>();
+    transfer.maxMegabytes().ifPresent(rate -> options.add("--max-rate=" + rate + "M"));
+    if (transfer.compression() == CopyTransfer.Compression.NONE) {
+      return options;
+    }
+    if (source.session().isTrue("SELECT current_setting('server_version_num')::int >= 150000")) {
+      options.add("--compress=server-" + transfer.compression().name().toLowerCase(Locale.ROOT));
+    } else {
+      LOG.warn("The base backup is not compressed, because copy-compression needs PostgreSQL 15");
+    }
+    return options;
   }
 
   private void requireSame(UpstreamServer upstream, Path side) throws JobFailed {

@@ -13,6 +13,7 @@ import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -138,6 +139,7 @@ class HostAddressesTest {
         Map.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        CopyTransfer.PLAIN);
   }
 }

@@ -13,6 +13,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ProblemCode;
@@ -109,7 +110,8 @@ class BootstrapTest {
               settings.extraSettings(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty());
+              Optional.empty(),
+              CopyTransfer.PLAIN);
       ServerContext server = ServerContext.create(nobody, cluster.get(0).guard, System::nanoTime);
       new Bootstrap(server).run();
       assertThat(Files.getOwner(place.resolve("data/PG_VERSION")).getName()).isEqualTo("nobody");

@@ -9,6 +9,7 @@ import dev.regent.agent.postgres.layout.Passwords;
 import dev.regent.agent.postgres.layout.PgBouncerAccess;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
@@ -66,7 +67,8 @@ class ReplacedDirectoriesTest {
         Map.of(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        CopyTransfer.PLAIN);
   }
 
   @Test

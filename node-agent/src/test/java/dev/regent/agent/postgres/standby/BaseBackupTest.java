@@ -11,6 +11,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.server.RegentSettings;
+import dev.regent.config.settings.local.CopyTransfer;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresView;
@@ -177,6 +178,29 @@ class BaseBackupTest {
       assertThat(b.query("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'regent_c'"))
           .as("nobody would drop it there")
           .isEqualTo("0");
+    }
+  }
+
+  @Test
+  void aCopyIsCompressedAndLimitedOnTheSource() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      a.insert(1);
+      try (Connection admin = a.admin()) {
+        admin.createStatement().execute("ALTER SYSTEM SET log_replication_commands = on");
+      }
+      a.must(new Job.Reload(a.next()));
+      b.copyWith(new CopyTransfer(CopyTransfer.Compression.LZ4, Optional.of(200)));
+
+      b.follow(a, Remedy.NONE);
+
+      assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("1");
+      String log = Files.readString(a.settings.logFile());
+      assertThat(log).contains("MAX_RATE 204800");
+      assertThat(log.contains("COMPRESSION 'lz4'"))
+          .isEqualTo(Integer.parseInt(a.query("SHOW server_version_num")) >= 150_000);
     }
   }
 
