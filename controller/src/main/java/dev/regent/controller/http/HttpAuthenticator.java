@@ -161,7 +161,8 @@ public sealed interface HttpAuthenticator {
               .map(proof ->
                   forbidden(
                       403,
-                      "%s is not enough for this request, which requires the role %s"
+                      ("%s is not enough for this request, which requires the role %s; run it as"
+                              + " root on a data node, or use an API token with that role")
                           .formatted(proof, role)))
               .orElseGet(() ->
                   forbidden(

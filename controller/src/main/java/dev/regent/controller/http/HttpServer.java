@@ -270,7 +270,7 @@ public final class HttpServer {
   private static BidiFlow<ByteString, ByteString, ByteString, TLSProtocol.SessionBytes, NotUsed>
       transport(HttpAuthenticator door) {
     if (door instanceof HttpAuthenticator.Keyed keyed) {
-      return BidiFlow.fromGraph(new TlsStage(keyed.tls()::calledByAnybody));
+      return BidiFlow.fromGraph(new TlsStage(keyed.tls()));
     }
     SSLSession none = emptySession();
     return BidiFlow.fromFlows(

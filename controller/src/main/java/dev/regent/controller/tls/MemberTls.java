@@ -50,6 +50,7 @@ public final class MemberTls {
   private final Set<SSLEngine> open =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   private final Map<Closeable, NodeId> sockets = Collections.synchronizedMap(new WeakHashMap<>());
+  private final Map<Closeable, NodeId> callers = Collections.synchronizedMap(new WeakHashMap<>());
   private volatile Identity identity;
   private volatile SSLContext https;
 
@@ -96,6 +97,21 @@ public final class MemberTls {
         }
       });
     }
+    synchronized (callers) {
+      callers.forEach((connection, node) -> {
+        if (now.isExcluded(node)) {
+          close(connection, node);
+        }
+      });
+    }
+  }
+
+  /**
+   * Has {@link #closeRevoked} end an HTTPS connection when the node whose key it has presented is
+   * excluded (K6). A node that is only removed may still be waiting for that command's answer.
+   */
+  public void watchCaller(Closeable connection, SSLSession session) {
+    caller(session).ifPresent(node -> callers.put(connection, node));
   }
 
   /** Has {@link #closeRevoked} end this connection when its peer is excluded or removed. */

@@ -14,16 +14,20 @@ import dev.regent.controller.tls.KeyMaker;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -40,6 +44,7 @@ import org.slf4j.LoggerFactory;
 /** Permissions that depend on more than the request: what is listed now, and what is scheduled. */
 class RevokedAccessTest {
   private static final String DATABASE = "/api/v1/databases/orders";
+  private static final String PROTECTION = "{\"mode\":\"protection\"}";
   private static final String CANCEL = "{\"operation\":\"3.17\"}";
 
   @TempDir static Path directory;
@@ -48,6 +53,8 @@ class RevokedAccessTest {
   private static RunningServer server;
   private static SSLSocketFactory anonymous;
   private static SSLSocketFactory withCertificate;
+  private static MemberTls tls;
+  private static KeyDigest clientKey;
 
   @BeforeAll
   static void start() throws IOException {
@@ -73,7 +80,8 @@ class RevokedAccessTest {
                 Map.of("carl", new AccessToken(AccessRole.READER, client.digest().hex()))),
             PostgresTls.OFF);
     security = complete;
-    MemberTls tls = MemberTls.of(Samples.A, node, () -> security, (_, _) -> {});
+    clientKey = client.digest();
+    tls = MemberTls.of(Samples.A, node, () -> security, (_, _) -> {});
     server =
         new RunningServer(
             new HttpAuthenticator.Keyed(tls, () -> SecuredDoorsTest.settings(security)));
@@ -115,6 +123,74 @@ class RevokedAccessTest {
       assertThat(byToken.lines().limit(100).anyMatch("0"::equals)).isTrue();
       assertThat(byCertificate.lines().limit(100).anyMatch("0"::equals)).isTrue();
     }
+  }
+
+  @Test
+  void anExclusionEndsTheConnectionsWithThatNodesKeyOnly() throws IOException {
+    security = with(Samples.B, clientKey);
+    String events = "GET " + DATABASE + "/events";
+    try (BufferedReader idle = send(withCertificate, "GET /liveness", "", "");
+        BufferedReader stream = send(withCertificate, events, "o", "");
+        BufferedReader other = send(anonymous, events, "o", "")) {
+      assertThat(idle.readLine()).startsWith("HTTP/1.1");
+      assertThat(stream.lines().anyMatch("event: status"::equals)).isTrue();
+      assertThat(other.lines().anyMatch("event: status"::equals)).isTrue();
+
+      security = with(Samples.B, ClusterSecurity.inPlaceOf(clientKey));
+      tls.closeRevoked();
+
+      assertEnds(idle);
+      assertEnds(stream);
+      server.access.become(Samples.at(Samples.revision(3, 99)));
+      assertThat(other.lines().anyMatch(line -> line.contains("3.99"))).isTrue();
+    }
+  }
+
+  private static void assertEnds(BufferedReader connection) {
+    try {
+      assertThat(connection.lines().limit(100).count()).isLessThan(100);
+    } catch (UncheckedIOException ended) {
+      assertThat(ended.getCause()).isNotInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  /** The client's key is also the certificate of an admin, unless it belongs to a node. */
+  private static ClusterSecurity with(NodeId node, KeyDigest key) {
+    var keys = new TreeMap<>(complete.keys());
+    keys.put(node, key);
+    var clients = Map.of("carl", new AccessToken(AccessRole.ADMIN, clientKey.hex()));
+    return new ClusterSecurity(
+        keys,
+        complete.tokens(),
+        new TreeMap<>(key.equals(clientKey) ? Map.of() : clients),
+        PostgresTls.VERIFY_FULL);
+  }
+
+  @Test
+  void aWitnessRedirectsACertificatesOrderToADataNodeThatIsNotExcluded() throws IOException {
+    server.access.become(
+        Samples.voter(
+            Samples.W,
+            Samples.following(Optional.of(Samples.A), 100),
+            Samples.PRIMARY_ON_A,
+            Samples.healthyBoard()));
+    security = with(Samples.B, new KeyDigest("b".repeat(64)));
+    String path = DATABASE + "/set-mode";
+    String location = "Location: https://%s:7481" + path + "?database=orders";
+    try (BufferedReader response = send(withCertificate, "POST " + path, "", PROTECTION)) {
+      assertThat(head(response))
+          .contains("HTTP/1.1 307 Temporary Redirect", location.replace("%s", "a"));
+    }
+
+    security = with(Samples.A, ClusterSecurity.inPlaceOf(clientKey));
+    try (BufferedReader response = send(withCertificate, "POST " + path, "", PROTECTION)) {
+      assertThat(head(response)).contains(location.replace("%s", "b"));
+    }
+    assertThat(server.access.asked).isEmpty();
+  }
+
+  private static List<String> head(BufferedReader response) {
+    return response.lines().takeWhile(line -> !line.isEmpty()).toList();
   }
 
   @Test

@@ -20,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -153,8 +152,7 @@ public record MachineKey(DatabaseName database, String name, String password, Li
     properties.setProperty("connectTimeout", "1");
     properties.setProperty("socketTimeout", "2");
     try {
-      return new SqlSession(
-          DriverManager.getConnection(Quote.jdbcUrl(server, maintenanceDatabase), properties));
+      return SqlSession.open(Quote.jdbcUrl(server, maintenanceDatabase), properties);
     } catch (SQLException failed) {
       throw SqlSession.failure("connect to " + server, failed);
     }

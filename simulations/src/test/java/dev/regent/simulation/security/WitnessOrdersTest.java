@@ -3,6 +3,10 @@ package dev.regent.simulation.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.NodeId;
@@ -92,6 +96,30 @@ class WitnessOrdersTest extends OrderedSteps {
 
   @Test
   @Order(2)
+  void theCommandLineOnTheWitnessSaysWhatToDo() {
+    assertThat(cluster.regentOn(W, "set-mode", "--mode=protection").toString())
+        .contains("the key of w is not enough", "run it as root on a data node");
+  }
+
+  /** The command line takes this answer as a reason to try the next node. */
+  @Test
+  @Order(3)
+  void theKeyOfADataNodeIsSentOnToADataNode() {
+    var found =
+        (NodeAddresses.Found.Good)
+            NodeAddresses.configured("a", cluster.files(A).configuration(), Terminal.ofProcess());
+    ClusterClient nodes = new ClusterClient(found.http(), found.nodes().reversed());
+
+    NodeReply reply =
+        nodes.command(ClusterClient.BASE + "/demo/set-mode", "{\"mode\":\"protection\"}");
+
+    assertThat(nodes.failures()).singleElement().asString().contains("HTTP 503", "w cannot sign");
+    assertThat(((NodeReply.Answered) reply).code()).isEqualTo(202);
+    cluster.regent("set-mode", "--mode=availability").succeeded();
+  }
+
+  @Test
+  @Order(4)
   void aTokenInTheWitnessesOwnFileGivesNoOrder() throws IOException {
     restartWitnessWith("tokens.eve = \"admin %s\"".formatted(AccessToken.digest(OWN_TOKEN)));
 
@@ -101,7 +129,7 @@ class WitnessOrdersTest extends OrderedSteps {
 
   /** A witness that believes the cluster to have no authority writes its orders to the ledger. */
   @Test
-  @Order(3)
+  @Order(5)
   void dataNodesIgnoreWhatTheWitnessWritesToTheLedger() throws IOException, SQLException {
     restartWitnessWith("postgres-tls = off");
     forge("remove-webhook", "{'name': 'team'}");
@@ -124,7 +152,7 @@ class WitnessOrdersTest extends OrderedSteps {
   }
 
   @Test
-  @Order(4)
+  @Order(6)
   void anAdministratorsCommandsEndTheWarning() throws IOException {
     cluster.regent("notify", "remove", "team").succeeded();
     cluster.regent("set-mode", "--mode=performance").succeeded();

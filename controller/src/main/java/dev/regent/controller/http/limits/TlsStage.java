@@ -4,15 +4,18 @@ import akka.stream.Attributes;
 import akka.stream.BidiShape;
 import akka.stream.Inlet;
 import akka.stream.Outlet;
+import akka.stream.StreamTcpException;
 import akka.stream.TLSProtocol.SessionBytes;
 import akka.stream.stage.AbstractInHandler;
 import akka.stream.stage.AbstractOutHandler;
+import akka.stream.stage.AsyncCallback;
 import akka.stream.stage.GraphStage;
 import akka.stream.stage.GraphStageLogic;
 import akka.util.ByteString;
+import dev.regent.controller.tls.MemberTls;
+import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -35,10 +38,10 @@ public final class TlsStage
   private final Outlet<SessionBytes> toServer = Outlet.create("TlsStage.toServer");
   private final BidiShape<ByteString, ByteString, ByteString, SessionBytes> shape =
       BidiShape.of(fromServer, toClient, fromClient, toServer);
-  private final Supplier<SSLEngine> engines;
+  private final MemberTls tls;
 
-  public TlsStage(Supplier<SSLEngine> engines) {
-    this.engines = engines;
+  public TlsStage(MemberTls tls) {
+    this.tls = tls;
   }
 
   @Override
@@ -48,11 +51,15 @@ public final class TlsStage
 
   @Override
   public GraphStageLogic createLogic(Attributes attributes) {
-    return new Logic(engines.get());
+    return new Logic(tls.calledByAnybody());
   }
 
   private final class Logic extends GraphStageLogic {
     private final SSLEngine engine;
+
+    /** {@link MemberTls} holds this weakly, so the field keeps it for as long as the connection. */
+    private final Closeable connection;
+
     private ByteString received = ByteString.emptyByteString();
     private ByteString unsent = ByteString.emptyByteString();
     private boolean needsInput = true;
@@ -60,6 +67,8 @@ public final class TlsStage
     Logic(SSLEngine engine) {
       super(shape);
       this.engine = engine;
+      AsyncCallback<Throwable> abort = createAsyncCallback(this::failStage);
+      connection = () -> abort.invoke(new StreamTcpException("the caller has been excluded"));
       onInput(fromServer, bytes -> unsent = bytes);
       onInput(
           fromClient,
@@ -144,7 +153,7 @@ public final class TlsStage
       ByteString records = ByteString.emptyByteString();
       SSLEngineResult result;
       do {
-        result = engine.wrap(unsent.take(RECORD_BYTES).asByteBuffer(), record.clear());
+        result = watched(engine.wrap(unsent.take(RECORD_BYTES).asByteBuffer(), record.clear()));
         unsent = unsent.drop(result.bytesConsumed());
         records = records.concat(ByteString.fromByteBuffer(record.flip()));
       } while (result.bytesProduced() > 0 && status() == HandshakeStatus.NEED_WRAP);
@@ -157,7 +166,7 @@ public final class TlsStage
         return false;
       }
       ByteBuffer plain = ByteBuffer.allocate(engine.getSession().getApplicationBufferSize());
-      SSLEngineResult result = engine.unwrap(received.asByteBuffer(), plain);
+      SSLEngineResult result = watched(engine.unwrap(received.asByteBuffer(), plain));
       if (result.getStatus() == Status.BUFFER_OVERFLOW) {
         throw new SSLException("the record is too large");
       }
@@ -169,6 +178,13 @@ public final class TlsStage
             new SessionBytes(engine.getSession(), ByteString.fromByteBuffer(plain.flip())));
       }
       return result.bytesConsumed() > 0;
+    }
+
+    private SSLEngineResult watched(SSLEngineResult result) {
+      if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
+        tls.watchCaller(connection, engine.getSession());
+      }
+      return result;
     }
 
     private HandshakeStatus status() {

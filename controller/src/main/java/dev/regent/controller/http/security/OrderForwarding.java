@@ -76,6 +76,7 @@ public final class OrderForwarding {
         voter.freshReports(node.now()).stream().map(report -> report.session().node()).toList();
     List<NodeSettings> targets =
         servers.stream()
+            .filter(server -> !cluster.isExcluded(server))
             .sorted(Comparator.comparing(server -> !heard.contains(server)))
             .flatMap(server -> cluster.node(server).stream())
             .toList();

@@ -48,6 +48,7 @@ public final class ToolRunner {
   private final Account account;
   private final Optional<Login> user;
   private final Optional<Container> container;
+  private final Condition condition;
 
   public ToolRunner(PostgresSettings settings, PostgresFiles files) throws IOException {
     this.layout = Layout.of(settings);
@@ -55,6 +56,29 @@ public final class ToolRunner {
     this.account = settings.account();
     this.user = ProgramEnvironment.login(settings);
     this.container = settings.container();
+    this.condition = () -> {};
+  }
+
+  private ToolRunner(ToolRunner other, Condition condition) {
+    this.layout = other.layout;
+    this.files = other.files;
+    this.account = other.account;
+    this.user = other.user;
+    this.container = other.container;
+    this.condition = condition;
+  }
+
+  /** Something that must stay true while a program runs. */
+  public interface Condition {
+    void require() throws JobFailed;
+  }
+
+  /**
+   * Returns a runner whose {@link #runWhileWorking} and {@link #runWhileRoomLasts} end the program
+   * within a second when the condition fails. They also fail if it does so at the program's exit.
+   */
+  public ToolRunner onlyWhile(Condition required) {
+    return new ToolRunner(this, required);
   }
 
   /** Kills the tool that an earlier daemon left running, if any. */
@@ -99,6 +123,7 @@ public final class ToolRunner {
         "",
         process -> {
           while (!waits.passed(start, limit) && !process.waitFor(100, TimeUnit.MILLISECONDS)) {
+            condition.require();
             if (needsRoom.getAsBoolean()) {
               throw JobFailed.retry(
                   ProblemCode.NO_SPACE,
@@ -118,6 +143,7 @@ public final class ToolRunner {
 
   private String runUntil(Tool tool, List<String> command, String input, Ending ending)
       throws JobFailed, IOException {
+    condition.require();
     Path output = output(tool);
     Process process = start(command, output);
     note(process);
@@ -157,6 +183,7 @@ public final class ToolRunner {
         // The program exited before reading all input. Its exit code and output explain why.
       }
       ending.await(process);
+      condition.require();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
@@ -251,12 +278,13 @@ public final class ToolRunner {
         tool.timeout(), tool.name() + " did not end within " + DurationFormat.of(limit));
   }
 
-  private static void awaitWhileWorking(Tool tool, Process process, Duration patience)
+  private void awaitWhileWorking(Tool tool, Process process, Duration patience)
       throws JobFailed, InterruptedException {
     WorkWatch work =
         new WorkWatch(
             new Waits(System::nanoTime), () -> WorkWatch.withDescendants(process.pid()), patience);
     while (!process.waitFor(1, TimeUnit.SECONDS)) {
+      condition.require();
       if (work.hasStalled()) {
         throw JobFailed.retry(
             tool.timeout(), tool.name() + " made no progress for " + DurationFormat.of(patience));

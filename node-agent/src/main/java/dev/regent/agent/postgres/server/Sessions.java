@@ -14,7 +14,6 @@ import dev.regent.agent.postgres.sql.WalSenderLimit;
 import dev.regent.agent.sql.Quote;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.report.ProblemCode;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -75,6 +74,14 @@ public final class Sessions implements AutoCloseable {
 
   boolean isExcluded(Endpoint server) {
     return isExcluded.test(server);
+  }
+
+  /** Fails if the server belongs to an excluded node (K6). It never blocks. */
+  public void requireNotExcluded(Endpoint server) throws JobFailed {
+    if (isExcluded(server)) {
+      throw JobFailed.retry(
+          ProblemCode.UPSTREAM_UNREACHABLE, "the node at " + server + " has been excluded");
+    }
   }
 
   /** Returns the session for probes, and reopens it if it was lost. */
@@ -292,10 +299,7 @@ public final class Sessions implements AutoCloseable {
     properties.setProperty("gssEncMode", "disable");
     if (!endpoint.equals(own())) {
       requireTrusted(endpoint);
-      if (isExcluded(endpoint)) {
-        throw JobFailed.retry(
-            ProblemCode.UPSTREAM_UNREACHABLE, "the node at " + endpoint + " has been excluded");
-      }
+      requireNotExcluded(endpoint);
       properties.setProperty(
           "options", properties.getProperty("options") + " " + RegentSettings.KEEPALIVES);
       properties.putAll(new ServerTls(settings).properties());
@@ -324,8 +328,7 @@ public final class Sessions implements AutoCloseable {
   private static SqlSession connect(String url, Properties properties) throws JobFailed {
     for (int attempt = 1; ; attempt++) {
       try {
-        return new SqlSession(DriverManager.getConnection(url, properties))
-            .answerWithin(SqlSession.ANSWER);
+        return SqlSession.open(url, properties).answerWithin(SqlSession.ANSWER);
       } catch (SQLException failed) {
         if (attempt == LOGIN_ATTEMPTS || !TRANSACTION_TIMEOUT.equals(failed.getSQLState())) {
           throw SqlSession.failure("connect to " + url, failed);

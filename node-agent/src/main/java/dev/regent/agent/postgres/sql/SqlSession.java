@@ -7,6 +7,7 @@ import dev.regent.agent.sql.Sql;
 import dev.regent.protocol.WalPosition;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -15,9 +16,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 import org.postgresql.core.BaseConnection;
+import org.postgresql.util.PSQLState;
 
 /**
  * One connection with a deadline on every answer. Values are text, and SQL null is "". Statements
@@ -37,11 +40,28 @@ public final class SqlSession implements AutoCloseable {
   /** Stands for bytes that are not valid UTF-8. */
   public static final char UNREADABLE = 0xFFFD;
 
+  /**
+   * The driver holds a whole result in the heap, and a daemon whose heap is full exits. The largest
+   * expected results are a chunk of an upgrade's bundle with 1.4 MB, and the names in pg_wal.
+   */
+  private static final int MAX_RESULT_MIB = 4;
+
+  /** A short value takes up to 200 bytes of the heap. This many WAL segments hold 2.4 TB. */
+  private static final int MAX_RESULT_VALUES = 150_000;
+
+  private static final String PROGRAM_LIMIT_EXCEEDED = "54000";
+
   private final Connection connection;
   private final Statement statement;
   private final String database;
   private final Map<String, String> constants = new HashMap<>();
   private final Map<String, Sql> prepared = new HashMap<>();
+
+  /** Opens a session that refuses a result which is too large for the heap. */
+  public static SqlSession open(String url, Properties properties) throws SQLException {
+    properties.setProperty("maxResultBuffer", Integer.toString(MAX_RESULT_MIB << 20));
+    return new SqlSession(DriverManager.getConnection(url, properties));
+  }
 
   public SqlSession(Connection connection) throws SQLException {
     this.connection = connection;
@@ -77,6 +97,9 @@ public final class SqlSession implements AutoCloseable {
       int columns = result.getMetaData().getColumnCount();
       List<List<String>> rows = new ArrayList<>();
       while (result.next()) {
+        if (rows.size() >= MAX_RESULT_VALUES / Math.max(1, columns)) {
+          throw tooLarge(MAX_RESULT_VALUES + " values", sql);
+        }
         List<String> row = new ArrayList<>(columns);
         for (int column = 1; column <= columns; column++) {
           byte[] value = result.getBytes(column);
@@ -86,7 +109,7 @@ public final class SqlSession implements AutoCloseable {
       }
       return rows;
     } catch (SQLException failed) {
-      throw failure(sql.toString(), failed);
+      throw failureOf(sql, failed);
     }
   }
 
@@ -138,7 +161,7 @@ public final class SqlSession implements AutoCloseable {
     try {
       statement.execute(sql.text());
     } catch (SQLException failed) {
-      throw failure(sql.toString(), failed);
+      throw failureOf(sql, failed);
     }
   }
 
@@ -219,6 +242,22 @@ public final class SqlSession implements AutoCloseable {
     } catch (SQLException alreadyBroken) {
       // Nothing is lost: the server ends a session whose connection is gone.
     }
+  }
+
+  private JobFailed.Sql failureOf(Sql sql, SQLException failed) {
+    if (String.valueOf(failed.getMessage()).contains("maxResultBuffer")
+        && PSQLState.COMMUNICATION_ERROR.getState().equals(failed.getSQLState())) {
+      // The driver has stopped in the middle of a row, so it cannot read another answer.
+      close();
+      return tooLarge(MAX_RESULT_MIB + " MiB", sql);
+    }
+    return failure(sql.toString(), failed);
+  }
+
+  private static JobFailed.Sql tooLarge(String limit, Sql sql) {
+    return new JobFailed.Sql(
+        "the result exceeds Regent's limit of %s in: %s".formatted(limit, sql),
+        PROGRAM_LIMIT_EXCEEDED);
   }
 
   public static JobFailed.Sql failure(String what, SQLException failed) {

@@ -91,6 +91,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
 
   private void take(UpstreamServer upstream, List<String> slot, boolean fromBackup)
       throws JobFailed, IOException {
+    upstream.requireNotExcluded();
     CopyVolumes volumes = volumes(upstream);
     if (overwrite().isUnderWay() || isBackupInTheWay(volumes)) {
       overwrite().empty();
@@ -165,7 +166,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     List<Path> places = new ArrayList<>(outside().list());
     places.add(side);
     try (var _ = server.copying().of(places, volumes.sizes().all())) {
-      server.helpers().runWhileRoomLasts(Tool.PG_BASEBACKUP, command, LIMIT, isShort(places));
+      server
+          .helpers()
+          .onlyWhile(upstream::requireNotExcluded)
+          .runWhileRoomLasts(Tool.PG_BASEBACKUP, command, LIMIT, isShort(places));
     }
     server.files().deleteUnsynced(Layout.restoredMarker(side));
   }

@@ -8,6 +8,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.LinkedDirectories;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
+import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.MaintenanceDatabase;
@@ -94,14 +95,10 @@ record Rewind(ServerContext server, DataDirectory directory) {
   private Optional<String> rewind(
       UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
-    if (server.layout().mayHaveEncryptedPages()) {
-      return Optional.of("pg_rewind can corrupt tables that pg_tde has encrypted");
-    }
     LinkedDirectories linked = new LinkedDirectories(server.layout());
-    List<Path> nested = linked.nested();
-    if (!nested.isEmpty()) {
-      return Optional.of(
-          "pg_rewind would have deleted %s, which belongs to a copy".formatted(nested.getFirst()));
+    Optional<String> obstacle = obstacle(linked);
+    if (obstacle.isPresent()) {
+      return obstacle;
     }
     List<String> command =
         command(upstream.upstream(), upstream.rewindRole(), upstream.session().database());
@@ -109,11 +106,13 @@ record Rewind(ServerContext server, DataDirectory directory) {
     new CheckpointWal(server).keep(upstream, fork.lsn());
     NodeFiles own = new NodeFiles(directory);
     own.save();
+    upstream.requireNotExcluded();
     directory.markNotIntact(BEGUN);
     directory.putPlainStandbySignal();
     try {
       own.prepareForRewind();
-      String output = runWithArchive(command);
+      String output =
+          runWithArchive(server.helpers().onlyWhile(upstream::requireNotExcluded), command);
       own.restoreInto(server.layout().data());
       directory.mark(server.layout().data());
       if (output.contains("no rewind required")) {
@@ -123,6 +122,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
       if (Thread.currentThread().isInterrupted()) {
         throw failed;
       }
+      upstream.requireNotExcluded();
       return Optional.of(String.valueOf(failed.getMessage()));
     } catch (FileSystemException refused) {
       return Optional.of(Failure.describe(refused));
@@ -131,6 +131,16 @@ record Rewind(ServerContext server, DataDirectory directory) {
     directory.markNotIntact(DONE);
     own.discard();
     return Optional.empty();
+  }
+
+  /** Returns why pg_rewind must not run on this directory, if it must not. */
+  private Optional<String> obstacle(LinkedDirectories linked) throws IOException {
+    if (server.layout().mayHaveEncryptedPages()) {
+      return Optional.of("pg_rewind can corrupt tables that pg_tde has encrypted");
+    }
+    return linked.nested().stream()
+        .findFirst()
+        .map("pg_rewind would have deleted %s, which belongs to a copy"::formatted);
   }
 
   /** pg_rewind also copies the source's .ready files, and the copies on the source's volumes. */
@@ -148,19 +158,20 @@ record Rewind(ServerContext server, DataDirectory directory) {
    * After a restore the fork can be far back, and its WAL only in the archive. pg_rewind reads that
    * WAL before it changes anything, so it can be run again with the archive.
    */
-  private String runWithArchive(List<String> command) throws JobFailed, IOException {
+  private String runWithArchive(ToolRunner tools, List<String> command)
+      throws JobFailed, IOException {
     try {
-      return server.helpers().runWhileWorking(Tool.PG_REWIND, command, PATIENCE);
+      return tools.runWhileWorking(Tool.PG_REWIND, command, PATIENCE);
     } catch (JobFailed failed) {
       Optional<String> repository = server.files().read(server.layout().repository());
       if (repository.isEmpty() || !String.valueOf(failed.getMessage()).contains("WAL record at")) {
         throw failed;
       }
-      return runFromArchive(command, repository.get());
+      return runFromArchive(tools, command, repository.get());
     }
   }
 
-  private String runFromArchive(List<String> command, String repository)
+  private String runFromArchive(ToolRunner tools, List<String> command, String repository)
       throws JobFailed, IOException {
     // pg_rewind replaces this file with the source's.
     Path auto = server.layout().data().resolve("postgresql.auto.conf");
@@ -177,7 +188,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
     }
     List<String> fetching = new ArrayList<>(command);
     fetching.add("--restore-target-wal");
-    return server.helpers().runWhileWorking(Tool.PG_REWIND, fetching, PATIENCE);
+    return tools.runWhileWorking(Tool.PG_REWIND, fetching, PATIENCE);
   }
 
   /** Whether pg_rewind began and left nothing that can be started. */

@@ -51,6 +51,11 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
     }
   }
 
+  /** Fails if the node has been excluded since this session was opened (K6). */
+  void requireNotExcluded() throws JobFailed {
+    sessions.requireNotExcluded(upstream.endpoint());
+  }
+
   JobFailed wrongSystem(SystemId own, SystemId theirs) {
     return JobFailed.stop(
         ProblemCode.WRONG_SYSTEM_ID,

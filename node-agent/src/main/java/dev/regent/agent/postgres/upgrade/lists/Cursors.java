@@ -7,7 +7,8 @@ import java.util.List;
 
 /** Reads the result of a query in batches. */
 public final class Cursors {
-  private static final int BATCH = 1000;
+  /** A batch of settings of 4 KiB each stays below the limit of {@link SqlSession}. */
+  private static final int BATCH = 500;
 
   private Cursors() {}
 

@@ -45,7 +45,8 @@ record ComparedTable(
   /** Lists the tables of the session's database, for {@link #next}. */
   static SortedRows list(SqlSession session) throws JobFailed {
     session.run("BEGIN; " + LIST + "; COMMIT");
-    return new SortedRows(session);
+    // A row can list 1,600 columns.
+    return new SortedRows(session, /* hasLongRows= */ true);
   }
 
   static ComparedTable next(SortedRows list) throws JobFailed {

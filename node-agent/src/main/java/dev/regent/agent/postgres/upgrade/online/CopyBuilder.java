@@ -13,6 +13,7 @@ import dev.regent.agent.postgres.slots.Slots;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.upgrade.CopyConversion;
 import dev.regent.agent.sql.Quote;
+import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ record CopyBuilder(CopyServer copy) {
     try (SqlSession source = live.sessions().fresh()) {
       backUp(
           live,
+          live.sessions().own(),
           source,
           List.of(
               "--pgdata=" + conversion.backup(),
@@ -66,11 +68,11 @@ record CopyBuilder(CopyServer copy) {
                 "--slot=" + slot));
     Optional<Path> wal = copy.directory().wal();
     wal.ifPresent(place -> options.add("--waldir=" + place));
-    backUp(server, source, options);
+    backUp(server, upstream.endpoint(), source, options);
     copy.directory().complete(server.settings().binDirectory(), server.layout().run());
   }
 
-  private void backUp(ServerContext version, SqlSession source, List<String> options)
+  private void backUp(ServerContext version, Endpoint from, SqlSession source, List<String> options)
       throws JobFailed, IOException {
     CopyDirectory directory = copy.directory();
     copy.server().helpers().endLeftovers();
@@ -102,6 +104,7 @@ record CopyBuilder(CopyServer copy) {
     }
     copy.server()
         .helpers()
+        .onlyWhile(() -> copy.live().sessions().requireNotExcluded(from))
         .runWhileRoomLasts(Tool.PG_BASEBACKUP, command, LIMIT, copy.live().needsRoom()::get);
   }
 

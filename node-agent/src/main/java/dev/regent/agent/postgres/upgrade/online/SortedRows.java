@@ -14,12 +14,21 @@ import java.util.Optional;
 final class SortedRows {
   private static final int BATCH = 2000;
 
+  /** So many rows of 240 KB stay below the limit that {@link SqlSession} sets for a result. */
+  private static final int BATCH_OF_LONG_ROWS = 16;
+
   private final SqlSession session;
+  private final boolean hasLongRows;
   private final Deque<List<String>> batch = new ArrayDeque<>();
   private boolean isLastBatch;
 
   SortedRows(SqlSession session) {
+    this(session, false);
+  }
+
+  SortedRows(SqlSession session, boolean hasLongRows) {
     this.session = session;
+    this.hasLongRows = hasLongRows;
   }
 
   /** Returns the lower of the next keys. At least one of the two must have a row left. */
@@ -31,8 +40,11 @@ final class SortedRows {
 
   boolean hasNext() throws JobFailed {
     if (batch.isEmpty() && !isLastBatch) {
-      batch.addAll(session.rows("FETCH " + BATCH + " FROM sorted_rows"));
-      isLastBatch = batch.size() < BATCH;
+      batch.addAll(
+          hasLongRows
+              ? session.rows("FETCH " + BATCH_OF_LONG_ROWS + " FROM sorted_rows")
+              : session.rows("FETCH " + BATCH + " FROM sorted_rows"));
+      isLastBatch = batch.size() < (hasLongRows ? BATCH_OF_LONG_ROWS : BATCH);
     }
     return !batch.isEmpty();
   }
