@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What the data directory is, and the durable notes about it. */
+/** Inspects and replaces the data directory, and keeps the durable markers of its state. */
 public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFiles files) {
   public static final String KEPT_BEFORE = "kept_before";
 
@@ -28,7 +28,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Begins the name of a data directory that an upgrade has replaced. */
   public static final String KEPT_BY_UPGRADE = "kept_upgrade_";
 
-  /** Why a directory is not intact in which nothing was changed yet. */
+  /** Why a directory is not intact when a rewind is planned but has changed nothing yet. */
   public static final String TO_BE_REWOUND = "to-be-rewound";
 
   /** Why a directory is not intact that pgBackRest is overwriting with a backup. */
@@ -41,8 +41,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * No database. The signal file alone is none: somebody emptied the directory just when it was put
-   * there for a start.
+   * Returns whether there is no database. A lone signal file does not count, because it remains if
+   * the directory is emptied just as a start creates that file.
    */
   public boolean isAbsent() throws IOException {
     return files.holdsOnly(layout.place(), Layout.SIGNAL);
@@ -62,15 +62,15 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     }
   }
 
-  /** Puts a whole one in place where {@link #isAbsent} said that there is no database. */
+  /** Moves a complete directory into place, after {@link #isAbsent} has found no database there. */
   public void replaceAbsent(Path whole) throws IOException {
     files.deleteUnsynced(layout.standbySignal());
-    // An empty directory need not be removed first: a link never leads to nothing.
+    // The rename replaces an empty directory atomically, so a link to it never dangles.
     files.rename(whole, layout.place());
   }
 
   /**
-   * Keeps it beside its place; what was kept there before stays until the next one streams (D1).
+   * Moves the data directory aside. The previously kept one stays until the new copy streams (D1).
    */
   public void putAside() throws IOException {
     Path kept = layout.sibling(KEPT);
@@ -143,7 +143,10 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
                 .formatted(Quote.forMessage(point)));
   }
 
-  /** Only a directory that carries our marker is ever touched (D2). */
+  /**
+   * Refuses a directory without this database cluster's owner marker, which Regent must not touch
+   * (D2).
+   */
   public void requireOurs() throws JobFailed, IOException {
     Optional<String> owner = files.read(layout.owner()).map(String::strip);
     // pg_rewind empties every file that it is going to fetch, and fills it later.
@@ -165,7 +168,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     }
   }
 
-  /** Puts in place what every managed directory has: the signal file (H1) and the owner. */
+  /**
+   * Creates the files that every managed directory has: the signal file (H1) and the owner marker.
+   */
   public void mark(Path directory) throws IOException {
     // A source may have one left over, which must not make its copy look like a restore.
     files.deleteUnsynced(Layout.recoverySignal(directory));
@@ -174,40 +179,46 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Keeps every start in recovery (H1). A link, which PostgreSQL follows when it starts, and which
-   * base backups leave out: so what is restored from one can leave recovery. It leads out of the
-   * directory, since pgBackRest refuses to back up one that does not.
+   * Makes every start begin in recovery (H1). The signal file is a symbolic link, which PostgreSQL
+   * follows at startup but base backups omit, so that a restored backup can leave recovery. The
+   * link points outside the directory, since pgBackRest otherwise refuses the backup.
    */
   public void putStandbySignal(Path directory) throws IOException {
     files.link(directory.resolve(Layout.SIGNAL), SIGNAL_TARGET);
   }
 
-  /** Under a live lease a primary has it, too, also one that ran before Regent (H1). */
+  /**
+   * Restores the signal file. A primary that holds a lease needs it too, even if it was started
+   * before Regent (H1).
+   */
   public void keepStandbySignal() throws IOException {
     if (!files.isSymbolicLink(layout.standbySignal())) {
       putStandbySignal(layout.data());
     }
   }
 
-  /** The same for pg_rewind, which refuses a link where its source seems to have a file. */
+  /**
+   * Writes the signal file as a plain file, because pg_rewind refuses a link where its source
+   * appears to have a file.
+   */
   public void putPlainStandbySignal() throws IOException {
     files.write(layout.standbySignal(), "");
   }
 
-  /** True unless a rewind or a swap began and did not end (S2). */
+  /** Returns false while a rewind or a replacement of the directory is unfinished (S2). */
   public boolean isIntact() {
     return files.notExists(layout.notIntactMarker());
   }
 
   /**
-   * All that was written here is here still, so that the server can start. More than {@link
-   * #isIntact}: that is no answer to who may become primary (S2).
+   * Returns whether all data is still here, so that the server can start. This is weaker than
+   * {@link #isIntact}, and must not decide whether the node may become the primary (S2).
    */
   public boolean isWhole() throws IOException {
     return isIntact() || isNotIntactFor(TO_BE_REWOUND);
   }
 
-  /** Whether that is why it is not intact. */
+  /** Returns whether the directory is marked as not intact for this reason. */
   public boolean isNotIntactFor(String why) throws IOException {
     return files
         .read(layout.notIntactMarker())

@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long replaced data directories are kept (D1): {@code aside-retention} from the moment when
- * they were moved aside, and in any case until the directory in place is whole. Only a new copy
- * that lacks room ends that sooner.
+ * Expires replaced data directories (D1). One is kept for {@code aside-retention} after it was
+ * moved aside, and in any case until the present directory is intact. It can go sooner if a new
+ * copy lacks room, or if the operator deletes it.
  *
- * <p>An old one is renamed first, in no time, and then deleted, which may take long: a copy that
- * begins meanwhile may put another one in its place. A deletion that was interrupted is ended by
- * the next one.
+ * <p>An expired directory is first renamed, which is instant, and then deleted, which may take
+ * long. A copy that begins in the meantime can therefore reuse its name. An interrupted deletion is
+ * completed by the next one.
  */
 record ReplacedDirectories(Layout layout, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedDirectories.class);
@@ -35,7 +35,10 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
   /** Regent itself still marks WAL as archived just after it has moved a directory aside. */
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
-  /** Moves one that is too old out of the way; false when there is none. No job may run beside. */
+  /**
+   * Renames one expired directory for deletion, and returns whether there was one. No job may run
+   * at the same time.
+   */
   boolean expire(Duration retention, Instant now) throws IOException {
     if (directory.isAbsent() || !directory.isIntact()) {
       return false;
@@ -130,7 +133,7 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     }
   }
 
-  /** A rename changes the inode, and nobody changes it after that. */
+  /** Returns the inode's change time, which the rename has set and nothing changes afterwards. */
   private Instant movedAside(Path kept) throws IOException {
     return layout.files().changed(kept);
   }

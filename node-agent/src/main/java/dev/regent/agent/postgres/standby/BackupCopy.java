@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy that the user's own program makes from a backup, so that the primary need not send the
- * whole database. Whatever is wrong with it is said, and the copy comes from the primary.
+ * A copy that the operator's {@code copy-program} restores from a backup, so that the primary need
+ * not send the whole database. Any problem with it raises a warning, and the copy is then taken
+ * from the primary.
  */
 record BackupCopy(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCopy.class);
@@ -32,8 +33,8 @@ record BackupCopy(ServerContext server) {
       Pattern.compile("START WAL LOCATION: (\\S+) \\(file ([0-9A-F]{8})[0-9A-F]{16}\\)");
 
   /**
-   * Lets the program fill {@code side}, an empty directory; returns whether a standby of the
-   * upstream can begin with it.
+   * Has the program fill the empty directory {@code side}, and returns whether a standby of the
+   * upstream can start from the result.
    *
    * @param isShort whether the program must be ended for lack of room (F9)
    */
@@ -56,13 +57,13 @@ record BackupCopy(ServerContext server) {
     }
   }
 
-  /** Whether a start failed as one does whose backup is damaged, or whose archive has a gap. */
+  /** Returns whether a failed start could be due to a damaged backup or a gap in the archive. */
   static boolean isToBlame(JobFailed failed) {
     return List.of(ProblemCode.NOT_STREAMING, ProblemCode.DIED_AT_START, ProblemCode.START_TIMEOUT)
         .contains(failed.code());
   }
 
-  /** Says in {@code status} why the upstream is copied after all. */
+  /** Reports why the copy is taken from the upstream after all. */
   void giveUp(UpstreamServer upstream, String why) {
     if (server.settings().copyProgram().isEmpty()) {
       LOG.warn("Copying the primary, because the repaired standby cannot follow it: {}", why);
@@ -75,8 +76,8 @@ record BackupCopy(ServerContext server) {
   }
 
   /**
-   * The standby streams. The program's way to the archive goes: a promotion would wait for it, and
-   * a cut does not stop it (S2).
+   * Removes the program's {@code restore_command} once the standby streams. A promotion would wait
+   * for that command, and a cut does not stop it (S2).
    */
   void finish() throws JobFailed, IOException {
     server.sql().run("ALTER SYSTEM RESET restore_command");
@@ -103,7 +104,8 @@ record BackupCopy(ServerContext server) {
     }
     Optional<String> problem = objection(upstream, side);
     if (problem.isEmpty()) {
-      // Every start is one of a standby (H1), and goes on to the newest timeline.
+      // Remove the restore's signal files. Every start must be a standby's (H1), which continues to
+      // the newest timeline.
       server.files().deleteUnsynced(Layout.recoverySignal(side));
       server.files().deleteUnsynced(side.resolve(Layout.SIGNAL));
       LOG.info("copied by {}", program);

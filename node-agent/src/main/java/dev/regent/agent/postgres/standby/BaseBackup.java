@@ -30,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A new copy of the upstream, taken into a side directory while the old directory stays as it is,
- * and swapped in when it is complete (D1). After an {@link Overwrite}, the old one is not kept.
+ * Takes a new copy of the upstream into a side directory, and swaps it in once it is complete (D1).
+ * The old directory is untouched until then. After an {@link Overwrite}, the old one is not kept.
  *
- * <p>Names beside the data directory: {@code new} while it is copied, {@code ready} when it is
- * whole, {@code kept} for the replaced one. <b>Failure modes.</b> Interrupted while copying: the
- * side directory, and what was written outside it for its tablespaces, is removed and the copy
- * taken again. Interrupted between the two renames: the data directory is missing and {@code ready}
- * is there, so it is renamed.
+ * <p>The directories beside the data directory are {@code new} during the copy, {@code ready} once
+ * it is complete, and {@code kept} for the replaced one.
+ *
+ * <p><b>Failure modes.</b> After an interruption during the copy, the side directory and its
+ * external tablespaces are removed, and the copy is taken again. After an interruption between the
+ * two renames, the data directory is missing and {@code ready} exists, so it is renamed into place.
  */
 record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job) {
   private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
@@ -45,7 +46,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   static final String NEW = "new";
   static final String FRESH = "copied";
 
-  /** Goes on with a swap that was interrupted. */
+  /** Completes an interrupted swap. */
   void resume() throws JobFailed, IOException {
     overwrite().relinkWal();
     Path ready = server.layout().sibling("ready");
@@ -61,22 +62,22 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     }
   }
 
-  /** A whole copy lies in place that never became consistent yet. */
+  /** Returns whether the data directory is a complete copy that has not become consistent yet. */
   boolean isFresh() throws IOException {
     return directory.isNotIntactFor(FRESH);
   }
 
   /**
-   * What lies in place is made of a backup and has followed nobody yet, so it holds nothing that
-   * the backup and its archive do not.
+   * Returns whether the data directory was restored from a backup and has not streamed yet. It then
+   * holds nothing that the backup and its archive lack.
    */
   boolean isUnprovenBackup() throws IOException {
     return isFresh() && server.files().exists(Layout.restoredMarker(server.layout().data()));
   }
 
   /**
-   * Copies and swaps; afterwards the server is stopped and the copy in place. A backup that led
-   * nowhere is not taken twice.
+   * Takes a copy and swaps it in, leaving the server stopped. If a restored backup has just failed
+   * to follow, it is not tried again.
    */
   void take(UpstreamServer upstream) throws JobFailed, IOException {
     String slot = PostgresSettings.slotOf(server.settings().node());
@@ -84,7 +85,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     take(upstream, List.of("--slot=" + slot), !isUnprovenBackup());
   }
 
-  /** The same where nobody drops a slot afterwards: the program makes one for itself. */
+  /**
+   * Copies a standby. Nothing there would drop a permanent slot afterwards, so pg_basebackup uses a
+   * temporary one.
+   */
   void takeFromStandby(UpstreamServer source) throws JobFailed, IOException {
     take(source, List.of(), false);
   }
@@ -191,7 +195,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     return new PendingDirectories(server.layout(), server.layout().outsideMarker());
   }
 
-  /** The replaced directory of the time before goes only when its replacement streams (D1). */
+  /** Deletes the older replaced directory, which must stay until the new copy streams (D1). */
   void removeOldKept() throws IOException {
     directory.deleteKeptBefore();
   }

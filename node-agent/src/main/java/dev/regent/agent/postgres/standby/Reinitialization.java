@@ -49,7 +49,7 @@ record Reinitialization(Rejoin rejoin, Job.CopyAnew job) {
     try (UpstreamServer upstream = connect(primary);
         UpstreamServer source = connect(standby)) {
       upstream.require(primary.systemId());
-      // The primary keeps the WAL that follows the copy.
+      // This slot makes the primary retain the WAL that is written after the copy.
       upstream.ensureSlot(PostgresSettings.slotOf(server().settings().node()));
       rejoin.prepareReplacement(upstream);
       copy.takeFromStandby(source);

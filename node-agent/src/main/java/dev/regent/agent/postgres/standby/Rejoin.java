@@ -30,12 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Becomes a standby of a primary: as it is, rewound, or as a new copy (D1, D2).
+ * Makes this server a standby of a primary, with its present data, after a rewind, or from a new
+ * copy (D1, D2).
  *
- * <p>The server is first started following nothing, so that its end of WAL is exact, and compared
- * with the upstream's history. Past the fork it diverged. <b>Failure modes:</b> {@code
- * wrong-system-id}, {@code diverged}, {@code ahead} and {@code wal-gone} (the last three only
- * without a remedy for them), {@code upstream-unreachable}, {@code not-streaming}.
+ * <p>The server is first started without an upstream, so that its exact end of WAL is known. That
+ * position is compared with the upstream's history. If it is past the fork, the server has
+ * diverged.
+ *
+ * <p><b>Failure modes.</b> {@code wrong-system-id}, {@code upstream-unreachable} and {@code
+ * not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job permits no
+ * remedy.
  */
 public record Rejoin(
     ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
@@ -117,7 +121,8 @@ public record Rejoin(
     if (copy.isUnprovenBackup()) {
       followCopied(job, upstream, copy);
     } else if ((copy.isFresh() || rewind.isDone()) && isConsistent()) {
-      // It needs no more of its upstream, which may be another one by now that it diverges from.
+      // The server is consistent by itself now. Its upstream may have changed since, so check for
+      // divergence as usual.
       directory.markIntact();
       joinRunning(job, upstream, copy);
       copy.removeOldKept();
@@ -138,7 +143,7 @@ public record Rejoin(
       placeAnchor(job);
       starter.startAlone();
       joinRunning(job, upstream, copy);
-      // A rewind that was about to begin may have become needless.
+      // A rewind that was about to begin may no longer be needed.
       directory.markIntact();
     }
   }
@@ -158,7 +163,7 @@ public record Rejoin(
     }
   }
 
-  /** A server in recovery takes sessions only once it is consistent. */
+  /** Tests for consistency with a login, since a server in recovery accepts none before that. */
   private boolean isConsistent() throws IOException {
     if (server.processes().postmaster().isEmpty()) {
       return false;
@@ -205,7 +210,7 @@ public record Rejoin(
     }
   }
 
-  /** Without a restart: a standby follows a change of timeline by itself. */
+  /** Follows the upstream without a restart. A standby handles a timeline switch by itself. */
   private void attach(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     ConfigFiles config = server.config();
@@ -255,7 +260,7 @@ public record Rejoin(
 
   private void replace(UpstreamServer upstream, BaseBackup copy) throws JobFailed, IOException {
     if (!directory.isIntact()) {
-      // What runs here serves nobody, and might keep the slot that the copy needs.
+      // The running server has no clients, and might hold the slot that the copy needs.
       server.kill();
     }
     prepareReplacement(upstream);
@@ -284,7 +289,10 @@ public record Rejoin(
     }
   }
 
-  /** A backup that does not get as far as the upstream gives way to a copy of the upstream. */
+  /**
+   * Starts following from a new copy. If it is a restored backup that cannot catch up, the upstream
+   * is copied instead.
+   */
   private void followCopied(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
     boolean isBackup = copy.isUnprovenBackup();
@@ -305,7 +313,10 @@ public record Rejoin(
     copy.removeOldKept();
   }
 
-  /** A directory that becomes consistent only with the upstream's WAL. */
+  /**
+   * Starts the server with its upstream, as a directory needs that becomes consistent only with the
+   * upstream's WAL.
+   */
   void startFollowing(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     directory.removeCut();
@@ -314,7 +325,7 @@ public record Rejoin(
     }
     placeAnchor(job);
     if (server.processes().postmaster().isPresent()) {
-      // It runs since an earlier attempt, and follows whom it was started with, or nobody.
+      // The server still runs from an earlier attempt, with another upstream or none.
       server.config().writeDynamic(server.config().following(Optional.of(job.upstream())));
       server.reloadUnanswered();
     }
@@ -327,7 +338,10 @@ public record Rejoin(
     admit(job);
   }
 
-  /** Slots that do not follow are told of; they never keep a standby from following. */
+  /**
+   * Places the anchor for logical slots. A failure is logged, and never keeps the standby from
+   * following.
+   */
   private void placeAnchor(Job.Follow job) throws IOException {
     try {
       new LogicalAnchor(server).place(job.upstream().endpoint());
