@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** How quick a disk is, and how much room it has. */
+/** Checks the latency and the free space of a disk. */
 final class DiskChecks {
   private static final int WRITES = 40;
   private static final Duration LIMIT = Duration.ofSeconds(2);
   private static final int PAGE_BYTES = 8192;
 
-  /** Some ten of these one after the other are part of each failover. */
+  /** The limit for one fsync. A failover waits for about ten of them in sequence. */
   private static final Duration SLOW = Duration.ofMillis(20);
 
   private static final String ROOM = "room for a copy";
@@ -31,7 +31,7 @@ final class DiskChecks {
 
   private DiskChecks() {}
 
-  /** Writes a page and waits for the disk, again and again, as journal and WAL do. */
+  /** Measures the latency of writing and syncing one page, as the journal and the WAL do. */
   static Diagnosis speed(String about, PostgresFiles.User user, Path directory) {
     Path place = Volumes.existing(directory);
     try {
