@@ -55,8 +55,7 @@ public record DemoOptions(
                           "LOAD",
                           "Drill under this load: none, clients (8 pgbench clients), bulk (a client"
                               + " loads 100 MB at a time), checkpoint (the primary writes one) or"
-                              + " replay (the standby has 1 GB to replay, or 256 MB with fewer than"
-                              + " 4 CPUs)."),
+                              + " replay (the standby has 1 GB to replay)."),
                       Option.flag(
                           "--measure",
                           "Measure memory, idle CPU, start-up and PostgreSQL's own promotion."),

@@ -200,7 +200,7 @@ public final class ScenarioReader {
     if (word.matches("[0-9]{1,9}")) {
       return Integer.parseInt(word);
     }
-    cell.refuseKey("seed", "not a number: " + word, "0 to 999999999");
+    cell.refuseKey("confirmations", "not a number: " + word, "0 to 999999999");
     return 0;
   }
 
