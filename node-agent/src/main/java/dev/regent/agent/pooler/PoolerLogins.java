@@ -95,7 +95,7 @@ final class PoolerLogins {
     if (!sql.value("SHOW config_file").equals(server.layout().config().toString())) {
       return Optional.of(
           "PostgreSQL has not been restarted since Regent took it over, so it cannot admit the"
-              + " poolers; run regent switchover");
+              + " poolers; run regent switchover once the cluster is redundant");
     }
     if (sql.value("SHOW ssl").equals("off")) {
       return Optional.of("the pooler needs TLS, which is off in PostgreSQL; set ssl = on");

@@ -38,8 +38,8 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
                 ? Optional.empty()
                 : Optional.of(
                     changed.stream().map(PendingRestart::text).collect(Collectors.joining(", "))
-                        + " at its next start; to have that now, without losing a write: regent"
-                        + " restart --pending"));
+                        + " at its next start; to apply that without losing a write, run regent"
+                        + " restart --pending once the cluster is redundant"));
   }
 
   private static String text(List<String> row) {

@@ -103,7 +103,7 @@ public record ReplicationChecks(ServerContext server) {
       if (!session.value("SHOW hba_file").equals(server.layout().hba().toString())) {
         found.add(
             "PostgreSQL has been running since before Regent took it over, so Regent cannot close"
-                + " it to clients; run regent restart");
+                + " it to clients; run regent restart once the cluster is redundant");
       }
       if (!session.value("SHOW wal_level").equals("logical")) {
         found.add(remedy("logical replication is off", "wal_level", "logical"));
