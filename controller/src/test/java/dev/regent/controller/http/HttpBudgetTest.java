@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,8 +98,15 @@ class HttpBudgetTest {
         clients.add(connect(port, 2 + i % 4));
       }
     }
-    for (Socket client : clients) {
-      client.getOutputStream().write(input.getBytes(ISO_8859_1));
+    for (int i = 0; i < clients.size(); i++) {
+      try {
+        clients.get(i).getOutputStream().write(input.getBytes(ISO_8859_1));
+      } catch (SocketException closedByServer) {
+        // The server may still have counted a connection of the previous test.
+        clients.get(i).close();
+        clients.set(i, connect(ports().get(i / OpenConnections.MOST), 2 + i % 4));
+        clients.get(i).getOutputStream().write(input.getBytes(ISO_8859_1));
+      }
     }
     // Each answer takes its turn among the others, so the server advances between the samples.
     for (int sample = 0; sample < 6; sample++) {
