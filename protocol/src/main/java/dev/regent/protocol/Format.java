@@ -79,8 +79,14 @@ public final class Format {
   /** A reinitialization in place. */
   public static final int COPY_IN_PLACE = SEVENTEENTH;
 
+  /** Everything that was added after format 17. Each addition has a name of its own for it. */
+  public static final int EIGHTEENTH = 18;
+
+  /** The zones of the nodes (Z1). */
+  public static final int ZONES = EIGHTEENTH;
+
   /** The newest format that this release reads. */
-  public static final int NEWEST = SEVENTEENTH;
+  public static final int NEWEST = EIGHTEENTH;
 
   private Format() {}
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
  *     once it is no longer needed (M9).
  * @param tags the operator's restrictions on the node; empty until some are set
  * @param task the pending one-time operation on its PostgreSQL server
+ * @param zone the machines with which the node can fail together; empty if that is unknown (Z1)
  */
 public record Member(
     NodeId node,
@@ -22,7 +23,8 @@ public record Member(
     boolean votes,
     boolean leaving,
     Optional<NodeTags> tags,
-    Optional<NodeTask> task) {
+    Optional<NodeTask> task,
+    Optional<Zone> zone) {
 
   /**
    * A data node's copy of the database.
@@ -34,26 +36,31 @@ public record Member(
 
   /** Returns this member with or without an intended vote. */
   public Member voting(boolean isTo) {
-    return new Member(node, cluster, http, copy, isTo, leaving, tags, task);
+    return new Member(node, cluster, http, copy, isTo, leaving, tags, task, zone);
   }
 
   public Member leaving(boolean does) {
-    return new Member(node, cluster, http, copy, votes, does, tags, task);
+    return new Member(node, cluster, http, copy, votes, does, tags, task, zone);
   }
 
   public Member with(NodeTags next) {
-    return new Member(node, cluster, http, copy, votes, leaving, Optional.of(next), task);
+    return new Member(node, cluster, http, copy, votes, leaving, Optional.of(next), task, zone);
   }
 
   public Member with(Optional<NodeTask> next) {
-    return new Member(node, cluster, http, copy, votes, leaving, tags, next);
+    return new Member(node, cluster, http, copy, votes, leaving, tags, next, zone);
+  }
+
+  /** Returns this member in another zone, or in none. */
+  public Member in(Optional<Zone> next) {
+    return new Member(node, cluster, http, copy, votes, leaving, tags, task, next);
   }
 
   /** Returns this member with the addresses of {@code other}. */
   public Member at(Member other) {
     Optional<Copy> moved =
         copy.map(own -> new Copy(other.copy.orElse(own).endpoint(), own.priority()));
-    return new Member(node, other.cluster, other.http, moved, votes, leaving, tags, task);
+    return new Member(node, other.cluster, other.http, moved, votes, leaving, tags, task, zone);
   }
 
   /** Returns this member with another priority. A witness has none, and stays unchanged. */
@@ -66,6 +73,7 @@ public record Member(
         votes,
         leaving,
         tags,
-        task);
+        task,
+        zone);
   }
 }

@@ -66,6 +66,7 @@ public record ClusterSettings(
                 database.isVoter(node.id()),
                 false,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()))
         .toList();
   }

@@ -80,6 +80,7 @@ final class RequiredRole {
           Command.Pause _,
           Command.Resume _,
           Command.SetNode _,
+          Command.SetZone _,
           Command.StartBackup _,
           Command.StartRestoreTest _,
           Command.RunTask _ ->

@@ -7,7 +7,7 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.DatabaseState;
@@ -127,10 +127,10 @@ final class Candidates {
   }
 
   /** Describes the nodes that were considered, for the event that records the grant. */
-  static List<LedgerEvent.Candidate> describe(List<NodeReport> all, List<NodeReport> eligible) {
+  static List<GrantCandidate> describe(List<NodeReport> all, List<NodeReport> eligible) {
     return all.stream()
         .map(report ->
-            new LedgerEvent.Candidate(
+            new GrantCandidate(
                 report.session().node(), report.postgres().rank(), eligible.contains(report)))
         .toList();
   }

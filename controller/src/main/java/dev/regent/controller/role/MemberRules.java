@@ -7,6 +7,7 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
@@ -31,6 +32,7 @@ final class MemberRules {
           case Command.RemoveNode remove -> refusal(view, remove);
           case Command.SetVote vote -> refusal(view, vote);
           case Command.SetNode set -> refusal(view, set);
+          case Command.SetZone set -> refusal(view, set);
         };
     return refusal.orElseGet(() -> CommandRules.ofMember(view, event(view, order)));
   }
@@ -47,6 +49,7 @@ final class MemberRules {
           new LedgerEvent.VoteOrdered(vote.node(), vote.votes(), vote.by());
       case Command.SetNode set ->
           new LedgerEvent.NodeTagged(set.node(), priority(view, set), tags(view, set), set.by());
+      case Command.SetZone set -> new LedgerEvent.ZoneChanged(set.node(), set.zone(), set.by());
     };
   }
 
@@ -120,6 +123,31 @@ final class MemberRules {
 
   private static boolean mayConfirmAfterMaintenance(NodeTags tags) {
     return tags.delay().isEmpty() && tags.serving().mayConfirm();
+  }
+
+  private static Optional<Verdict> refusal(RoleView view, Command.SetZone set) {
+    NodeId node = set.node();
+    if (!view.settings().nodes().contains(node)) {
+      return unknown(view, node);
+    }
+    if (view.state().zone(node).equals(set.zone())) {
+      return refuse(Kind.CONFLICT, node + " already has these settings");
+    }
+    return set.zone().flatMap(zone -> misspelled(view, node, zone));
+  }
+
+  private static Optional<Verdict> misspelled(RoleView view, NodeId node, Zone zone) {
+    return view.settings().nodes().stream()
+        .filter(other -> !other.equals(node))
+        .flatMap(other -> view.state().zone(other).stream())
+        .filter(zone::isOtherSpellingOf)
+        .findFirst()
+        .flatMap(known ->
+            refuse(
+                Kind.INVALID,
+                ("zone %s looks like another spelling of zone %s; write %s, or choose a name that"
+                        + " differs in more than case, punctuation and leading zeros")
+                    .formatted(zone, known, known)));
   }
 
   private static Optional<Verdict> follow(RoleView view, NodeId node, NodeId other) {

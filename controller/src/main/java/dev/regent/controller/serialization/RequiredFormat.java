@@ -86,8 +86,11 @@ final class RequiredFormat {
   }
 
   private static int of(Entry entry) {
+    if (entry.event() instanceof LedgerEvent.ZoneChanged) {
+      return Math.max(Format.ZONES, entry.state().format());
+    }
     if (entry.event() instanceof LedgerEvent.WitnessWalChanged) {
-      return Format.WITNESS_WAL;
+      return Math.max(Format.WITNESS_WAL, entry.state().format());
     }
     if (entry.event() instanceof LedgerEvent.NotifyChanged) {
       return Math.max(Format.NOTIFICATIONS, entry.state().format());

@@ -11,6 +11,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -285,7 +286,7 @@ class HistoryTest {
         new TimelineId(3),
         reason,
         List.of(
-            new LedgerEvent.Candidate(
+            new GrantCandidate(
                 Samples.B, new WalPosition(Samples.TIMELINE, Samples.POSITION), true)),
         10);
   }

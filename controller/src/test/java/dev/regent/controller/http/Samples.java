@@ -245,6 +245,7 @@ final class Samples {
                     true,
                     false,
                     Optional.empty(),
+                    Optional.empty(),
                     Optional.empty()))
             .toList();
     DatabaseState named =

@@ -105,6 +105,7 @@ public final class Given {
         true,
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

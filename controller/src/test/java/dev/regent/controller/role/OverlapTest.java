@@ -95,6 +95,7 @@ class OverlapTest extends OperationSteps {
             true,
             false,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     give(new Command.AddNode(Given.D, true, BY));
   }

@@ -9,6 +9,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -163,8 +164,8 @@ class S2ChoiceTest {
             .report(ReportBuilder.answer(Given.C));
     assertThat(granted(view.decide()).considered())
         .containsExactly(
-            new LedgerEvent.Candidate(Given.B, Given.at(Given.TL2, 500), true),
-            new LedgerEvent.Candidate(Given.C, Given.at(Given.TL2, 500), false));
+            new GrantCandidate(Given.B, Given.at(Given.TL2, 500), true),
+            new GrantCandidate(Given.C, Given.at(Given.TL2, 500), false));
   }
 
   @Test

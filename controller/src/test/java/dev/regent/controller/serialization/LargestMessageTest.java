@@ -12,6 +12,7 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
@@ -52,7 +53,7 @@ class LargestMessageTest {
           VoterHealth.class, 9,
           NodeId.class, 17,
           Member.class, 17,
-          LedgerEvent.Candidate.class, 17,
+          GrantCandidate.class, 17,
           Scheduled.class, 8,
           Revision.class, 6,
           SignedOrder.Stored.class, Order.Subject.values().length,

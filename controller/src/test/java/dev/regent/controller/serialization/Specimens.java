@@ -8,6 +8,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.Zone;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -140,6 +141,9 @@ public final class Specimens {
   private static Optional<Object> special(Class<?> type) {
     if (type == NodeId.class) {
       return Optional.of(new NodeId("node_1"));
+    }
+    if (type == Zone.class) {
+      return Optional.of(new Zone("zone-1"));
     }
     if (type == DatabaseName.class) {
       return Optional.of(new DatabaseName("orders"));

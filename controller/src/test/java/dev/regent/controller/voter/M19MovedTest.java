@@ -84,6 +84,7 @@ class M19MovedTest {
         member.votes(),
         member.leaving(),
         member.tags(),
-        member.task());
+        member.task(),
+        member.zone());
   }
 }

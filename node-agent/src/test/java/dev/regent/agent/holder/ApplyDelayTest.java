@@ -61,6 +61,7 @@ class ApplyDelayTest {
         true,
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

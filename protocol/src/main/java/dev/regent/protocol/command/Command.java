@@ -12,6 +12,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
@@ -51,6 +52,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
   @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
   @JsonSubTypes.Type(value = Command.SetNode.class, name = "set-node"),
+  @JsonSubTypes.Type(value = Command.SetZone.class, name = "set-zone"),
   @JsonSubTypes.Type(value = Command.RunTask.class, name = "run-task"),
   @JsonSubTypes.Type(value = Command.SetParameters.class, name = "set-parameters"),
   @JsonSubTypes.Type(value = Command.SetAccessRules.class, name = "set-access-rules"),
@@ -171,6 +173,9 @@ public sealed interface Command {
     /** Stands for the primary, so a standby of this name cannot be followed. */
     public static final NodeId PRIMARY = new NodeId("primary");
   }
+
+  /** Puts a data node or a witness into a zone, or into none (Z1). */
+  record SetZone(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
 
   /**
    * Orders a one-time operation on one data node's PostgreSQL, or on all if no node is named.

@@ -21,6 +21,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
@@ -78,6 +79,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.VoterRemoved.class, name = "voter-removed"),
   @JsonSubTypes.Type(value = LedgerEvent.ClusterRecovered.class, name = "cluster-recovered"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeTagged.class, name = "node-tagged"),
+  @JsonSubTypes.Type(value = LedgerEvent.ZoneChanged.class, name = "zone-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.TaskOrdered.class, name = "task-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.TaskEnded.class, name = "task-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.ParametersChanged.class, name = "parameters-changed"),
@@ -129,7 +131,7 @@ public sealed interface LedgerEvent {
       SystemId systemId,
       TimelineId timeline,
       GrantReason reason,
-      List<Candidate> considered,
+      List<GrantCandidate> considered,
       long bytesPossiblyLost)
       implements LedgerEvent {}
 
@@ -251,6 +253,9 @@ public sealed interface LedgerEvent {
 
   /** An operator set the priority and the tags of a data node. */
   record NodeTagged(NodeId node, int priority, NodeTags tags, String by) implements OfMembers {}
+
+  /** An operator put a node into a zone, or into none (Z1). */
+  record ZoneChanged(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
 
   /** An operator ordered a one-time operation on the PostgreSQL servers of these nodes. */
   record TaskOrdered(List<NodeId> nodes, NodeTask.Kind kind, Optional<NodeId> source, String by)
@@ -379,9 +384,6 @@ public sealed interface LedgerEvent {
   record SiteChanged(
       SiteState site, Optional<SystemId> systemId, @Limit(bytes = Limit.MESSAGE_BYTES) String why)
       implements LedgerEvent {}
-
-  /** What a candidate reported when a grant was decided. */
-  record Candidate(NodeId node, WalPosition position, boolean eligible) {}
 
   /** An operator set the profile, whose lease lasts {@code ttl} (V8). */
   record ProfileChanged(ProfileName profile, Duration ttl, String by) implements LedgerEvent {}

@@ -13,6 +13,7 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.notify.Webhook;
 import dev.regent.protocol.order.SignedOrder;
@@ -158,6 +159,21 @@ public record DatabaseState(
   /** Returns the operator's restrictions on this node. */
   public NodeTags tags(NodeId node) {
     return member(node).flatMap(Member::tags).orElse(NodeTags.NONE);
+  }
+
+  /** Returns the node's zone, if it has one (Z1). */
+  public Optional<Zone> zone(NodeId node) {
+    return member(node).flatMap(Member::zone);
+  }
+
+  /** Returns the zones that have a node, sorted by name. */
+  public List<Zone> zones() {
+    return members.stream()
+        .flatMap(List::stream)
+        .flatMap(member -> member.zone().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Returns whether S, a planned set or PostgreSQL's rule names this standby (M9). */
@@ -310,89 +326,9 @@ public record DatabaseState(
     return changed(draft -> draft.schedule = Optional.of(List.copyOf(next)));
   }
 
-  private DatabaseState changed(Consumer<Draft> change) {
-    Draft draft = new Draft(this);
+  private DatabaseState changed(Consumer<StateDraft> change) {
+    StateDraft draft = new StateDraft(this);
     change.accept(draft);
     return draft.state();
-  }
-
-  /** A mutable copy from which the next state is built. */
-  private static final class Draft {
-    private FormationId formation;
-    private VoterSet voters;
-    private ProtectionMode mode;
-    private Optional<SystemId> systemId;
-    private Phase phase;
-    private SyncSet sync;
-    private Optional<SyncPlan> plan;
-    private Optional<Promotion> lastPromoted;
-    private TimelineId highestTimeline;
-    private Optional<Duration> ttl;
-    private Optional<ModeOrder> order;
-    private Optional<List<Member>> members;
-    private Optional<ServerSettings> serverSettings;
-    private Optional<List<Scheduled>> schedule;
-    private Optional<SiteState> site;
-    private Optional<ProfileOrder> profile;
-    private Optional<Backups> backups;
-    private Optional<Restores> restores;
-    private Optional<PoolerPlan> pooler;
-    private Optional<Upgrade> upgrade;
-    private Optional<Notifications> notifications;
-    private Optional<WitnessWal> witnessWal;
-    private Optional<List<SignedOrder.Stored>> signatures;
-
-    Draft(DatabaseState state) {
-      formation = state.formation;
-      voters = state.voters;
-      mode = state.mode;
-      systemId = state.systemId;
-      phase = state.phase;
-      sync = state.sync;
-      plan = state.plan;
-      lastPromoted = state.lastPromoted;
-      highestTimeline = state.highestTimeline;
-      ttl = state.ttl;
-      order = state.order;
-      members = state.members;
-      serverSettings = state.serverSettings;
-      schedule = state.schedule;
-      site = state.site;
-      profile = state.profile;
-      backups = state.backups;
-      restores = state.restores;
-      pooler = state.pooler;
-      upgrade = state.upgrade;
-      notifications = state.notifications;
-      witnessWal = state.witnessWal;
-      signatures = state.signatures;
-    }
-
-    DatabaseState state() {
-      return new DatabaseState(
-          formation,
-          voters,
-          mode,
-          systemId,
-          phase,
-          sync,
-          plan,
-          lastPromoted,
-          highestTimeline,
-          ttl,
-          order,
-          members,
-          serverSettings,
-          schedule,
-          site,
-          backups,
-          profile,
-          restores,
-          pooler,
-          upgrade,
-          notifications,
-          witnessWal,
-          signatures);
-    }
   }
 }

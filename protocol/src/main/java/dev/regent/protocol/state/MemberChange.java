@@ -104,6 +104,11 @@ final class MemberChange {
         state, tagged.node(), member -> member.withPriority(tagged.priority()).with(tagged.tags()));
   }
 
+  static DatabaseState zoned(DatabaseState state, LedgerEvent.ZoneChanged change) {
+    requirePrimary(state);
+    return changed(state, change.node(), member -> member.in(change.zone()));
+  }
+
   /** Gives each of the nodes a task, which replaces any task that it has not done yet. */
   static DatabaseState tasked(
       DatabaseState state, Revision revision, LedgerEvent.TaskOrdered ordered) {

@@ -89,6 +89,7 @@ public final class StateChange {
           MemberChange.recovered(
               UpgradeChange.forgotten(RestoreChange.forgotten(state), revision), revision, event);
       case LedgerEvent.NodeTagged tagged -> MemberChange.tagged(state, tagged);
+      case LedgerEvent.ZoneChanged zoned -> MemberChange.zoned(state, zoned);
       case LedgerEvent.TaskOrdered ordered -> MemberChange.tasked(state, revision, ordered);
       case LedgerEvent.TaskEnded ended -> MemberChange.ended(state, ended);
     };

@@ -11,6 +11,10 @@ import java.util.List;
 /** Finds the lowest {@link Format} in which a state can be stored (M17). */
 record StateFormat(DatabaseState state) {
   int format() {
+    if (!state.zones().isEmpty()
+        || state.scheduled().stream().anyMatch(one -> one.command().format() == Format.ZONES)) {
+      return Format.ZONES;
+    }
     if (ordersCopyInPlace()) {
       return Format.COPY_IN_PLACE;
     }

@@ -209,6 +209,7 @@ public record WorldSettings(
                 file.isVoter(node),
                 false,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty()))
         .toList();
   }

@@ -207,6 +207,12 @@ public final class BodyFields {
     return parsed(name, text -> Optional.of(text).filter(allowed.asMatchPredicate()), expected);
   }
 
+  /** Returns whether the body gives a value to none but these fields. */
+  boolean hasOnly(String... names) {
+    return body.properties().stream()
+        .allMatch(field -> field.getValue().isNull() || List.of(names).contains(field.getKey()));
+  }
+
   void require(boolean holds, String problem) {
     if (!holds) {
       problems.add(problem);

@@ -4,6 +4,7 @@ import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.witness.WitnessPlan;
@@ -112,7 +113,7 @@ public final class CommandBody {
       case RESTORE_TEST -> BackupBodies.test(fields);
       case ADD_WEBHOOK -> WebhookBodies.add(fields);
       case REMOVE_WEBHOOK -> WebhookBodies.remove(fields);
-      case SET_NODE -> tags(fields);
+      case SET_NODE -> setNode(fields);
       case RESTART -> restart(fields);
       case REINIT -> reinit(fields);
       case RELOAD -> reload(fields);
@@ -192,7 +193,23 @@ public final class CommandBody {
         Optional.of(fields.node("node")), NodeTask.Kind.RESTART, Optional.empty(), fields.by());
   }
 
-  private static Command tags(BodyFields fields) {
+  private static Command setNode(BodyFields fields) {
+    Command.SetNode tags = tags(fields);
+    Optional<String> zone =
+        fields.parsed(
+            "zone",
+            text -> text.equals(Zone.NONE) ? Optional.of(text) : Zone.parse(text).map(Zone::name),
+            Zone.ALLOWED + ", or none");
+    if (zone.isEmpty()) {
+      return tags;
+    }
+    fields.require(
+        fields.hasOnly("node", "zone", "by", "at", "dryRun"),
+        "field zone cannot be combined with other options of the node; use two commands");
+    return new Command.SetZone(tags.node(), zone.flatMap(Zone::parse), tags.by());
+  }
+
+  private static Command.SetNode tags(BodyFields fields) {
     return new Command.SetNode(
         fields.node("node"),
         fields.number("priority"),

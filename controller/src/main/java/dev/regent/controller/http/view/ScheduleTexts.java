@@ -53,6 +53,7 @@ public final class ScheduleTexts {
     return switch (command) {
       case OrderCommand.Signed signed -> verb(signed.change());
       case Command.SetVote vote -> vote.votes() ? "give-vote" : "take-vote";
+      case Command.SetZone _ -> "set-node";
       case Command.RunTask task -> task.kind().isCopy() ? "reinit" : Words.of(task.kind());
       case Command _ -> MessageText.kind(command);
     };

@@ -120,6 +120,7 @@ final class OutcomeRules {
       case LedgerEvent.TaskOrdered order -> task(order);
       case LedgerEvent.ClusterRecovered _ -> serves(Optional.empty());
       case LedgerEvent.TaskEnded _,
+          LedgerEvent.ZoneChanged _,
           LedgerEvent.NodeRemoved _,
           LedgerEvent.MembersRecorded _,
           LedgerEvent.VoterAdded _,

@@ -85,7 +85,7 @@ record Overlaps(
       case Command.Switchover _ -> view.isPrimaryStopping() ? SERVING : NO_COPIES;
       case Command.SetMode _, Command.SetProfile _, Command.SetPooler _, Command.SetWitnessWal _ ->
           SERVING;
-      case Command.SetAccessRules _, Command.StartRestoreTest _ -> SERVING;
+      case Command.SetAccessRules _, Command.StartRestoreTest _, Command.SetZone _ -> SERVING;
       case Command.SetParameters set -> mayLowerWalLevel(set) ? NO_COPIES : SERVING;
       case Command.Signed signed -> of(view, signed.change());
       case OrderCommand.Restate _ -> SETTLED;

@@ -85,6 +85,15 @@ class StoreAdmissionTest {
   private static Member member(NodeId id, boolean hasData) {
     Endpoint unused = new Endpoint("127.0.0.1", 1);
     Optional<Member.Copy> copy = Optional.of(new Member.Copy(unused, 1)).filter(_ -> hasData);
-    return new Member(id, unused, unused, copy, true, false, Optional.empty(), Optional.empty());
+    return new Member(
+        id,
+        unused,
+        unused,
+        copy,
+        true,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

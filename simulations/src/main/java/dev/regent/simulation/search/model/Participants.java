@@ -112,7 +112,15 @@ public final class Participants {
         DATABASE.dataNode(node).map(data -> new Member.Copy(data.endpoint(), data.priority()));
     Endpoint place = new Endpoint(node.name(), 7_400);
     return new Member(
-        node, place, place, copy, !node.equals(C), false, Optional.empty(), Optional.empty());
+        node,
+        place,
+        place,
+        copy,
+        !node.equals(C),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   public static DatabaseName database() {

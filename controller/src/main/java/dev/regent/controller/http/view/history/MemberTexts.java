@@ -45,6 +45,7 @@ final class MemberTexts {
           about("voter-removed", node, "its vote was taken away", NO_LONGER_COUNTS);
       case LedgerEvent.ClusterRecovered recovered -> of(recovered);
       case LedgerEvent.NodeTagged tagged -> of(tagged);
+      case LedgerEvent.ZoneChanged zoned -> of(zoned);
       case LedgerEvent.TaskOrdered(var nodes, var kind, var source, var by) ->
           EventText.general(
               "task-ordered",
@@ -67,6 +68,11 @@ final class MemberTexts {
   private static EventText of(LedgerEvent.NodeTagged tagged) {
     String what = "has priority %d%s".formatted(tagged.priority(), tags(tagged.tags()));
     return about("node-tagged", tagged.node(), "asked by " + tagged.by(), what);
+  }
+
+  private static EventText of(LedgerEvent.ZoneChanged zoned) {
+    String what = zoned.zone().map(zone -> "is in zone " + zone).orElse("is in no zone");
+    return about("zone-changed", zoned.node(), "asked by " + zoned.by(), what);
   }
 
   private static EventText of(LedgerEvent.VoteOrdered order) {
@@ -107,7 +113,11 @@ final class MemberTexts {
   private static EventText ordered(String event, Member member, String by) {
     String part = member.copy().map(copy -> "a standby at " + copy.endpoint()).orElse("a witness");
     boolean both = member.votes() && member.copy().isPresent();
+    String zone = member.zone().map(its -> " in zone " + its).orElse("");
     return about(
-        event, member.node(), "asked by " + by, "joins as " + part + (both ? ", and votes" : ""));
+        event,
+        member.node(),
+        "asked by " + by,
+        "joins as " + part + zone + (both ? ", and votes" : ""));
   }
 }

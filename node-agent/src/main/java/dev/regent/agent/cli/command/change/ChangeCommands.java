@@ -80,6 +80,13 @@ public final class ChangeCommands {
           "TIME",
           "delay",
           "Delay the replay of WAL, for example by 30min or 1h. The value 0 removes the delay.");
+  private static final Field ZONE =
+      optional(
+          "--zone",
+          "ZONE",
+          "zone",
+          "Put a data node or a witness into this zone. The value none removes the zone. Give no"
+              + " other option with it.");
   private static final Field FROM =
       optional("--from", "NODE", "from", "Copy from this node. The default is the primary.");
   private static final Field IN_PLACE =
@@ -235,7 +242,7 @@ public final class ChangeCommands {
   public static final ChangeDefinition SET_NODE =
       new ChangeDefinition(
           "set-node",
-          "Set a data node's priority and options",
+          "Set a node's zone, priority and options",
           """
           Set the options of a data node. An option that you omit stays unchanged. In
           maintenance mode, Regent neither manages the PostgreSQL of the node nor relies on
@@ -251,7 +258,8 @@ public final class ChangeCommands {
               NO_READERS,
               MAINTENANCE,
               FOLLOWS,
-              DELAY));
+              DELAY,
+              ZONE));
 
   public static final ChangeDefinition REINIT =
       new ChangeDefinition(

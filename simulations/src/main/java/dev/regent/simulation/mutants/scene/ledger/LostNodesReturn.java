@@ -60,6 +60,7 @@ public final class LostNodesReturn implements Directed {
         true,
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

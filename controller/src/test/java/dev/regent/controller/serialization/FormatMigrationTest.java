@@ -1,0 +1,283 @@
+package dev.regent.controller.serialization;
+
+import static dev.regent.controller.serialization.StoredSamplesTest.manifest;
+import static dev.regent.controller.serialization.StoredSamplesTest.stored;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.regent.controller.role.Given;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.Zone;
+import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.UpgradeEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.OrderChange;
+import dev.regent.protocol.state.ProfileOrder;
+import dev.regent.protocol.state.StateChange;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import dev.regent.protocol.witness.WitnessPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A stored entry of each older format can take up what a newer format adds (M17). */
+class FormatMigrationTest {
+  private static final ObjectMapper MAPPER = CborMapper.create();
+
+  /** The migration to format 8 is that the new component reads as absent. */
+  @Test
+  void aJournalOfEachOlderFormatCanTakeUpBackups() throws IOException {
+    var plan = new BackupPlan("id", "/mnt", "orders", BackupSchedule.standard(Instant.EPOCH));
+    var event = new LedgerEvent.BackupsConfigured(plan, "ann");
+    for (Entry entry : entriesToMigrate(Format.BACKUPS, state -> state.backups().isEmpty())) {
+      DatabaseState next = StateChange.apply(entry.state(), entry.revision(), event);
+      assertThat(next.format()).isEqualTo(Format.BACKUPS);
+      assertThat(next)
+          .usingRecursiveComparison()
+          .ignoringFields("backups")
+          .isEqualTo(entry.state());
+    }
+  }
+
+  /**
+   * The migration to format 9 is that its components read as absent. A node that stores such an
+   * entry again must leave it readable for the release that wrote it.
+   */
+  @Test
+  void aJournalOfEachOlderFormatOpensWithoutNeedingFormatNine() throws IOException {
+    List<String> older = journalManifestsBefore(Format.NINTH);
+    Set<String> opened = new HashSet<>();
+    for (Path sample : stored()) {
+      if (older.contains(manifest(sample))) {
+        Object value = WireFormat.decode(Files.readAllBytes(sample), manifest(sample));
+        assertThat(WireFormat.manifest(value)).as(sample.toString()).isIn(older);
+        opened.add(manifest(sample));
+      }
+    }
+    assertThat(opened).containsExactlyInAnyOrderElementsOf(older);
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanEnableAndDisableThePooler() throws IOException {
+    var plan = new PoolerPlan(PoolerPlan.DEFAULT_PORT, Optional.empty());
+    for (Entry entry : entriesToMigrate(Format.POOLER, state -> state.pooler().isEmpty())) {
+      var enable = new LedgerEvent.PoolerChanged(Optional.of(plan), "ann");
+      DatabaseState enabled = StateChange.apply(entry.state(), entry.revision(), enable);
+      assertThat(enabled.format()).isEqualTo(Format.POOLER);
+      var disable = new LedgerEvent.PoolerChanged(Optional.empty(), "ann");
+      assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(entry.state());
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanGiveThePoolerAnAddress() throws IOException {
+    var plan = new PoolerPlan(6432, Optional.empty(), Optional.of("10.0.0.101/24"));
+    for (Entry entry : entriesToMigrate(Format.POOLER_ADDRESS, _ -> true)) {
+      var give = new LedgerEvent.PoolerChanged(Optional.of(plan), "ann");
+      DatabaseState given = StateChange.apply(entry.state(), entry.revision(), give);
+      assertThat(given.format()).isEqualTo(Format.POOLER_ADDRESS);
+      var undo = new LedgerEvent.PoolerChanged(entry.state().pooler(), "ann");
+      assertThat(StateChange.apply(given, entry.revision(), undo)).isEqualTo(entry.state());
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStoreTheSignatureOfAnOrder() throws IOException {
+    for (Entry entry : entriesToMigrate(Format.SIGNED_ORDERS, _ -> true)) {
+      var order =
+          new SignedOrder(
+              OrderChange.current(entry.state(), Order.Subject.MODE),
+              new ServerSettings.Signature(1, "x"));
+      DatabaseState signed =
+          StateChange.apply(entry.state(), entry.revision(), new OrderEvent.Restated(order, "ann"));
+      assertThat(signed.format()).isEqualTo(Format.SIGNED_ORDERS);
+      assertThat(OrderChange.lastSigned(signed, Order.Subject.MODE)).contains(order);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStartAnUpgrade() throws IOException {
+    var start = new UpgradeEvent.Started(new UpgradePlan(15, 18, new SystemId("18")), "ann");
+    for (Entry entry :
+        entriesToMigrate(Format.UPGRADES, state -> state.format() < Format.UPGRADES)) {
+      DatabaseState serving = serving(entry.state());
+      DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+      assertThat(started.format()).isEqualTo(Format.UPGRADES);
+      assertThat(started.sync()).isEqualTo(entry.state().sync());
+      var abort = new UpgradeEvent.Aborted("a test", true);
+      DatabaseState aborted = StateChange.apply(started, entry.revision(), abort);
+      assertThat(aborted).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanStartAnOnlineUpgrade() throws IOException {
+    var start = new UpgradeEvent.StartedOnline(new UpgradePlan(15, 18, new SystemId("18")), "ann");
+    for (Entry entry :
+        entriesToMigrate(
+            Format.ONLINE_UPGRADES, state -> state.format() < Format.ONLINE_UPGRADES)) {
+      DatabaseState serving = serving(entry.state());
+      DatabaseState started = StateChange.apply(serving, entry.revision(), start);
+      assertThat(started.format()).isEqualTo(Format.ONLINE_UPGRADES);
+      assertThat(started).usingRecursiveComparison().ignoringFields("upgrade").isEqualTo(serving);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanAddAndRemoveAWebhook() throws IOException {
+    var webhook = new Webhook("team", Webhook.Kind.JSON, "https://example.org", Optional.empty());
+    var add = new LedgerEvent.NotifyChanged(new Notifications.Add(webhook), "ann");
+    var remove = new LedgerEvent.NotifyChanged(new Notifications.Remove("team"), "ann");
+    for (Entry entry :
+        entriesToMigrate(Format.NOTIFICATIONS, state -> state.notifications().isEmpty())) {
+      DatabaseState added = StateChange.apply(entry.state(), entry.revision(), add);
+      assertThat(added.format()).isEqualTo(Format.NOTIFICATIONS);
+      assertThat(StateChange.apply(added, entry.revision(), remove)).isEqualTo(entry.state());
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanEnableAndDisableWalOnTheWitness() throws IOException {
+    var address = new Endpoint("w", 7400);
+    var witness =
+        new Member(
+            new NodeId("keeper"),
+            address,
+            address,
+            Optional.empty(),
+            true,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    var enable =
+        new LedgerEvent.WitnessWalChanged(
+            Optional.of(new WitnessPlan(witness.node(), 7483, 1L << 30)), "ann");
+    var disable = new LedgerEvent.WitnessWalChanged(Optional.empty(), "ann");
+    for (Entry entry : entriesToMigrate(Format.WITNESS_WAL, _ -> true)) {
+      ObjectNode fields = MAPPER.valueToTree(entry.state());
+      fields.set("members", MAPPER.valueToTree(List.of(witness)));
+      DatabaseState before = MAPPER.treeToValue(fields, DatabaseState.class);
+      DatabaseState enabled = StateChange.apply(before, entry.revision(), enable);
+      assertThat(enabled.format()).isEqualTo(Format.WITNESS_WAL);
+      assertThat(StateChange.apply(enabled, entry.revision(), disable)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanTakeAZoneAndGiveItUpAgain() throws IOException {
+    var zone = Optional.of(new Zone("east"));
+    for (Entry entry : entriesToMigrate(Format.ZONES, _ -> true)) {
+      assertThat(entry.state().zones()).isEmpty();
+      ObjectNode fields = MAPPER.valueToTree(entry.state());
+      fields.set("phase", MAPPER.valueToTree(Given.primary()));
+      if (entry.state().members().orElse(List.of()).isEmpty()) {
+        fields.set("members", MAPPER.valueToTree(List.of(Given.member(Given.A))));
+      }
+      DatabaseState before = MAPPER.treeToValue(fields, DatabaseState.class);
+      NodeId node = before.members().orElseThrow().getFirst().node();
+      var give = new LedgerEvent.ZoneChanged(node, zone, "ann");
+      DatabaseState given = StateChange.apply(before, entry.revision(), give);
+      assertThat(given.zone(node)).isEqualTo(zone);
+      assertThat(given.format()).isEqualTo(Format.ZONES);
+      var remove = new LedgerEvent.ZoneChanged(node, Optional.empty(), "ann");
+      assertThat(StateChange.apply(given, entry.revision(), remove)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanTakeTheProfileLan() throws IOException {
+    for (Entry entry :
+        entriesToMigrate(Format.LAN_PROFILE, state -> state.notifications().isEmpty())) {
+      var lan = new ProfileOrder(ProfileName.LAN, entry.revision(), Duration.ofSeconds(4));
+      DatabaseState changed = entry.state().with(lan);
+      assertThat(changed.format()).isEqualTo(Format.LAN_PROFILE);
+      assertThat(changed)
+          .usingRecursiveComparison()
+          .ignoringFields("profile")
+          .isEqualTo(entry.state());
+    }
+  }
+
+  /** The eligible stored entries, which must include one of each format before the given one. */
+  private static List<Entry> entriesToMigrate(int format, Predicate<DatabaseState> eligible)
+      throws IOException {
+    List<Entry> entries = new ArrayList<>();
+    Set<String> manifests = new HashSet<>();
+    for (Path sample : stored()) {
+      if (WireFormat.decode(Files.readAllBytes(sample), manifest(sample))
+              instanceof JournalEvent.EntryAccepted(Entry entry)
+          && entry.state().format() < Math.max(format, Format.WITNESS_WAL)
+          && eligible.test(entry.state())) {
+        entries.add(entry);
+        manifests.add(manifest(sample));
+      }
+    }
+    assertThat(manifests).containsAll(journalManifestsBefore(format));
+    return entries;
+  }
+
+  private static List<String> journalManifestsBefore(int format) {
+    return IntStream.range(Format.FIRST, format)
+        .filter(one -> one != Format.VOLUMES)
+        .mapToObj("journal-event/%d"::formatted)
+        .toList();
+  }
+
+  /**
+   * The samples have arbitrary phases, and an upgrade needs a primary and no other large change.
+   */
+  private static DatabaseState serving(DatabaseState old) {
+    return new DatabaseState(
+        old.formation(),
+        old.voters(),
+        old.mode(),
+        Optional.of(new SystemId("15")),
+        Given.primary(),
+        old.sync(),
+        old.plan(),
+        old.lastPromoted(),
+        old.highestTimeline(),
+        old.ttl(),
+        old.order(),
+        old.members(),
+        old.serverSettings(),
+        old.schedule(),
+        Optional.empty(),
+        old.backups(),
+        old.profile(),
+        Optional.empty(),
+        old.pooler(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+}

@@ -1,0 +1,53 @@
+package dev.regent.protocol;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The name of a set of machines that can fail together, such as a rack or a data center (Z1). */
+public record Zone(String name) implements Comparable<Zone> {
+  /** The word that removes a node's zone, and that is therefore no zone's name. */
+  public static final String NONE = "none";
+
+  /** Describes the valid names, for error messages. */
+  public static final String ALLOWED =
+      "a name of 1 to 40 letters, digits, dots, hyphens and underscores, such as eu-west-1a";
+
+  private static final Pattern NAME =
+      Pattern.compile("(?!(?i:none)$)[A-Za-z0-9][A-Za-z0-9._-]{0,39}");
+
+  public Zone {
+    Invariants.requireForm(NAME, name, "zone name");
+  }
+
+  /** Returns the zone with this name, or nothing if the name is not valid. */
+  public static Optional<Zone> parse(String text) {
+    return Optional.of(text).filter(NAME.asMatchPredicate()).map(Zone::new);
+  }
+
+  /**
+   * Returns whether the names differ only in case, punctuation or leading zeros, as dc-1 and DC01
+   * do. Regent would take them for two zones, and promise more than it can keep.
+   */
+  public boolean isOtherSpellingOf(Zone other) {
+    return !equals(other) && essence().equals(other.essence());
+  }
+
+  /** Punctuation between two numbers stays, because 1-11 and 11-1 are different racks. */
+  private String essence() {
+    return name.toLowerCase(Locale.ROOT)
+        .replaceAll("(?<![0-9])0+(?=[0-9])", "")
+        .replaceAll("(?<=[0-9])[._-]+(?=[0-9])", " ")
+        .replaceAll("[._-]", "");
+  }
+
+  @Override
+  public int compareTo(Zone other) {
+    return name.compareTo(other.name);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}
