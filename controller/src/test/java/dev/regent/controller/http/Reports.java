@@ -183,6 +183,7 @@ record Reports(
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -237,22 +237,26 @@ public final class ReportBuilder {
     return this;
   }
 
-  public NodeReport build() {
+  private PostgresView view() {
     boolean receives = status == PostgresStatus.STANDBY && streaming;
+    return new PostgresView(
+        status,
+        systemId,
+        flushed,
+        replayed.equals(Lsn.ZERO) ? flushed.lsn() : replayed,
+        consistent,
+        List.copyOf(senders),
+        Optional.of(new PostgresView.Receiver(Given.A, flushed.timeline(), true))
+            .filter(_ -> receives));
+  }
+
+  public NodeReport build() {
     return new NodeReport(
         session,
         sequence,
         obeyed,
         paused,
-        new PostgresView(
-            status,
-            systemId,
-            flushed,
-            replayed.equals(Lsn.ZERO) ? flushed.lsn() : replayed,
-            consistent,
-            List.copyOf(senders),
-            Optional.of(new PostgresView.Receiver(Given.A, flushed.timeline(), true))
-                .filter(_ -> receives)),
+        view(),
         intact,
         true,
         lease,
@@ -274,6 +278,7 @@ public final class ReportBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -343,6 +343,7 @@ class R2RoundTest {
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

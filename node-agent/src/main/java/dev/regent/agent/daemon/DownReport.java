@@ -123,6 +123,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.engine;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.Step;
 import dev.regent.protocol.witness.RelayReport;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.Optional;
  *     applied what it has
  * @param copying the progress of a copy that a job is making
  * @param relay the state of this primary's stream to the witness
+ * @param step the progress of a recovery, a rewind or a copy, for the status
  */
 public record Observation(
     PostgresView postgres,
@@ -35,7 +37,8 @@ public record Observation(
     Optional<Long> recovery,
     boolean appliesFirst,
     Optional<NodeReport.Copying> copying,
-    Optional<RelayReport> relay) {
+    Optional<RelayReport> relay,
+    Optional<Step> step) {
 
   public Observation {
     warnings = List.copyOf(warnings);
@@ -57,6 +60,7 @@ public record Observation(
         Optional.empty(),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -72,7 +76,8 @@ public record Observation(
         Optional.of(done),
         appliesFirst,
         copying,
-        relay);
+        relay,
+        step);
   }
 
   /** Returns this observation with another view of the server. */
@@ -87,7 +92,8 @@ public record Observation(
         recovery,
         appliesFirst,
         copying,
-        relay);
+        relay,
+        step);
   }
 
   public Observation opened() {
@@ -101,7 +107,8 @@ public record Observation(
         recovery,
         appliesFirst,
         copying,
-        relay);
+        relay,
+        step);
   }
 
   public Observation relaying(Optional<RelayReport> report) {
@@ -115,6 +122,7 @@ public record Observation(
         recovery,
         appliesFirst,
         copying,
-        report);
+        report,
+        step);
   }
 }

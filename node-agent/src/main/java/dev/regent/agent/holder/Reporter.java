@@ -70,7 +70,8 @@ final class Reporter {
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
-        observation.relay());
+        observation.relay(),
+        observation.step());
   }
 
   /** Returns whether the last probe still shows the server as it was before a restart or reload. */

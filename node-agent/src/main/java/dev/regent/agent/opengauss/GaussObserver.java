@@ -131,6 +131,7 @@ final class GaussObserver implements AutoCloseable {
         Optional.empty(),
         false,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

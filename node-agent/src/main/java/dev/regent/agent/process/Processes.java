@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the processes that work in a directory. This defines "no process left" (V4).
@@ -40,6 +42,24 @@ public final class Processes {
   /** Whether that directory is the working directory of a process. */
   public static boolean worksIn(long pid, Path directory) throws IOException {
     return Files.isSameFile(PROC.resolve(pid + "/cwd"), directory);
+  }
+
+  /** Returns the name, without its directory, of a matching file that a process has open. */
+  public static Optional<String> openFile(long pid, Predicate<String> wanted) {
+    Path descriptors = PROC.resolve(pid + "/fd");
+    String[] numbers = descriptors.toFile().list();
+    return Stream.of(numbers == null ? new String[0] : numbers)
+        .flatMap(number -> nameOf(descriptors.resolve(number)).stream())
+        .filter(wanted)
+        .findFirst();
+  }
+
+  private static Optional<String> nameOf(Path descriptor) {
+    try {
+      return Optional.of(String.valueOf(Files.readSymbolicLink(descriptor).getFileName()));
+    } catch (IOException closedMeanwhile) {
+      return Optional.empty();
+    }
   }
 
   /** Ends the protection from the out-of-memory killer that a child has inherited. */

@@ -293,6 +293,7 @@ class H1PlanTest {
             Optional.empty(),
             true,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }

@@ -119,6 +119,7 @@ class R5StalledDiskTest {
             Optional.empty(),
             false,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 }

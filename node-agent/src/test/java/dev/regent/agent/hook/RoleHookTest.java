@@ -86,6 +86,7 @@ class RoleHookTest {
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

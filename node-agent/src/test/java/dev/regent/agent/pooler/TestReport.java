@@ -98,6 +98,7 @@ public final class TestReport {
         Optional.of(pooler),
         Optional.of(true),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

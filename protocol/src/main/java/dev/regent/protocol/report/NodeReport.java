@@ -49,6 +49,7 @@ import java.util.Optional;
  *     of its absence (S6)
  * @param health empty from release 0.3.0 or older, and for openGauss
  * @param relay empty unless this node sends its WAL to the witness
+ * @param step the long step that this node is in; empty from release 0.4.0 or older
  */
 public record NodeReport(
     Session session,
@@ -78,7 +79,8 @@ public record NodeReport(
     Optional<PoolerReport> pooler,
     Optional<Boolean> checksCommitLibrary,
     Optional<NodeHealth> health,
-    Optional<RelayReport> relay) {
+    Optional<RelayReport> relay,
+    Optional<Step> step) {
 
   /**
    * The answer to a report request: the WAL receiver stays disconnected under {@code revision}.
@@ -241,7 +243,8 @@ public record NodeReport(
         poolerNow,
         checksCommitLibrary,
         healthNow,
-        relay);
+        relay,
+        step);
   }
 
   /** Whether the node has announced that it is shutting down. */

@@ -2,6 +2,7 @@ package dev.regent.agent.postgres.backup;
 
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.protocol.report.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +26,7 @@ public record DeltaRestore(ServerContext server, PgBackRest tool, Backup backup)
     AtomicLong done = new AtomicLong();
     long total = backup.databaseBytes();
     ToolRunner helpers = server.helpers();
-    try (var _ = server.copying().of(done::get, total)) {
+    try (var _ = server.copying().as(Step.Kind.REPAIR).of(done::get, total)) {
       var ended =
           new PgBackRestProcess(server.settings(), command(tablespaces), PgBackRest.COPY_LIMIT)
               .run(

@@ -21,6 +21,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.report.Step;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class Observer {
   private final ProcessExitWatch deathWatch;
   private final ConnectionProbe newSessions;
   private final LoginRepair logins;
+  private final RecoveryMeter recoveries;
   private final Runnable changed;
 
   /** The postmaster that answered last. */
@@ -84,6 +86,7 @@ public final class Observer {
     this.info = new ServerInfoQuery(server.waits());
     this.deathWatch = new ProcessExitWatch(changed);
     this.newSessions = new ConnectionProbe(server);
+    this.recoveries = new RecoveryMeter(server);
     this.logins = logins;
     this.changed = changed;
   }
@@ -115,6 +118,7 @@ public final class Observer {
     }
     reviewChecks(view.status());
     DirectoryFacts.Markers markers = directory.markers(!different, view.status());
+    Optional<Step> replaying = recoveries.step(view);
     return new Observation(
         view,
         // A receiver that is about to connect has not been stopped, whatever the marker says (S2).
@@ -126,7 +130,8 @@ public final class Observer {
         recovery(view),
         appliesFirst,
         server.copying().now(),
-        Optional.empty());
+        Optional.empty(),
+        server.copying().step().or(() -> replaying));
   }
 
   private void reviewChecks(PostgresStatus status) {

@@ -39,6 +39,10 @@ import java.util.regex.Pattern;
  * it before doing anything else (H3).
  */
 public final class ToolRunner {
+  /** A line of {@code pg_rewind --progress}, with the kB that are done and the total. */
+  public static final Pattern PROGRESS =
+      Pattern.compile("(?m)^ *(\\d{1,15})/(\\d{1,15}) kB \\(\\d+%\\) copied\\R?");
+
   private static final int TAIL_CHARACTERS = 2000;
   private static final int MOST_OUTPUT_BYTES = 1 << 20;
   private static final Pattern NOTE = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
@@ -85,13 +89,27 @@ public final class ToolRunner {
   public void endLeftovers() throws IOException {
     Optional<String> noted = files.read(layout.helperPid());
     if (noted.isPresent()) {
-      Matcher note = NOTE.matcher(noted.get().strip());
-      if (note.matches()
-          && Processes.isAlive(Long.parseLong(note.group(1)), Long.parseLong(note.group(2)))) {
-        account.killGroup(Long.parseLong(note.group(1)));
-      }
+      noted.flatMap(ToolRunner::alive).ifPresent(account::killGroup);
       files.delete(layout.helperPid());
     }
+  }
+
+  /** Returns the processes of the program that a job is running, or none if they are unknown. */
+  public static List<Long> running(Layout layout) {
+    try {
+      Optional<Long> program = layout.files().read(layout.helperPid()).flatMap(ToolRunner::alive);
+      return program.map(WorkWatch::withDescendants).orElse(List.of());
+    } catch (IOException removedMeanwhile) {
+      return List.of();
+    }
+  }
+
+  private static Optional<Long> alive(String noted) {
+    Matcher note = NOTE.matcher(noted.strip());
+    return note.matches()
+        ? Optional.of(Long.parseLong(note.group(1)))
+            .filter(pid -> Processes.isAlive(pid, Long.parseLong(note.group(2))))
+        : Optional.empty();
   }
 
   /** Runs a program, waits for it to exit, and returns its output. */
@@ -199,7 +217,7 @@ public final class ToolRunner {
               + " ended with "
               + process.exitValue()
               + ": "
-              + tail(Secrets.hide(text))
+              + tail(Secrets.hide(PROGRESS.matcher(text).replaceAll("")))
               + " ("
               + output
               + ")");
@@ -207,7 +225,8 @@ public final class ToolRunner {
     return text;
   }
 
-  private Path output(Tool tool) {
+  /** Returns the file that receives what the program prints. */
+  public Path output(Tool tool) {
     return layout.run().resolve("helper-" + tool.name() + ".log");
   }
 

@@ -26,6 +26,7 @@ public final class WorkWatch {
   private final Duration patience;
   private Map<Long, Long> usage = Map.of();
   private long units;
+  private long advances;
   private long sampledAt;
   private long advancedAt;
 
@@ -49,13 +50,20 @@ public final class WorkWatch {
    * second, and further calls cost nothing.
    */
   public boolean hasStalled() {
-    if (waits.passed(sampledAt, INTERVAL)) {
-      sample();
-    }
+    sampleIfDue();
     return sampledAt - advancedAt >= patience.toNanos();
   }
 
-  private void sample() {
+  /** Returns how often there has been progress. The caller asks about once a second. */
+  public long advances() {
+    sampleIfDue();
+    return advances;
+  }
+
+  private void sampleIfDue() {
+    if (!waits.passed(sampledAt, INTERVAL)) {
+      return;
+    }
     Map<Long, Long> now = new HashMap<>();
     for (long pid : processes.get()) {
       long used = ProcessUsage.of(pid);
@@ -69,6 +77,7 @@ public final class WorkWatch {
     sampledAt = waits.now();
     if (units >= PROGRESS_UNITS) {
       units = 0;
+      advances++;
       advancedAt = sampledAt;
     }
   }

@@ -97,7 +97,7 @@ public record ServerContext(
         warnings,
         new CheckResults(warnings, waits),
         new AtomicBoolean(),
-        new CopyProgress(files),
+        new CopyProgress(layout, files),
         new StartValues());
   }
 
@@ -137,7 +137,7 @@ public record ServerContext(
         found,
         new CheckResults(found, waits),
         needsRoom,
-        new CopyProgress(own),
+        new CopyProgress(place, own),
         new StartValues());
   }
 

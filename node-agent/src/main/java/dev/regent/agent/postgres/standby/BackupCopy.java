@@ -10,6 +10,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.Step;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ record BackupCopy(ServerContext server) {
       giveUp(upstream, "it would overwrite this node's tablespaces or its linked pg_wal");
       return false;
     }
-    try (var _ = server.copying().of(List.of(side), sizes.all())) {
+    try (var _ = server.copying().as(Step.Kind.RESTORE).of(List.of(side), sizes.all())) {
       Optional<String> problem = run(program.get(), upstream, side, isShort);
       problem.ifPresent(why -> giveUp(upstream, why));
       return problem.isEmpty();

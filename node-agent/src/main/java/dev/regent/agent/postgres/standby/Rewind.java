@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.process.ToolRunner;
 import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.postgres.server.RewindProgress;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.postgres.sql.Roles;
@@ -64,12 +65,14 @@ record Rewind(ServerContext server, DataDirectory directory) {
       Roles.allowRewind(upstream.session());
     }
     directory.markNotIntact(DataDirectory.TO_BE_REWOUND);
-    Optional<String> failure =
-        new PatientShutdown(server).stopOrKill()
-            ? rewind(upstream, new WalFiles(server.layout().wal(), segmentBytes), fork, end)
-            : Optional.of("the shutdown of PostgreSQL made no progress");
-    report(failure);
-    return failure.isEmpty();
+    try (var _ = RewindProgress.begin(server)) {
+      Optional<String> failure =
+          new PatientShutdown(server).stopOrKill()
+              ? rewind(upstream, new WalFiles(server.layout().wal(), segmentBytes), fork, end)
+              : Optional.of("the shutdown of PostgreSQL made no progress");
+      report(failure);
+      return failure.isEmpty();
+    }
   }
 
   /** Completes a rewind that {@link #isDone}; returns whether the server can recover from it. */
@@ -203,6 +206,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
 
   private List<String> command(Upstream upstream, String role, String database) {
     List<String> command = new ArrayList<>(List.of(server.settings().program("pg_rewind")));
+    command.add("--progress");
     command.add("--target-pgdata=" + server.layout().data());
     command.add(
         "--source-server=" + server.config().conninfo(upstream, role) + " dbname=" + database);

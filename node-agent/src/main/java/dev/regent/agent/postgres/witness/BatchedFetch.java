@@ -12,6 +12,7 @@ import dev.regent.agent.witness.core.Lineage;
 import dev.regent.agent.witness.store.Frame;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.Step;
 import java.io.IOException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -67,7 +68,7 @@ final class BatchedFetch {
     source.store().close();
     downloaded = first;
     replayed = first;
-    try (var _ = server.copying().of(() -> doneSince(first), left(first))) {
+    try (var _ = server.copying().as(Step.Kind.FETCH).of(() -> doneSince(first), left(first))) {
       // The replay of an earlier attempt may still be running.
       starter.startAlone();
       Lsn from = startFor(server.end().lsn());

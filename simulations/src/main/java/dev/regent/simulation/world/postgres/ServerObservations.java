@@ -45,7 +45,8 @@ public final class ServerObservations {
         recovery(view),
         false,
         Optional.empty(),
-        postgres.relay().report());
+        postgres.relay().report(),
+        Optional.empty());
   }
 
   private Optional<Long> recovery(PostgresView view) {
