@@ -34,6 +34,7 @@ public final class BenchCommand implements SubCommand {
     return List.of(
         BenchSyntax.PAGE,
         BenchSyntax.SPEED,
+        BenchSyntax.LOADED,
         BenchSyntax.FAILOVER,
         BenchSyntax.COST,
         BenchSyntax.JOIN);
@@ -63,13 +64,14 @@ public final class BenchCommand implements SubCommand {
     return switch (verb) {
       case "page" -> new PageSession(words(BenchSyntax.PAGE, arguments), terminal).run();
       case "speed" -> new SpeedSession(words(BenchSyntax.SPEED, arguments), terminal).run();
+      case "loaded" -> new LoadedSession(words(BenchSyntax.LOADED, arguments), terminal).run();
       case "failover" ->
           new FailoverSession(words(BenchSyntax.FAILOVER, arguments), terminal).run();
       case "cost" -> new CostSession(words(BenchSyntax.COST, arguments), terminal).run();
       case "join" -> new JoinSession(words(BenchSyntax.JOIN, arguments), terminal).run();
       default ->
           throw new CommandWords.Wrong(
-              "regent bench needs one of page, speed, failover, cost or join;"
+              "regent bench needs one of page, speed, loaded, failover, cost or join;"
                   + " see regent help bench");
     };
   }

@@ -81,8 +81,14 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   /** Applies {@code --systems}. Other systems can be measured separately and joined later. */
   private static List<Product> chosen(CommandWords words, List<Product> takingPart)
       throws CommandWords.Wrong {
-    List<Product> chosen = list(words, "--systems", "", new Known<>(takingPart, Product::id));
-    return chosen.isEmpty() ? takingPart : chosen;
+    return some(words, "--systems", takingPart, Product::id);
+  }
+
+  /** Returns the values that an option lists, or all of them if it lists none. */
+  static <T> List<T> some(CommandWords words, String option, List<T> all, Function<T, String> name)
+      throws CommandWords.Wrong {
+    List<T> chosen = list(words, option, "", new Known<>(all, name));
+    return chosen.isEmpty() ? all : chosen.stream().distinct().toList();
   }
 
   /** The values that an option accepts. */

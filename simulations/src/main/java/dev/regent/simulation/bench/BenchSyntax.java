@@ -58,6 +58,38 @@ final class BenchSyntax {
               ID),
           "PACKAGE PREVIOUS-PACKAGE");
 
+  static final Syntax LOADED =
+      new Syntax(
+              "bench loaded",
+              """
+              Measure switchovers and lost machines of Regent and Patroni 4 on a large database
+              under full pgbench load. The manual's page loaded.md and its results are written after
+              each fault. With the defaults, this needs 27 GB of disk space and about half an hour
+              for each system. The command exits with 1 if a round failed or lost an
+              acknowledged row.\
+              """,
+              List.of(
+                  Option.value("--runs", "N", "Inject each fault N times. The default is 5."),
+                  Option.value("--scale", "N", "Use this scale of pgbench. The default is 300."),
+                  Option.value(
+                      "--seconds",
+                      "N",
+                      "Load the redundant cluster for this long before each fault, and count the"
+                          + " transactions for this long after it. The default is 60."),
+                  Option.value(
+                      "--systems",
+                      "LIST",
+                      "Measure regent, patroni or both, which is the default."),
+                  Option.value("--only", "LIST", "Inject only switchover or machine-lost."),
+                  Option.value(
+                      "--postgresql",
+                      "MAJOR",
+                      "Use this version. The default is the newest that is installed."),
+                  OUT,
+                  ID,
+                  Option.flag("--continue", "Keep the saved results of the other system.")))
+          .withExamples("regent bench loaded --systems regent --scale 10 --seconds 5 --out trial");
+
   static final Syntax FAILOVER =
       new Syntax(
           "bench failover",

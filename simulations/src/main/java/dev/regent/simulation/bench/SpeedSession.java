@@ -75,7 +75,10 @@ final class SpeedSession {
   }
 
   private static Contender regent(LabHosts hosts, UnpackedPackage release) {
-    return new RegentCell(hosts, Level.DEFAULT, Replicated.SYNC, Optional.of(release));
+    return new RegentCell(
+        hosts,
+        new ComparedSystem(Product.REGENT, Level.DEFAULT, Replicated.SYNC),
+        Optional.of(release));
   }
 
   private void measure(SpeedPage page, Column column, Function<LabHosts, Contender> factory)

@@ -1,6 +1,5 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.simulation.harness.hosts.LabHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -94,12 +93,8 @@ final class AutoFailoverFiles {
     return settings;
   }
 
-  /** Returns the settings that the servers of all systems share. */
-  static String serverSettings() {
-    return lines(LabHosts.serverSettings());
-  }
-
-  private static String lines(SortedMap<String, String> settings) {
+  /** Formats settings for postgresql.conf. */
+  static String lines(SortedMap<String, String> settings) {
     return settings.entrySet().stream()
         .map(setting -> "%s = %s%n".formatted(setting.getKey(), setting.getValue()))
         .collect(Collectors.joining("", System.lineSeparator(), ""));

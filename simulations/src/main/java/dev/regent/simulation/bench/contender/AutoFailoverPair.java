@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
@@ -38,13 +39,15 @@ final class AutoFailoverPair implements Contender {
   private final Hosts hosts;
   private final Level level;
   private final Replicated mode;
+  private final SortedMap<String, String> serverSettings;
   private final String password = UUID.randomUUID().toString();
 
-  AutoFailoverPair(LabHosts stage, Level level, Replicated mode) {
+  AutoFailoverPair(LabHosts stage, ComparedSystem system) {
     this.stage = stage;
     this.hosts = new Hosts(stage);
-    this.level = level;
-    this.mode = mode;
+    this.level = system.level();
+    this.mode = system.mode();
+    this.serverSettings = system.serverSettings();
   }
 
   @Override
@@ -75,7 +78,7 @@ final class AutoFailoverPair implements Contender {
     NodeId node = stage.dataNodes().getFirst();
     create(node);
     Path data = hosts.data(node);
-    append(data.resolve("postgresql.conf"), AutoFailoverFiles.serverSettings());
+    append(data.resolve("postgresql.conf"), AutoFailoverFiles.lines(serverSettings));
     append(data.resolve("pg_hba.conf"), AutoFailoverFiles.admission(stage.addresses()));
     run(node);
     awaitReady(node, "a primary", () -> isUp(hosts.server(node)));

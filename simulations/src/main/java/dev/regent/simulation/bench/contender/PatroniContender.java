@@ -30,13 +30,15 @@ final class PatroniContender implements Contender {
   private final Hosts hosts;
   private final PatroniFiles.Timers timers;
   private final Replicated mode;
+  private final SortedMap<String, String> serverSettings;
   private final String password = UUID.randomUUID().toString();
 
-  PatroniContender(LabHosts stage, Level level, Replicated mode) {
+  PatroniContender(LabHosts stage, ComparedSystem system) {
     this.stage = stage;
     this.hosts = new Hosts(stage);
-    this.timers = PatroniFiles.Timers.of(level);
-    this.mode = mode;
+    this.timers = PatroniFiles.Timers.of(system.level());
+    this.mode = system.mode();
+    this.serverSettings = system.serverSettings();
   }
 
   @Override
@@ -90,7 +92,8 @@ final class PatroniContender implements Contender {
         List.copyOf(members().values()),
         stage.addresses(),
         hosts.home(node),
-        stage.programs().directory());
+        stage.programs().directory(),
+        serverSettings);
   }
 
   private Path configuration(NodeId node) {
@@ -136,7 +139,8 @@ final class PatroniContender implements Contender {
     try {
       RestClient.Answer answer =
           RestClient.post(url(from, "/switchover"), MAPPER.writeValueAsString(request));
-      if (answer.status() != RestClient.OK) {
+      // Patroni stops waiting after 20 s, while a switchover with a long checkpoint continues.
+      if (answer.status() != RestClient.OK && !answer.body().contains("status unknown")) {
         throw new DrillFailed("the switchover was answered %s".formatted(answer));
       }
     } catch (IOException failed) {

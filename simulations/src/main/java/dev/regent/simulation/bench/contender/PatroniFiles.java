@@ -1,7 +1,6 @@
 package dev.regent.simulation.bench.contender;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.simulation.harness.hosts.LabHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -39,9 +38,16 @@ final class PatroniFiles {
    * @param etcds the addresses of all etcd members
    * @param clients the network that may connect
    * @param programs the directory of PostgreSQL's binaries
+   * @param settings PostgreSQL's settings
    */
   record Node(
-      NodeId id, String address, List<String> etcds, String clients, Path home, Path programs) {
+      NodeId id,
+      String address,
+      List<String> etcds,
+      String clients,
+      Path home,
+      Path programs,
+      SortedMap<String, String> settings) {
     Node {
       etcds = List.copyOf(etcds);
     }
@@ -49,7 +55,7 @@ final class PatroniFiles {
 
   /** Returns a data node's patroni.yml. */
   static String patroni(Node node, Timers timers, Replicated mode, String password) {
-    return head(node) + bootstrap(timers, mode) + server(node, password);
+    return head(node) + bootstrap(node, timers, mode) + server(node, password);
   }
 
   private static String head(Node node) {
@@ -73,7 +79,7 @@ final class PatroniFiles {
             node.etcds().stream().map(host -> host + ":2379").collect(Collectors.joining(",")));
   }
 
-  private static String bootstrap(Timers timers, Replicated mode) {
+  private static String bootstrap(Node node, Timers timers, Replicated mode) {
     return """
     bootstrap:
       dcs:
@@ -95,7 +101,7 @@ final class PatroniFiles {
             timers.loopWait(),
             timers.retryTimeout(),
             mode == Replicated.SYNC,
-            parameters());
+            parameters(node.settings()));
   }
 
   private static String server(Node node, String password) {
@@ -133,8 +139,7 @@ final class PatroniFiles {
             password);
   }
 
-  private static String parameters() {
-    SortedMap<String, String> settings = LabHosts.serverSettings();
+  private static String parameters(SortedMap<String, String> settings) {
     return settings.entrySet().stream()
         .map(setting -> "        %s: %s%n".formatted(setting.getKey(), setting.getValue()))
         .collect(Collectors.joining());

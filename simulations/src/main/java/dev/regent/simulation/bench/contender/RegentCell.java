@@ -29,10 +29,11 @@ public final class RegentCell implements Contender {
   private final Optional<DaemonStart> release;
 
   /** Runs the given release, or else this checkout. */
-  public RegentCell(LabHosts stage, Level level, Replicated mode, Optional<DaemonStart> release) {
+  public RegentCell(LabHosts stage, ComparedSystem system, Optional<DaemonStart> release) {
     this.stage = stage;
     this.release = release;
-    ClusterPlan plan = stage.plan(terms(level, mode)).withSettings(LabHosts.serverSettings());
+    ClusterPlan plan =
+        stage.plan(terms(system.level(), system.mode())).withSettings(system.serverSettings());
     this.cell = new LocalCluster(plan.withKeys(), said -> {});
   }
 

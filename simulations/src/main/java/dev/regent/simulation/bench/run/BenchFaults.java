@@ -7,11 +7,13 @@ import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.Disks;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
+import dev.regent.simulation.harness.postgres.Replication;
 import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All faults of the benchmark. */
 public final class BenchFaults {
@@ -70,6 +72,33 @@ public final class BenchFaults {
 
   static BenchFault named(String name) {
     return ALL.stream().filter(trouble -> trouble.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  /** Returns the loss of a primary's machine whose last commit has not reached the standby. */
+  static BenchFault machineLost() {
+    return new BenchFault(
+        "machine-lost",
+        Duration.ZERO,
+        at -> {
+          Sql sql = Sql.at(at.primary(), at.contender().superuser(), Sql.Patience.USUAL);
+          String senders = sql.value("SELECT string_agg(pid::text, ',') FROM pg_stat_replication");
+          return BenchFault.ready(
+              at, _ -> killWithUnsentWal(at, sql, senders), BenchFaults::bootNode);
+        });
+  }
+
+  /** A killed primary has often sent all its WAL, and then needs no rewind. */
+  private static void killWithUnsentWal(RolesBeforeFault at, Sql primary, String senders)
+      throws SQLException {
+    try (primary) {
+      Stream.of(senders.split(",", -1))
+          .filter(pid -> !pid.isEmpty())
+          .map(Long::valueOf)
+          .forEach(Signals::freeze);
+      var _ = Replication.position(primary);
+    } finally {
+      killNode(at);
+    }
   }
 
   private static void killPostmaster(RolesBeforeFault at) {

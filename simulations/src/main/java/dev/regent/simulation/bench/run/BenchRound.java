@@ -44,16 +44,21 @@ public final class BenchRound {
   /** A session that was just killed may still deliver a response within this time. */
   private static final Duration SETTLED = Duration.ofSeconds(1);
 
+  /** Under full load, a rewound standby must also replay faster than the primary writes. */
+  private static final Duration LOADED_REDUNDANCY_LIMIT = Duration.ofMinutes(20);
+
   private static final int NOT_CHECKED = -1;
 
   private final RolesBeforeFault situation;
   private final BenchFault trouble;
   private final Load load;
   private final Duration clientTimeout;
+  private final AcknowledgedRows promised;
   private final List<String> problems = new ArrayList<>();
   private volatile boolean isHealed;
 
-  private BenchRound(RolesBeforeFault situation, Plan plan) {
+  private BenchRound(RolesBeforeFault situation, Plan plan, AcknowledgedRows promised) {
+    this.promised = promised;
     this.situation = situation;
     this.trouble = plan.trouble();
     this.load = plan.load();
@@ -67,8 +72,16 @@ public final class BenchRound {
    */
   record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
-  /** The result of a round. */
-  public record Result(RunOutcome.Measured measured, List<String> problems) {}
+  /**
+   * The result of a round.
+   *
+   * @param healed when the repair of the fault began
+   */
+  public record Result(
+      RunOutcome.Measured measured,
+      List<String> problems,
+      MonotonicTime struck,
+      MonotonicTime healed) {}
 
   /**
    * Runs a round to its end.
@@ -78,7 +91,20 @@ public final class BenchRound {
   static Result run(LabHosts stage, Contender contender, Plan plan) {
     awaitCalm(contender);
     IdleCheck.await();
-    return new BenchRound(RolesBeforeFault.of(stage, contender), plan).run(plan.number());
+    return new BenchRound(RolesBeforeFault.of(stage, contender), plan, new AcknowledgedRows())
+        .run(plan.number(), REDUNDANCY_LIMIT);
+  }
+
+  /**
+   * Runs a round while the caller keeps the system under load.
+   *
+   * @param promised the rows of earlier rounds, to which this round adds its own
+   */
+  static Result runUnderLoad(
+      LabHosts stage, Contender contender, Plan plan, AcknowledgedRows promised) {
+    awaitCalm(contender);
+    return new BenchRound(RolesBeforeFault.of(stage, contender), plan, promised)
+        .run(plan.number(), LOADED_REDUNDANCY_LIMIT);
   }
 
   /** Injects one fault into a system with its default timings. */
@@ -100,11 +126,11 @@ public final class BenchRound {
     }
   }
 
-  private Result run(int number) {
+  private Result run(int number, Duration redundancyLimit) {
     BenchFault.Ready ready = prepare();
     StallDetector standstill = new StallDetector();
     try (Probes probes = started(ready, () -> Probes.start(places(), number, clientTimeout));
-        Load.Running running = started(ready, () -> load.begin(loadPlace()));
+        Load.Running running = started(ready, () -> load.begin(situation.loadPlace()));
         PeriodicTask _ =
             PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill);
         RedundancyWatch watch =
@@ -113,13 +139,13 @@ public final class BenchRound {
                     situation.contender(), () -> trouble.lasts().isZero() && !isHealed))) {
 
       MonotonicTime struck = ProbeClock.now();
-      strike(ready, probes, struck);
+      MonotonicTime healed = strike(ready, probes, struck);
       running.stop();
-      Optional<MonotonicTime> redundant = watch.await(REDUNDANCY_LIMIT);
+      Optional<MonotonicTime> redundant = watch.await(redundancyLimit);
       if (redundant.isEmpty()) {
         problems.add("not redundant again: " + watch.missing());
       }
-      Span span = new Span(struck, ProbeClock.now());
+      Span span = new Span(struck, healed, ProbeClock.now());
       probes.stop();
       return result(probes, span, redundant, standstill.longest());
     }
@@ -142,18 +168,6 @@ public final class BenchRound {
         contender.servers(), contender.client(), stage.clientThreads(), stage::threads, BEAT);
   }
 
-  /** The load's clients run on the same host as the measuring client. */
-  private Load.Place loadPlace() {
-    Contender contender = situation.contender();
-    return new Load.Place(
-        situation.primary(),
-        situation.standby(),
-        contender.client(),
-        contender.superuser(),
-        situation.stage().programs(),
-        situation.stage().clientThreads());
-  }
-
   /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
   private <T> T started(BenchFault.Ready ready, Beginning<T> beginning) {
     try {
@@ -171,7 +185,8 @@ public final class BenchRound {
     T begin() throws SQLException;
   }
 
-  private void strike(BenchFault.Ready ready, Probes probes, MonotonicTime struck) {
+  /** Injects and repairs the fault, and returns when the repair began. */
+  private MonotonicTime strike(BenchFault.Ready ready, Probes probes, MonotonicTime struck) {
     try {
       ready.strike();
       boolean isLasting = !trouble.lasts().isZero();
@@ -183,9 +198,11 @@ public final class BenchRound {
     } catch (SQLException | DrillFailed failed) {
       problems.add(failed.getMessage());
     }
+    MonotonicTime healed = ProbeClock.now();
     heal(ready);
     isHealed = true;
     awaitWrites(probes);
+    return healed;
   }
 
   private void awaitWrites(Probes probes) {
@@ -203,7 +220,7 @@ public final class BenchRound {
     }
   }
 
-  private record Span(MonotonicTime struck, MonotonicTime end) {}
+  private record Span(MonotonicTime struck, MonotonicTime healed, MonotonicTime end) {}
 
   private Result result(
       Probes probes, Span span, Optional<MonotonicTime> redundant, Duration standstill) {
@@ -223,11 +240,10 @@ public final class BenchRound {
             situation.primaryNode().name(),
             primaries.stream().findFirst().map(server -> server.node().name()).orElse("none"),
             standstill.toMillis());
-    return new Result(measured, problems);
+    return new Result(measured, problems, span.struck(), span.healed());
   }
 
   private int lost(Server primary, List<Commit> all) {
-    AcknowledgedRows promised = new AcknowledgedRows();
     promised.add(all);
     try {
       return promised.missingIn(Rows.of(primary, situation.contender().client()));

@@ -3,6 +3,7 @@ package dev.regent.simulation.bench.run;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.harness.hosts.LabHosts;
+import dev.regent.simulation.harness.load.Load;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
@@ -39,6 +40,17 @@ public record RolesBeforeFault(
 
   NodeId standbyNode() {
     return standby.node();
+  }
+
+  /** The load's clients run on the same host as the measuring client. */
+  Load.Place loadPlace() {
+    return new Load.Place(
+        primary,
+        standby,
+        contender.client(),
+        contender.superuser(),
+        stage.programs(),
+        stage.clientThreads());
   }
 
   /** Returns the servers that are not in recovery, beginning with the newest timeline. */

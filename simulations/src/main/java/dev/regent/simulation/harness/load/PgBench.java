@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  */
 final class PgBench implements Load.Running {
   private static final Duration PAUSE = Duration.ofMillis(200);
-  private static final List<String> TABLES = List.of("--initialize", "--quiet", "--scale=10");
   private static final List<String> ENDLESS = List.of("--jobs=2", "--no-vacuum", "--time=3600");
 
   private final Load.Place place;
@@ -56,12 +55,13 @@ final class PgBench implements Load.Running {
     }
   }
 
-  /** Creates and fills pgbench's tables, which take 150 MB. */
-  void initialize() {
+  /** Creates and fills pgbench's tables, which take 15 MB for each unit of the scale. */
+  void initialize(int scale) {
+    List<String> tables = List.of("--initialize", "--quiet", "--scale=" + scale);
     NetworkNamespaces.call(
         place.threads(),
         () -> {
-          place.programs().run(log, "pgbench", arguments(TABLES));
+          place.programs().run(log, "pgbench", arguments(tables));
           return log;
         });
   }

@@ -3,6 +3,7 @@ package dev.regent.simulation.bench.contender;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.simulation.harness.hosts.LabHosts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,8 @@ class PeerFilesTest {
           List.of("192.0.2.11", "192.0.2.12", "192.0.2.31"),
           "192.0.2.0/24",
           Path.of("/lab/a"),
-          PROGRAMS);
+          PROGRAMS,
+          LabHosts.serverSettings());
 
   @Test
   void patroniHasItsDefaultTimers() {

@@ -1,0 +1,42 @@
+package dev.regent.simulation.bench.loaded;
+
+import dev.regent.simulation.bench.contender.ComparedSystem;
+import dev.regent.simulation.bench.contender.Level;
+import dev.regent.simulation.bench.contender.Product;
+import dev.regent.simulation.bench.contender.Replicated;
+import dev.regent.simulation.harness.hosts.LabHosts;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * A series of faults under load.
+ *
+ * @param scale the scale of pgbench
+ * @param seconds the least time under load between redundancy and the next fault, and the period in
+ *     which transactions are counted
+ * @param faults the faults of each run, in order
+ */
+public record LoadedPlan(int scale, int seconds, int runs, List<LoadedFault> faults) {
+  public static final int SCALE = 300;
+  public static final int SECONDS = 60;
+
+  /** Both servers hold the tables, and WAL of twice their size. */
+  private static final long BYTES_PER_SCALE = 2 * 3 * 15_000_000L;
+
+  public LoadedPlan {
+    faults = List.copyOf(faults);
+  }
+
+  /** Returns a product with its default timings and the settings of a large server. */
+  public static ComparedSystem system(Product product) {
+    SortedMap<String, String> settings = LabHosts.serverSettings();
+    settings.put("shared_buffers", "2GB");
+    settings.put("max_wal_size", "8GB");
+    return new ComparedSystem(product, Level.DEFAULT, Replicated.SYNC, settings);
+  }
+
+  /** Returns an estimate of the disk space that one system needs. */
+  public long diskBytes() {
+    return scale * BYTES_PER_SCALE;
+  }
+}
