@@ -133,6 +133,16 @@ final class MemberRules {
     if (view.state().zone(node).equals(set.zone())) {
       return refuse(Kind.CONFLICT, node + " already has these settings");
     }
+    boolean isLast =
+        set.zone().isEmpty()
+            && view.settings().nodes().stream()
+                .allMatch(other -> other.equals(node) || view.state().zone(other).isEmpty());
+    // Without any zone, nothing would lower k again.
+    if (isLast && view.state().syncRule().required() > view.wantedConfirmations()) {
+      return refuse(
+          Kind.CONFLICT,
+          "commits still wait for the standbys that the zones needed; repeat this in a moment");
+    }
     return set.zone().flatMap(zone -> misspelled(view, node, zone));
   }
 
@@ -168,6 +178,11 @@ final class MemberRules {
           ("the daemon of %s has not connected; start it first, with a configuration that lists the"
                   + " nodes of this cluster and %s itself")
               .formatted(node, node));
+    }
+    Optional<Verdict> misspelled =
+        newcomer.get().zone().flatMap(zone -> misspelled(view, node, zone));
+    if (misspelled.isPresent()) {
+      return misspelled;
     }
     boolean votes = add.votes() || newcomer.get().copy().isEmpty();
     if (votes && voting(view).size() >= MOST_VOTERS) {

@@ -48,9 +48,11 @@ final class SyncDecision {
     }
     return WitnessView.of(view)
         .flatMap(witness -> countWitness(view, witness))
+        .or(() -> zones(view).flatMap(zones -> fallBack(view, zones)))
         .or(() -> relax(view))
         .or(() -> completeOrCancel(view, report.get(), primary.timeline()))
         .or(() -> tighten(view, primary))
+        .or(() -> zones(view).flatMap(ZoneSync::lowered).map(it -> changed(it, SyncReason.ZONES)))
         .or(() -> WitnessView.of(view).flatMap(witness -> raiseWithWitness(view, witness)))
         .orElseGet(SyncDecision::steady);
   }
@@ -135,6 +137,25 @@ final class SyncDecision {
     return view.state().mode() == ProtectionMode.AVAILABILITY && tooMany > 0
         ? Optional.of(changed(sync.without(lost.subList(0, tooMany)), why(view, lost)))
         : Optional.empty();
+  }
+
+  /**
+   * Gives up the confirmations that only the zones asked for, when too few members are left for
+   * them (Z3). This applies in protection mode too, whose promise is the configured number.
+   */
+  private static Optional<RoleDecision> fallBack(RoleView view, ZoneSync zones) {
+    SyncSet sync = view.state().sync();
+    List<NodeId> lost =
+        zones.nearFirst(sync.members().stream().filter(node -> isLost(view, node)).toList());
+    int missing = sync.confirmations() + lost.size() - sync.members().size();
+    int dropped = Math.min(missing, zones.surplus());
+    return dropped > 0
+        ? Optional.of(changed(sync.without(lost.subList(0, dropped)), why(view, lost)))
+        : Optional.empty();
+  }
+
+  private static Optional<ZoneSync> zones(RoleView view) {
+    return ZoneSync.of(view, node -> isKeepingUp(view, node, view.serving().timeline()));
   }
 
   private static SyncReason why(RoleView view, List<NodeId> lost) {
@@ -272,13 +293,15 @@ final class SyncDecision {
 
   /** Plans a new set if standbys can join it, if members were lost, or if k has to change. */
   private static Optional<RoleDecision> tighten(RoleView view, Phase.Primary primary) {
-    DatabaseState state = view.state();
-    SyncSet sync = state.sync();
+    SyncSet sync = view.state().sync();
     List<NodeId> alive = alive(view);
-    List<NodeId> joining = joining(view, primary);
+    Optional<ZoneSync> zones = zones(view);
+    List<NodeId> willing = joining(view, primary);
+    List<NodeId> joining = zones.map(rule -> rule.admitted(willing, alive)).orElse(willing);
     List<NodeId> members = new ArrayList<>(alive);
     members.addAll(joining);
-    int wanted = Math.min(view.wantedConfirmations(), members.size());
+    int forZones = zones.map(rule -> rule.raised(members)).orElse(0);
+    int wanted = Math.max(forZones, Math.min(view.wantedConfirmations(), members.size()));
     boolean same =
         joining.isEmpty()
             && alive.size() == sync.members().size()

@@ -124,11 +124,19 @@ final class OperatorCommands {
   private static Optional<CommandRules.Verdict.Settled> verdict(
       Turn turn, RoleView view, VoterState.Ask ask) {
     return switch (decide(turn, view, ask.command())) {
+      case CommandRules.Verdict.Settled settled when addsZone(settled) ->
+          refusal(turn, Format.ZONES).or(() -> Optional.of(settled));
       case CommandRules.Verdict.Settled settled -> Optional.of(settled);
       case CommandRules.Verdict.AskNodes wanted ->
           refusal(turn, wanted.settings().isLarge() ? Format.LARGE_SETTINGS : Format.SETTINGS)
               .or(() -> SettingsTrial.judge(turn, view, ask, wanted));
     };
+  }
+
+  /** A new node's zone comes from its hello, so the command's own format does not cover it. */
+  private static boolean addsZone(CommandRules.Verdict.Settled verdict) {
+    return tried(verdict) instanceof CommandResult.Possible(LedgerEvent.NodeAdded added)
+        && added.member().zone().isPresent();
   }
 
   /** Acts on a verdict, and returns whether an event was proposed. */
@@ -152,7 +160,7 @@ final class OperatorCommands {
         yield true;
       }
       case CommandRules.Verdict.RecordFirst _ -> {
-        Proposals.propose(turn, new LedgerEvent.MembersRecorded(turn.setup().members()));
+        MemberRecording.propose(turn);
         yield true;
       }
     };

@@ -13,5 +13,7 @@ public enum SyncReason {
   /** An operator has excluded a member from the set, temporarily or permanently (S1). */
   SET_ASIDE,
   /** The witness confirms commits in place of a standby (N2). */
-  WITNESS
+  WITNESS,
+  /** Fewer confirmations are enough for the zones of the members (Z2). This needs format 18. */
+  ZONES
 }

@@ -39,11 +39,13 @@ final class ModeChange {
 
   /**
    * Lowers k to the ordered number. This is safe at once, because every write that met the old
-   * promise also meets the weaker one.
+   * promise also meets the weaker one. It stays high enough for two zones (Z2).
    */
   private static SyncSet atMost(DatabaseState state, LedgerEvent.ModeOrdered ordered) {
-    int confirmations = Math.min(state.sync().confirmations(), ordered.confirmations());
-    return new SyncSet(state.sync().members(), confirmations);
+    SyncSet sync = state.sync();
+    var spread = new ZoneSpread(state, state.phase().lastHolder().orElseThrow().node());
+    int wanted = Math.max(ordered.confirmations(), spread.confirmations(sync.members()).orElse(0));
+    return new SyncSet(sync.members(), Math.min(sync.confirmations(), wanted));
   }
 
   /** Puts an ordered synchronous mode into force as soon as standbys confirm each write. */

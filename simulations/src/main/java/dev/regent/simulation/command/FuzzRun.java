@@ -37,6 +37,7 @@ final class FuzzRun {
   private final boolean members;
   private final boolean witnessWal;
   private final boolean longSteps;
+  private final boolean zones;
   private final long seconds;
   private final int jobs;
   private final Path directory;
@@ -53,6 +54,7 @@ final class FuzzRun {
     this.members = words.has("--members");
     this.witnessWal = words.has("--witness-wal");
     this.longSteps = words.has("--long-steps");
+    this.zones = words.has("--zones");
     this.seconds = words.number("--seconds", 120);
     this.jobs =
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));
@@ -114,6 +116,9 @@ final class FuzzRun {
   private record Done(long seed, Trial.Outcome outcome) {}
 
   private Callable<Done> trial(long seed) {
+    if (zones) {
+      return () -> new Done(seed, Trial.withZones(seed, seconds * Nanos.SECOND));
+    }
     if (longSteps) {
       return () -> new Done(seed, Trial.withLongSteps(seed, seconds * Nanos.SECOND));
     }
@@ -167,7 +172,7 @@ final class FuzzRun {
         "fuzz-" + done.seed(),
         "seed %d for %d s".formatted(done.seed(), seconds),
         "regent simulate fuzz",
-        Variants.of(done.seed()),
+        zones ? Variants.withZones(done.seed()) : Variants.of(done.seed()),
         done.outcome().steps(),
         Duration.ofSeconds(seconds),
         true,

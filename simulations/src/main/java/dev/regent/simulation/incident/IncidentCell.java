@@ -8,6 +8,7 @@ import dev.regent.simulation.world.node.Fidelity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
@@ -51,7 +52,8 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
             List.of(),
             List.of(),
             Fidelity.CORE,
-            false);
+            false,
+            Collections.emptySortedMap());
     return new IncidentCell(settings, assumed);
   }
 

@@ -24,6 +24,7 @@ public final class ScenarioReader {
           "witnesses",
           "priorities",
           "spares",
+          "zones",
           "mode",
           "confirmations",
           "profile",
@@ -73,7 +74,8 @@ public final class ScenarioReader {
         usual.priorities(),
         usual.spares(),
         usual.fidelity(),
-        usual.guardsRenew());
+        usual.guardsRenew(),
+        usual.zones());
   }
 
   private Scenario scenario(String id) throws BadScenario {
@@ -137,7 +139,9 @@ public final class ScenarioReader {
             priorities(cell),
             nodes(cell, "spares").orElse(usual.spares()),
             usual.fidelity(),
-            cell.text("guards-renew").map(it -> guardsRenew(cell, it)).orElse(false));
+            cell.text("guards-renew").map(it -> guardsRenew(cell, it)).orElse(false),
+            usual.zones());
+    cell.section("zones").ifPresent(zones -> settings = ZoneWords.read(zones, settings));
     int voters = settings.dataNodes().size() + settings.witnesses().size();
     if (voters != 3 && voters != 5) {
       cell.refuseKey("data-nodes", voters + " voters", "3 or 5 nodes together");
@@ -244,7 +248,13 @@ public final class ScenarioReader {
       if (at.isEmpty()) {
         text.refuseLine(element.line(), "no time: " + element.text(), "a step begins with a time");
       } else {
-        step(at.get(), element, said.subList(1, said.size())).ifPresent(steps::add);
+        for (List<String> sentence : ZoneWords.expand(said.subList(1, said.size()), settings)) {
+          Optional<Step> step = step(at.get(), element, sentence);
+          if (step.isEmpty()) {
+            break;
+          }
+          steps.add(step.get());
+        }
       }
     }
     return steps.stream().sorted(Comparator.comparing(Step::at)).toList();

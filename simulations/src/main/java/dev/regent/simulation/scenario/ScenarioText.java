@@ -66,6 +66,10 @@ final class ScenarioText {
         });
   }
 
+  List<String> keys() {
+    return root.keySet().stream().sorted().toList();
+  }
+
   boolean has(String key) {
     return root.containsKey(key);
   }

@@ -1,6 +1,7 @@
 package dev.regent.simulation.scenario;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,9 @@ public final class ScenarioWriter {
     }
     if (!cell.spares().isEmpty()) {
       text.append("  spares = [%s]%n".formatted(names(cell.spares())));
+    }
+    for (Zone zone : cell.zoneNames()) {
+      text.append("  zones.\"%s\" = [%s]%n".formatted(zone, names(cell.nodesIn(zone))));
     }
     text.append("  mode = %s%n".formatted(cell.mode().name().toLowerCase(Locale.ROOT)));
     text.append("  confirmations = %d%n".formatted(cell.confirmations()));

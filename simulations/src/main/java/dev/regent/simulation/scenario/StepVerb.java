@@ -83,6 +83,7 @@ public enum StepVerb {
   REMOVE_NODE("remove NODE"),
   GIVE_VOTE("give NODE a vote"),
   TAKE_VOTE("take the vote of NODE"),
+  SET_ZONE("put NODE into ZONE"),
   RESTART_IN_TURN("restart NODE in turn"),
   COPY_ANEW("copy NODE anew"),
   BEGIN_MAINTENANCE("begin maintenance of NODE"),

@@ -1,5 +1,6 @@
 package dev.regent.simulation.scenario;
 
+import dev.regent.protocol.Zone;
 import dev.regent.simulation.world.postgres.LongStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ record Template(List<String> words) {
     NUMBER,
     MODE,
     PROFILE,
+    ZONE,
     STEP;
 
     private static Optional<Place> of(String word) {
@@ -36,6 +38,7 @@ record Template(List<String> words) {
         case NUMBER -> word.matches("[0-9]{1,4}");
         case PROFILE -> word.matches("lan|fast|default|relaxed");
         case STEP -> Stream.of(LongStep.values()).anyMatch(step -> step.word().equals(word));
+        case ZONE -> word.equals(Zone.NONE) || Zone.parse(word).isPresent();
         case MODE -> word.matches("performance|availability|protection");
       };
     }

@@ -191,6 +191,8 @@ public final class Chaos {
       case RESTORE -> restore();
       case WITNESS_WAL -> WitnessSteps.strike(world, random, this::act);
       case LONG_STEPS -> LongStepFaults.strike(world, random, this::act);
+      case ZONE -> heal(new ZoneSteps(world, random, this::act).strike());
+      case SET_ZONE -> heal(new ZoneSteps(world, random, this::act).mislabel(node.id()));
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
       case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));
     }

@@ -2,6 +2,7 @@ package dev.regent.simulation.script;
 
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -10,6 +11,7 @@ import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The conditions of I8: the cluster has a leader, one primary commits and has the VIP, and every
@@ -26,6 +28,9 @@ public final class Convergence {
     }
     if (world.leader().isEmpty()) {
       return Optional.of("no leader");
+    }
+    if (state.get().members().isEmpty() && !world.settings().zones().isEmpty()) {
+      return Optional.of("the zones of the configuration files are not in the ledger");
     }
     NodeId holder = primary.holder().node();
     return serving(world, holder)
@@ -74,11 +79,24 @@ public final class Convergence {
     boolean synchronous = state.mode().isSynchronous();
     int wanted =
         Math.min(state.wantedConfirmations(world.settings().confirmations()), standbys.size());
+    int needed = Math.max(wanted, forTwoZones(state, holder, standbys));
     boolean counted =
-        state.sync().members().equals(standbys) && state.sync().confirmations() == wanted;
+        state.sync().members().equals(standbys) && state.sync().confirmations() == needed;
     return counted || !synchronous
         ? Optional.empty()
         : Optional.of("synchronous set is " + state.sync() + ", plan " + state.plan());
+  }
+
+  /** Returns one more than the most standbys that can share the primary's zone, if any is left. */
+  private static int forTwoZones(DatabaseState state, NodeId holder, List<NodeId> standbys) {
+    int most = state.zones().isEmpty() ? standbys.size() : 0;
+    for (Zone zone : state.zones()) {
+      Predicate<NodeId> mayBeThere = node -> state.zone(node).orElse(zone).equals(zone);
+      if (mayBeThere.test(holder)) {
+        most = Math.max(most, (int) standbys.stream().filter(mayBeThere).count());
+      }
+    }
+    return most < standbys.size() ? most + 1 : 0;
   }
 
   /** Returns the data nodes that the ledger lists, or else those of the initial configuration. */

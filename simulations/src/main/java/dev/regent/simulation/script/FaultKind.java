@@ -65,5 +65,9 @@ public enum FaultKind {
   /** The witness is told to keep WAL, and sometimes loses its store. */
   WITNESS_WAL,
   /** Copies, rewinds, recoveries and the like take long, and the primary removes old WAL. */
-  LONG_STEPS
+  LONG_STEPS,
+  /** A zone loses its power, or is cut off in one direction or in both. */
+  ZONE,
+  /** An operator gives a node another zone or none, and corrects that later. */
+  SET_ZONE
 }

@@ -89,6 +89,24 @@ public final class Trial {
     return guided(new Trial(Variants.of(seed), kinds), trouble);
   }
 
+  /**
+   * Runs this seed in a layout of zones, with faults that take a whole zone. In a third of the
+   * seeds an operator changes zones, and in a fifth the witness keeps WAL.
+   */
+  public static Outcome withZones(long seed, long trouble) {
+    WorldSettings settings = Variants.withZones(seed);
+    List<FaultKind> kinds = new ArrayList<>(new Trial(settings, List.of()).chaos.kinds());
+    kinds.addAll(Collections.nCopies(1 + kinds.size() / 3, FaultKind.ZONE));
+    if (seed % 3 == 1) {
+      kinds.add(FaultKind.SET_ZONE);
+    }
+    if (seed % 5 == 1) {
+      kinds.add(FaultKind.WITNESS_WAL);
+    }
+    Trial trial = new Trial(settings, kinds);
+    return seed % 2 == 0 ? guided(trial, trouble) : trial.run(trouble, false);
+  }
+
   private static Outcome guided(Trial trial, long trouble) {
     long seed = trial.world.settings().seed();
     StepFaults ambush = new StepFaults(trial.world, new SplitMix(seed ^ 0x2545F491L), trial.chaos);

@@ -34,4 +34,13 @@ public final class Variants {
         ? settings.withSpares(List.of(new NodeId("d"), new NodeId("e")))
         : settings;
   }
+
+  /** Returns the settings of the seed with the nodes of a random layout. */
+  public static WorldSettings withZones(long seed) {
+    SplitMix random = new SplitMix(seed * 37 + 11);
+    WorldSettings settings = random.oneOf(List.of(ZoneLayout.values())).of(of(seed));
+    return settings.dataNodes().size() > 2 && random.percent(15)
+        ? settings.confirmedBy(2)
+        : settings;
+  }
 }

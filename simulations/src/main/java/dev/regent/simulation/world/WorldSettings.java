@@ -10,10 +10,13 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Zone;
 import dev.regent.simulation.world.node.Fidelity;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,7 @@ import java.util.stream.Stream;
  * @param fidelity what runs the decision cores on the nodes
  * @param guardsRenew whether the voters have keepers (G1). Without them the cluster behaves as it
  *     does behind a firewall that drops the datagrams.
+ * @param zones the zones in the configuration files; a missing node has none
  */
 public record WorldSettings(
     long seed,
@@ -41,7 +45,8 @@ public record WorldSettings(
     List<Integer> priorities,
     List<NodeId> spares,
     Fidelity fidelity,
-    boolean guardsRenew) {
+    boolean guardsRenew,
+    SortedMap<NodeId, Zone> zones) {
 
   private static final int USUAL_PRIORITY = 100;
 
@@ -59,7 +64,8 @@ public record WorldSettings(
         List.of(),
         List.of(),
         Fidelity.CORE,
-        false);
+        false,
+        Collections.emptySortedMap());
   }
 
   public WorldSettings in(ProtectionMode other) {
@@ -75,7 +81,8 @@ public record WorldSettings(
         priorities,
         spares,
         fidelity,
-        guardsRenew);
+        guardsRenew,
+        zones);
   }
 
   public WorldSettings with(Profile other) {
@@ -91,7 +98,8 @@ public record WorldSettings(
         priorities,
         spares,
         fidelity,
-        guardsRenew);
+        guardsRenew,
+        zones);
   }
 
   public WorldSettings at(Fidelity other) {
@@ -107,7 +115,8 @@ public record WorldSettings(
         priorities,
         spares,
         other,
-        guardsRenew);
+        guardsRenew,
+        zones);
   }
 
   /** Returns a copy with this number of synchronous standbys. */
@@ -124,7 +133,8 @@ public record WorldSettings(
         priorities,
         spares,
         fidelity,
-        guardsRenew);
+        guardsRenew,
+        zones);
   }
 
   /** Returns a copy with keepers. */
@@ -141,7 +151,8 @@ public record WorldSettings(
         priorities,
         spares,
         fidelity,
-        true);
+        true,
+        zones);
   }
 
   /** Returns a copy with three data nodes and no witness. */
@@ -154,7 +165,7 @@ public record WorldSettings(
     return withNodes(List.of(new NodeId("c"), new NodeId("d")), List.of(new NodeId("v")));
   }
 
-  private WorldSettings withNodes(List<NodeId> withData, List<NodeId> withoutData) {
+  public WorldSettings withNodes(List<NodeId> withData, List<NodeId> withoutData) {
     return new WorldSettings(
         seed,
         withData,
@@ -167,7 +178,8 @@ public record WorldSettings(
         priorities,
         spares,
         fidelity,
-        guardsRenew);
+        guardsRenew,
+        zones);
   }
 
   /** Returns a copy with spare machines that can be added. */
@@ -184,7 +196,36 @@ public record WorldSettings(
         priorities,
         waiting,
         fidelity,
-        guardsRenew);
+        guardsRenew,
+        zones);
+  }
+
+  /** Returns a copy whose nodes are in these zones. */
+  public WorldSettings inZones(SortedMap<NodeId, Zone> others) {
+    return new WorldSettings(
+        seed,
+        dataNodes,
+        witnesses,
+        mode,
+        confirmations,
+        profile,
+        clocksDiffer,
+        writesEach,
+        priorities,
+        spares,
+        fidelity,
+        guardsRenew,
+        others);
+  }
+
+  /** Returns the nodes that the configuration files put into this zone. */
+  public List<NodeId> nodesIn(Zone zone) {
+    return zones.keySet().stream().filter(node -> zone.equals(zones.get(node))).toList();
+  }
+
+  /** Returns the zones of the configuration files, sorted by name. */
+  public List<Zone> zoneNames() {
+    return zones.values().stream().distinct().sorted().toList();
   }
 
   /** Returns the settings in a node's configuration file. A spare's file also lists the spare. */
@@ -210,7 +251,7 @@ public record WorldSettings(
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()))
+                Optional.ofNullable(zones.get(node))))
         .toList();
   }
 

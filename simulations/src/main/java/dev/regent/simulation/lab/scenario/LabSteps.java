@@ -39,6 +39,7 @@ public final class LabSteps {
           StepVerb.REMOVE_NODE,
           StepVerb.GIVE_VOTE,
           StepVerb.TAKE_VOTE,
+          StepVerb.SET_ZONE,
           StepVerb.SET_MODE,
           StepVerb.SET_PROFILE,
           StepVerb.ASK_MODE);
@@ -65,6 +66,9 @@ public final class LabSteps {
   public static Optional<String> obstacle(Scenario scenario) {
     if (scenario.cold()) {
       return Optional.of("it begins before the cluster is formed");
+    }
+    if (!scenario.settings().zones().isEmpty()) {
+      return Optional.of("the lab's configuration files have no zones");
     }
     LabSteps any = new LabSteps(new TreeMap<>(), List.of());
     return scenario.steps().stream()
@@ -191,6 +195,22 @@ public final class LabSteps {
     return Map.of("node", words.name(0), "maintenance", begins);
   }
 
+  private void members() {
+    actions.put(StepVerb.ADD_NODE, words -> ask("add-node", Map.of("node", words.name(0))));
+    actions.put(
+        StepVerb.ADD_VOTER, words -> ask("add-node", Map.of("node", words.name(0), "vote", true)));
+    actions.put(StepVerb.REMOVE_NODE, words -> ask("remove-node", Map.of("node", words.name(0))));
+    actions.put(StepVerb.GIVE_VOTE, words -> ask("give-vote", Map.of("node", words.name(0))));
+    actions.put(StepVerb.TAKE_VOTE, words -> ask("take-vote", Map.of("node", words.name(0))));
+    actions.put(
+        StepVerb.SET_ZONE,
+        words -> ask("set-node", Map.of("node", words.name(0), "zone", words.name(1))));
+    actions.put(StepVerb.RESTART_IN_TURN, words -> ask("restart", Map.of("node", words.name(0))));
+    actions.put(StepVerb.COPY_ANEW, words -> ask("reinit", Map.of("node", words.name(0))));
+    actions.put(StepVerb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));
+    actions.put(StepVerb.END_MAINTENANCE, words -> ask("set-node", maintenance(words, false)));
+  }
+
   private void operators() {
     actions.put(StepVerb.SWITCHOVER, _ -> ask("switchover", Map.of()));
     actions.put(StepVerb.SWITCHOVER_TO, words -> ask("switchover", words.target(0)));
@@ -204,16 +224,7 @@ public final class LabSteps {
         StepVerb.CONFIRM_GONE, words -> ask("confirm-voter-gone", Map.of("node", words.name(0))));
     actions.put(StepVerb.PAUSE, _ -> ask("pause", Map.of()));
     actions.put(StepVerb.RESUME, _ -> ask("resume", Map.of()));
-    actions.put(StepVerb.ADD_NODE, words -> ask("add-node", Map.of("node", words.name(0))));
-    actions.put(
-        StepVerb.ADD_VOTER, words -> ask("add-node", Map.of("node", words.name(0), "vote", true)));
-    actions.put(StepVerb.REMOVE_NODE, words -> ask("remove-node", Map.of("node", words.name(0))));
-    actions.put(StepVerb.GIVE_VOTE, words -> ask("give-vote", Map.of("node", words.name(0))));
-    actions.put(StepVerb.TAKE_VOTE, words -> ask("take-vote", Map.of("node", words.name(0))));
-    actions.put(StepVerb.RESTART_IN_TURN, words -> ask("restart", Map.of("node", words.name(0))));
-    actions.put(StepVerb.COPY_ANEW, words -> ask("reinit", Map.of("node", words.name(0))));
-    actions.put(StepVerb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));
-    actions.put(StepVerb.END_MAINTENANCE, words -> ask("set-node", maintenance(words, false)));
+    members();
     actions.put(StepVerb.SET_MODE, words -> ask("set-mode", Map.of("mode", words.name(0))));
     actions.put(
         StepVerb.SET_PROFILE, words -> ask("set-profile", Map.of("profile", words.name(0))));

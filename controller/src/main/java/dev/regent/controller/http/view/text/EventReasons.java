@@ -40,6 +40,7 @@ public final class EventReasons {
   public static String of(SyncReason reason) {
     return switch (reason) {
       case WITNESS -> "the witness confirms commits in place of a standby";
+      case ZONES -> "the zones of the standbys need fewer confirmations";
       case JOINED -> "a standby caught up";
       case STANDBY_LOST ->
           "a synchronous standby was lost, and a majority agreed to continue without it";
