@@ -14,6 +14,8 @@ regent_pooler_address: ""
 regent_node_name: "{{ inventory_hostname_short }}"
 # The address at which the other nodes reach this one. A machine with one address needs none.
 regent_address: ""
+# The rack or data center of this machine. If it is empty, the zone of the node is left as it is.
+regent_zone: ""
 # More options of regent setup for a data node, such as [--data-directory, /data/orders].
 regent_setup_options: []
 regent_postgresql_packages: "{{ ['postgresql'] if ansible_facts.os_family == 'Debian' else ['postgresql-server'] }}"

@@ -51,6 +51,16 @@
 - name: Wait until the cluster is redundant
   ansible.builtin.import_tasks: await_redundancy.yml
 
+- name: Give the node its zone
+  ansible.builtin.command:
+    argv: [regent, set-node, --node, "{{ regent_node_name }}", --zone, "{{ regent_zone }}"]
+  delegate_to: "{{ groups.regent_data[0] }}"
+  register: regent_zone_command
+  changed_when: regent_zone_command.rc == 0
+  failed_when: regent_zone_command.rc != 0 and 'already has these settings' not in regent_zone_command.stderr
+  throttle: 1
+  when: regent_zone | string | length > 0
+
 - name: Enable the pooler with its address
   ansible.builtin.include_tasks: pooler.yml
   when: regent_pooler_address | length > 0 and regent_is_data_node

@@ -1,5 +1,6 @@
 package dev.regent.protocol;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,7 +12,8 @@ public record Zone(String name) implements Comparable<Zone> {
 
   /** Describes the valid names, for error messages. */
   public static final String ALLOWED =
-      "a name of 1 to 40 letters, digits, dots, hyphens and underscores, such as eu-west-1a";
+      "up to 40 letters, digits, dots, hyphens and underscores that begin with a letter or a digit,"
+          + " such as eu-west-1a; the word none means no zone";
 
   private static final Pattern NAME =
       Pattern.compile("(?!(?i:none)$)[A-Za-z0-9][A-Za-z0-9._-]{0,39}");
@@ -31,6 +33,17 @@ public record Zone(String name) implements Comparable<Zone> {
    */
   public boolean isOtherSpellingOf(Zone other) {
     return !equals(other) && essence().equals(other.essence());
+  }
+
+  /** Returns why this name is refused beside the given zones, if it is. */
+  public Optional<String> objection(List<Zone> known) {
+    return known.stream()
+        .filter(this::isOtherSpellingOf)
+        .findFirst()
+        .map(other ->
+            ("zone %s looks like another spelling of zone %s; write %<s, or choose a name that"
+                    + " differs in more than case, punctuation and leading zeros")
+                .formatted(this, other));
   }
 
   /** Punctuation between two numbers stays, because 1-11 and 11-1 are different racks. */

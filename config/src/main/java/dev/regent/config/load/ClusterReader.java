@@ -107,6 +107,7 @@ final class ClusterReader {
         node.value("host", Forms.HOST),
         node.value("cluster-port", Forms.PORT),
         node.value("http-port", Forms.PORT),
-        node.value("https-port", Forms.PORT));
+        node.value("https-port", Forms.PORT),
+        node.optional("zone", Forms.ZONE));
   }
 }

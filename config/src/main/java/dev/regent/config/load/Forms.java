@@ -22,6 +22,7 @@ import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Zone;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class Forms {
           "a letter, then up to 39 letters, digits, _ and -",
           new DatabaseName("unknown"),
           DatabaseName::new);
+  static final Form<Zone> ZONE = Form.checked(Zone.ALLOWED, new Zone("unknown"), Zone::new);
   static final Form<KeyDigest> KEY =
       Form.checked(
           "64 hexadecimal digits, as \"regent key\" prints them on the node's machine",

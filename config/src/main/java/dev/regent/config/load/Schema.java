@@ -18,7 +18,7 @@ record Schema(String where, String nameKey, List<String> keys) {
   static final Schema NODE =
       element(
           "regent.cell.nodes[]",
-          List.of("name", "role", "host", "cluster-port", "http-port", "https-port"));
+          List.of("name", "role", "host", "cluster-port", "http-port", "https-port", "zone"));
   static final Schema LEASE =
       section(
           "regent.cell.lease",

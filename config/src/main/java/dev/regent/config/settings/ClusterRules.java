@@ -27,6 +27,7 @@ public final class ClusterRules {
       Optional<ClusterSecurity> security) {
     return Stream.of(
             AddressRules.violations(nodes, databases, security.isPresent()),
+            misspelledZones(nodes),
             atLeastOneDatabase(databases),
             databases.stream()
                 .flatMap(database -> DatabaseRules.violations(database, nodes).stream())
@@ -35,6 +36,23 @@ public final class ClusterRules {
             security.map(keys -> SecurityRules.violations(nodes, keys)).orElse(List.of()))
         .flatMap(List::stream)
         .toList();
+  }
+
+  private static List<Violation> misspelledZones(List<NodeSettings> nodes) {
+    for (NodeSettings first : nodes) {
+      for (NodeSettings node : nodes) {
+        if (node.zone().flatMap(zone -> first.zone().filter(zone::isOtherSpellingOf)).isPresent()) {
+          return List.of(
+              new Violation(
+                  List.of(Keys.node(node.id(), "zone"), Keys.node(first.id(), "zone")),
+                  "%s and %s look like two spellings of one zone"
+                      .formatted(node.zone().orElseThrow(), first.zone().orElseThrow()),
+                  "the same name, or names that differ in more than case, punctuation and leading"
+                      + " zeros"));
+        }
+      }
+    }
+    return List.of();
   }
 
   private static List<Violation> atLeastOneDatabase(List<DatabaseSettings> databases) {

@@ -67,7 +67,7 @@ public record ClusterSettings(
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()))
+                node.zone()))
         .toList();
   }
 

@@ -4,6 +4,8 @@ import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
+import java.util.Optional;
 
 /**
  * One node of the cluster, and the addresses at which the others reach it.
@@ -13,9 +15,17 @@ import dev.regent.protocol.NodeId;
  * @param httpPort the port for load balancers and monitoring, and in an open cluster also for
  *     operators
  * @param httpsPort the port for operators in a secured cluster; an open cluster does not use it
+ * @param zone the node's zone until the ledger lists the members (Z1). The {@link SettingsHash}
+ *     leaves it out, so that the files of a running cluster can get it one at a time.
  */
 public record NodeSettings(
-    NodeId id, NodeRole role, String host, int clusterPort, int httpPort, int httpsPort) {
+    NodeId id,
+    NodeRole role,
+    String host,
+    int clusterPort,
+    int httpPort,
+    int httpsPort,
+    Optional<Zone> zone) {
   public NodeSettings {
     Invariants.require(
         ValueFormats.isHost(host), "host is " + ValueFormats.HOST_ALLOWED + ", got: " + host);

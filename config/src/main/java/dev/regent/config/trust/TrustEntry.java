@@ -208,7 +208,8 @@ public sealed interface TrustEntry {
             words.next(),
             number.getAsInt(),
             number.getAsInt(),
-            number.getAsInt());
+            number.getAsInt(),
+            Optional.empty());
     DatabaseName database = new DatabaseName(words.next());
     Optional<String> host = optional(words.next());
     int port = number.getAsInt();

@@ -33,7 +33,7 @@ class TrustListTest {
                 new AccessToken(AccessRole.ADMIN, key.hex(), sometimes.map(_ -> Instant.EPOCH)),
                 random.nextBoolean()),
             new TrustEntry.Machine(
-                new NodeSettings(B, NodeRole.DATA, "b.example", 1, 2, 3),
+                new NodeSettings(B, NodeRole.DATA, "b.example", 1, 2, 3, Optional.empty()),
                 new DatabaseName("orders"),
                 sometimes.map(host -> new DataNodeSettings(B, new Endpoint(host, 4), 5)),
                 true,

@@ -40,7 +40,7 @@ final class MemberRules {
   private static LedgerEvent event(RoleView view, Command.OfMembers order) {
     return switch (order) {
       case Command.AddNode add -> {
-        Member member = newcomer(view, add.node()).orElseThrow();
+        Member member = newcomer(view, add).orElseThrow();
         yield new LedgerEvent.NodeAdded(
             member.voting(add.votes() || member.copy().isEmpty()).leaving(false), add.by());
       }
@@ -147,17 +147,12 @@ final class MemberRules {
   }
 
   private static Optional<Verdict> misspelled(RoleView view, NodeId node, Zone zone) {
-    return view.settings().nodes().stream()
-        .filter(other -> !other.equals(node))
-        .flatMap(other -> view.state().zone(other).stream())
-        .filter(zone::isOtherSpellingOf)
-        .findFirst()
-        .flatMap(known ->
-            refuse(
-                Kind.INVALID,
-                ("zone %s looks like another spelling of zone %s; write %s, or choose a name that"
-                        + " differs in more than case, punctuation and leading zeros")
-                    .formatted(zone, known, known)));
+    List<Zone> known =
+        view.settings().nodes().stream()
+            .filter(other -> !other.equals(node))
+            .flatMap(other -> view.state().zone(other).stream())
+            .toList();
+    return zone.objection(known).flatMap(why -> refuse(Kind.INVALID, why));
   }
 
   private static Optional<Verdict> follow(RoleView view, NodeId node, NodeId other) {
@@ -171,7 +166,7 @@ final class MemberRules {
     if (view.settings().nodes().contains(node) || view.state().member(node).isPresent()) {
       return refuse(Kind.CONFLICT, node + " is a member already");
     }
-    Optional<Member> newcomer = newcomer(view, node);
+    Optional<Member> newcomer = newcomer(view, add);
     if (newcomer.isEmpty()) {
       return refuse(
           Kind.UNFIT,
@@ -268,11 +263,12 @@ final class MemberRules {
         .orElseGet(() -> view.state().voters().nodes());
   }
 
-  private static Optional<Member> newcomer(RoleView view, NodeId node) {
-    return Optional.ofNullable(view.observations().hellos().get(node))
+  private static Optional<Member> newcomer(RoleView view, Command.AddNode add) {
+    return Optional.ofNullable(view.observations().hellos().get(add.node()))
         .filter(
             heard -> heard.isWithin(view.election().electionTimeout().multipliedBy(3), view.now()))
-        .flatMap(heard -> heard.what().member());
+        .flatMap(heard -> heard.what().member())
+        .map(member -> member.in(add.zone().or(member::zone)));
   }
 
   private static Optional<Verdict> unknown(RoleView view, NodeId node) {

@@ -79,6 +79,7 @@ public final class Cells {
   }
 
   private static NodeSettings node(NodeId id, NodeRole role, String host, List<Integer> ports) {
-    return new NodeSettings(id, role, host, ports.get(0), ports.get(1), ports.get(2));
+    return new NodeSettings(
+        id, role, host, ports.get(0), ports.get(1), ports.get(2), Optional.empty());
   }
 }

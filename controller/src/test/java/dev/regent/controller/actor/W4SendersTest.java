@@ -96,7 +96,8 @@ class W4SendersTest {
             host,
             like.clusterPort(),
             like.httpPort(),
-            like.httpsPort()));
+            like.httpsPort(),
+            Optional.empty()));
     DatabaseSettings orders = Cells.orders();
     var copy = new DataNodeSettings(WITHOUT_VOTE, new Endpoint(host, 5432), 100);
     return new ClusterSettings(

@@ -202,7 +202,7 @@ class SecuredDoorsTest {
 
   private static NodeSettings settings(NodeId node) {
     NodeRole role = node.equals(Samples.W) ? NodeRole.WITNESS : NodeRole.DATA;
-    return new NodeSettings(node, role, node.name(), 7400, 7480, 7481);
+    return new NodeSettings(node, role, node.name(), 7400, 7480, 7481, Optional.empty());
   }
 
   private static Asker asker(SSLSocketFactory sockets) {

@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigUtil;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.Zone;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +21,24 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
 
   /** Returns why a machine cannot join, as a message for its operator. */
   Optional<String> objection(ClusterMachine another) {
+    return clash(another).or(() -> wrongZone(another));
+  }
+
+  /** A running cluster, which names no version here, checks the zone when it adds the node. */
+  private Optional<String> wrongZone(ClusterMachine another) {
+    ClusterMachine first = machines.getFirst();
+    if (first.postgres() != 0 && first.zone().isPresent() != another.zone().isPresent()) {
+      return Optional.of(
+          first.zone().isPresent()
+              ? "%s has a zone, so this machine needs one too; add --zone".formatted(first.name())
+              : "%s has no zone; omit --zone here, or start again there with --zone"
+                  .formatted(first.name()));
+    }
+    List<Zone> known = machines.stream().flatMap(machine -> machine.zone().stream()).toList();
+    return another.zone().flatMap(zone -> zone.objection(known));
+  }
+
+  private Optional<String> clash(ClusterMachine another) {
     ClusterMachine first = machines.getFirst();
     boolean sameName =
         machines.stream()
@@ -126,9 +145,12 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
   }
 
   private static String node(ClusterMachine machine) {
-    return "    { name = %s, role = %s, host = %s }"
+    return "    { name = %s, role = %s, host = %s%s }"
         .formatted(
-            name(machine), machine.role().name().toLowerCase(Locale.ROOT), quote(machine.host()));
+            name(machine),
+            machine.role().name().toLowerCase(Locale.ROOT),
+            quote(machine.host()),
+            machine.zone().map(zone -> ", zone = " + quote(zone.name())).orElse(""));
   }
 
   private String dataNode(ClusterMachine machine) {

@@ -3,9 +3,11 @@ package dev.regent.agent.setup;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * A machine's description of itself, which it sends to the machine that sets up the cluster.
@@ -17,7 +19,13 @@ import java.io.IOException;
  * @param postgres the major version of its PostgreSQL, or 0 on a witness
  */
 record ClusterMachine(
-    NodeRole role, NodeId name, String host, String device, int postgres, KeyDigest key) {
+    NodeRole role,
+    NodeId name,
+    String host,
+    String device,
+    int postgres,
+    KeyDigest key,
+    Optional<Zone> zone) {
 
   void write(DataOutputStream out) throws IOException {
     out.writeUTF(role.name());
@@ -26,6 +34,9 @@ record ClusterMachine(
     out.writeUTF(device);
     out.writeInt(postgres);
     out.writeUTF(key.hex());
+    if (zone.isPresent()) {
+      out.writeUTF(zone.get().name());
+    }
   }
 
   /**
@@ -33,13 +44,14 @@ record ClusterMachine(
    *
    * @throws RuntimeException if a field is invalid
    */
-  static ClusterMachine read(DataInputStream in) throws IOException {
+  static ClusterMachine read(DataInputStream in, boolean hasZone) throws IOException {
     return new ClusterMachine(
         NodeRole.valueOf(in.readUTF()),
         new NodeId(in.readUTF()),
         in.readUTF(),
         in.readUTF(),
         in.readInt(),
-        new KeyDigest(in.readUTF()));
+        new KeyDigest(in.readUTF()),
+        hasZone ? Optional.of(new Zone(in.readUTF())) : Optional.empty());
   }
 }

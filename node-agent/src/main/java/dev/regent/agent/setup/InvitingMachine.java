@@ -23,6 +23,7 @@ import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,18 +70,25 @@ public record InvitingMachine(
     }
   }
 
+  /**
+   * A machine that has been admitted and is starting.
+   *
+   * @param zone the zone that its operator has named there
+   */
+  public record Admitted(NodeId name, Optional<Zone> zone) {}
+
   /** Adds a machine to the cluster's trust list. */
   public interface Admitter {
     void admit(InvitedMachine machine) throws IOException;
   }
 
   /**
-   * Returns the machine's name when it has been admitted and is starting.
+   * Returns when the machine has been admitted and is starting.
    *
    * @param show receives the join token, which only the operator may see
    * @throws SetupRefused if the machine was not admitted; nothing has changed then
    */
-  public NodeId invite(Vacancy vacancy, Consumer<JoinToken> show, Admitter admitter)
+  public Admitted invite(Vacancy vacancy, Consumer<JoinToken> show, Admitter admitter)
       throws SetupRefused, IOException, InterruptedException {
     MemberKey key = MemberKey.read(NodeKey.file(settings.local()));
     JoinToken token = JoinToken.make(vacancy.role(), key.digest(), new SecureRandom());
@@ -96,7 +104,7 @@ public record InvitingMachine(
     }
   }
 
-  private NodeId take(JoinConnection guest, Vacancy vacancy, Admitter admitter)
+  private Admitted take(JoinConnection guest, Vacancy vacancy, Admitter admitter)
       throws SetupRefused, IOException {
     ClusterMachine machine = guest.machine();
     NodeId name = vacancy.replaced().orElse(machine.name());
@@ -127,7 +135,7 @@ public record InvitingMachine(
     }
     guest.start();
     grown.ifPresent(this::keep);
-    return name;
+    return new Admitted(name, machine.zone());
   }
 
   /** Returns the address at which the new machine reaches this one. */
@@ -173,7 +181,8 @@ public record InvitingMachine(
                     node.host(),
                     vip.map(VipSettings::device).orElse(""),
                     0,
-                    security.key(node.id()).orElseThrow()))
+                    security.key(node.id()).orElseThrow(),
+                    Optional.empty()))
             .toList();
     return new ClusterDraft(database, vip.map(VipSettings::text), machines);
   }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,11 +54,13 @@ record JoinClient(Part part, Consumer<String> say) {
       DataInputStream in = new DataInputStream(socket.getInputStream());
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-      out.writeUTF(JoinConnection.GREETING);
+      ClusterMachine self = part.describe(plain.getLocalAddress());
+      boolean hasZone = self.zone().isPresent();
+      out.writeUTF(hasZone ? JoinConnection.GREETING_WITH_ZONE : JoinConnection.GREETING);
       out.writeUTF(token.secret());
-      part.describe(plain.getLocalAddress()).write(out);
+      self.write(out);
       out.flush();
-      String objection = answer(in, first);
+      String objection = answer(in, first, hasZone);
       if (!objection.equals(JoinConnection.READY)) {
         throw new SetupRefused(objection);
       }
@@ -67,11 +70,13 @@ record JoinClient(Part part, Consumer<String> say) {
     }
   }
 
-  private static String answer(DataInputStream in, String first) throws SetupRefused, IOException {
+  private static String answer(DataInputStream in, String first, boolean hasZone)
+      throws SetupRefused, IOException {
     try {
       return in.readUTF();
-    } catch (EOFException hungUp) {
-      throw new SetupRefused(first + " hung up before it answered; try again", hungUp);
+    } catch (EOFException | SocketException hungUp) {
+      String advice = hasZone ? "--zone needs this release of Regent there too" : "try again";
+      throw new SetupRefused(first + " hung up before it answered; " + advice, hungUp);
     }
   }
 

@@ -22,6 +22,9 @@ record JoinConnection(
   /** The first word that a joining machine sends. An incompatible protocol must use another. */
   static final String GREETING = "regent-join-1";
 
+  /** The greeting of a machine whose description ends with its zone. */
+  static final String GREETING_WITH_ZONE = "regent-join-2";
+
   static final String READY = "";
 
   static final int MAX_WORD_BYTES = 128;
@@ -55,24 +58,29 @@ record JoinConnection(
     socket.setSoTimeout((int) SOON.toMillis());
     DataInputStream in = new DataInputStream(socket.getInputStream());
     DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-    String secret = readSecret(in);
-    if (!isKnown.test(secret)) {
+    Greeting greeting = readGreeting(in);
+    if (!isKnown.test(greeting.secret())) {
       out.writeUTF("this token is not one of those that the first machine shows now");
       out.flush();
       throw new IOException("its token is unknown");
     }
     try {
-      return new JoinConnection(socket, in, out, secret, ClusterMachine.read(in));
+      return new JoinConnection(
+          socket, in, out, greeting.secret(), ClusterMachine.read(in, greeting.hasZone()));
     } catch (RuntimeException malformed) {
       throw new IOException("it did not identify itself", malformed);
     }
   }
 
-  static String readSecret(DataInput in) throws IOException {
-    if (!readWord(in).equals(GREETING)) {
+  /** What a machine says before it describes itself. */
+  record Greeting(String secret, boolean hasZone) {}
+
+  static Greeting readGreeting(DataInput in) throws IOException {
+    String protocol = readWord(in);
+    if (!protocol.equals(GREETING) && !protocol.equals(GREETING_WITH_ZONE)) {
       throw new IOException("it uses a protocol other than " + GREETING);
     }
-    return readWord(in);
+    return new Greeting(readWord(in), protocol.equals(GREETING_WITH_ZONE));
   }
 
   /** Reads a short ASCII text in the form of {@link DataOutputStream#writeUTF}. */

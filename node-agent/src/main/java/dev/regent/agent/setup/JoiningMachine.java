@@ -101,7 +101,8 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
         new MachineDefaults(
             own.name(),
             own.programs().or(() -> InstalledServers.LOCAL.of(wanted.major())),
-            own.data());
+            own.data(),
+            own.zone());
     SetupFiles.Server server = matching.server(database);
     List<String> missing =
         new MachineCheck(wanted, server.temporarySettings(database, own.name()))

@@ -11,6 +11,7 @@ import dev.regent.files.Directories;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
@@ -30,8 +31,10 @@ import java.util.stream.Stream;
  * @param name the name of its node
  * @param programs the directory of PostgreSQL's binaries, or empty for the newest installed
  * @param data the data directory, or empty for the default location
+ * @param zone the zone of its node, if the operator has named one
  */
-public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Path> data) {
+public record MachineDefaults(
+    NodeId name, Optional<Path> programs, Optional<Path> data, Optional<Zone> zone) {
   private static final Path DEBIAN_HOME = Path.of("/var/lib/postgresql");
   private static final Path RED_HAT_HOME = Path.of("/var/lib/pgsql");
 
@@ -98,7 +101,8 @@ public record MachineDefaults(NodeId name, Optional<Path> programs, Optional<Pat
         IpAddresses.text(address),
         device.map(NetworkInterface::getName).orElse(""),
         role == NodeRole.DATA ? major() : 0,
-        key(state).digest());
+        key(state).digest(),
+        zone);
   }
 
   private Path bin() throws SetupRefused {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * A node of an unsecured cluster whose files are being converted for a secured one. Its daemon
@@ -58,7 +59,8 @@ final class UnsecuredNode implements JoinClient.Part {
 
   @Override
   public ClusterMachine describe(InetAddress own) throws IOException {
-    return new ClusterMachine(self().role(), self().id(), self().host(), "", 0, key().digest());
+    return new ClusterMachine(
+        self().role(), self().id(), self().host(), "", 0, key().digest(), Optional.empty());
   }
 
   @Override

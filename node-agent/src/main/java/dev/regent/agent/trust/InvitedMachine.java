@@ -84,13 +84,6 @@ public record InvitedMachine(
         cluster
             .database(database)
             .orElseThrow(() -> new NodeRequest.Refused("there is no database cluster " + database));
-    NodeSettings node =
-        cluster
-            .node(name)
-            .map(old ->
-                new NodeSettings(
-                    name, role, host, old.clusterPort(), old.httpPort(), old.httpsPort()))
-            .orElse(new NodeSettings(name, role, host, CLUSTER_PORT, HTTP_PORT, HTTPS_PORT));
     boolean hasStayed = cluster.node(name).filter(old -> old.host().equals(host)).isPresent();
     DataNodeSettings server =
         settings
@@ -112,10 +105,28 @@ public record InvitedMachine(
             .distinct()
             .toList();
     return new TrustEntry.Machine(
-        node,
+        node(cluster),
         database,
         Optional.of(server).filter(_ -> role == NodeRole.DATA),
         votes || role == NodeRole.WITNESS,
         formerHosts);
+  }
+
+  /** A replacement keeps the ports of the old machine. The ledger has the zone. */
+  private NodeSettings node(ClusterSettings cluster) {
+    return cluster
+        .node(name)
+        .map(old ->
+            new NodeSettings(
+                name,
+                role,
+                host,
+                old.clusterPort(),
+                old.httpPort(),
+                old.httpsPort(),
+                Optional.empty()))
+        .orElse(
+            new NodeSettings(
+                name, role, host, CLUSTER_PORT, HTTP_PORT, HTTPS_PORT, Optional.empty()));
   }
 }

@@ -74,7 +74,8 @@ class InviteTest {
 
   private static ClusterMachine machine(NodeRole role, String name, String host) {
     String key = name.equals("b") ? "b" : "c";
-    return new ClusterMachine(role, new NodeId(name), host, "", 0, new KeyDigest(key.repeat(64)));
+    return new ClusterMachine(
+        role, new NodeId(name), host, "", 0, new KeyDigest(key.repeat(64)), Optional.empty());
   }
 
   private MachineDefaults own(String name) {
@@ -101,7 +102,7 @@ class InviteTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return host.invite(vacancy(role), token::complete, this::admit);
+                return host.invite(vacancy(role), token::complete, this::admit).name();
               } catch (Exception refused) {
                 throw new IllegalStateException(refused.getMessage(), refused);
               }

@@ -59,7 +59,7 @@ class JoinServerTest {
     HostileInput.check(
         List.of(greeting("0123456789abcdef".repeat(2))),
         16 << 10,
-        input -> JoinConnection.readSecret(new DataInputStream(new ByteArrayInputStream(input))));
+        input -> JoinConnection.readGreeting(new DataInputStream(new ByteArrayInputStream(input))));
   }
 
   private static byte[] greeting(String secret) throws IOException {

@@ -12,7 +12,8 @@ record Machines(Path directory) {
     return new MachineDefaults(
         new NodeId(name),
         InstalledServers.LOCAL.newest(),
-        Optional.of(directory.resolve(name + "-data")));
+        Optional.of(directory.resolve(name + "-data")),
+        Optional.empty());
   }
 
   SetupFiles files(String name) {

@@ -9,6 +9,7 @@ import dev.regent.config.settings.NodeRole;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.Zone;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -16,10 +17,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -47,8 +51,14 @@ class SetupTest {
   private final CompletableFuture<List<JoinToken>> tokens = new CompletableFuture<>();
   private Future<Boolean> first = new FutureTask<>(() -> true);
 
+  /** The zones that are given with --zone, by the name of the machine. */
+  private final Map<String, String> zones = new ConcurrentHashMap<>();
+
   @BeforeEach
-  void begin() {
+  void begin(TestInfo test) {
+    if (test.getDisplayName().startsWith("withZones")) {
+      zones.put("a", "east");
+    }
     first =
         begin(() -> {
           new FirstMachine(own("a"), files("a"), ORDERS, Optional.empty(), said::add)
@@ -69,7 +79,9 @@ class SetupTest {
   }
 
   private MachineDefaults own(String name) {
-    return new Machines(directory).own(name);
+    MachineDefaults own = new Machines(directory).own(name);
+    Optional<Zone> zone = Optional.ofNullable(zones.get(name)).map(Zone::new);
+    return new MachineDefaults(own.name(), own.programs(), own.data(), zone);
   }
 
   private SetupFiles files(String name) {
@@ -119,6 +131,29 @@ class SetupTest {
     assertThat(result(join("c", 4, token(NodeRole.DATA)))).contains("cannot be reached");
     assertThat(result(join("b", 2, token(NodeRole.DATA))))
         .contains("has been set up", "node.conf exists");
+  }
+
+  @Test
+  void withZonesEveryMachineNeedsOneAndAllFilesListThem() throws Exception {
+    JoinToken data = token(NodeRole.DATA);
+    assertThat(result(join("b", 2, data))).contains("a has a zone, so this machine needs one too");
+    zones.put("b", "East");
+    assertThat(result(join("b", 2, data))).contains("another spelling of zone east");
+    zones.putAll(Map.of("b", "west", "w", "north"));
+
+    Future<Boolean> b = join("b", 2, data);
+    Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
+
+    assertThat(Stream.of(first, b, w).map(SetupTest::result)).containsOnly("done");
+    assertThat(loaded(files("w")).cell().nodes())
+        .extracting(node -> node.zone().orElseThrow().name())
+        .containsExactly("east", "west", "north");
+  }
+
+  @Test
+  void aZoneIsRefusedIfTheFirstMachineHasNone() throws Exception {
+    zones.put("b", "west");
+    assertThat(result(join("b", 2, token(NodeRole.DATA)))).contains("a has no zone");
   }
 
   private Path secret(String name) {

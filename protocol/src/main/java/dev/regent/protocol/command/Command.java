@@ -144,8 +144,14 @@ public sealed interface Command {
    * Adds a node that has announced itself with a hello (M8).
    *
    * @param votes whether it also gets a vote; a witness always does
+   * @param zone takes the place of the zone in the node's configuration file
    */
-  record AddNode(NodeId node, boolean votes, String by) implements OfMembers {}
+  record AddNode(NodeId node, boolean votes, String by, Optional<Zone> zone) implements OfMembers {
+    /** Adds the node as its configuration file describes it. */
+    public AddNode(NodeId node, boolean votes, String by) {
+      this(node, votes, by, Optional.empty());
+    }
+  }
 
   /** Removes a standby or a witness permanently (M9). */
   record RemoveNode(NodeId node, String by) implements OfMembers {}

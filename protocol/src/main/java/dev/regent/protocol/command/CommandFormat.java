@@ -15,6 +15,7 @@ final class CommandFormat {
       case Command.Signed signed when signed.change().isLarge() || signed.after().isLarge() ->
           Format.LARGE_SETTINGS;
       case Command.SetZone _ -> Format.ZONES;
+      case Command.AddNode add when add.zone().isPresent() -> Format.ZONES;
       case Command.RunTask task -> task.kind().format();
       case Command.SetNode _, Command.OfSettings _ -> Format.SETTINGS;
       case Command.Schedule later -> Math.max(Format.SCHEDULE, later.command().format());

@@ -141,15 +141,19 @@ class AnsibleTest extends PackagedCluster {
     load.assertNoRowIsLost();
   }
 
-  /** This play installs a package file, as inventories of earlier releases do. */
+  /**
+   * This play installs a package file, as inventories of earlier releases do. It also gives the
+   * running nodes their zones.
+   */
   @Test
   @Order(6)
   void aNewMachineInTheInventoryBecomesAStandby() {
-    list("a\nb\nc");
+    list("a regent_zone=east\nb regent_zone=west\nc regent_zone=west");
     String file = "-e regent_repository= -e regent_package=/srv/shared/regent/apt/";
     hosts.run(CONTROL, PLAY + "site.yml " + file + Packages.current().getFileName());
 
     hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
+    hosts.awaitOutput(B, psql("SHOW synchronous_standby_names"), "^ANY 2 ");
     MEMBERS.forEach(node ->
         assertThat(hosts.run(node, "cat /var/lib/regent/trust-list")).contains(" machine c "));
     load.assertNoRowIsLost();
@@ -164,9 +168,13 @@ class AnsibleTest extends PackagedCluster {
             + "/var/lib/postgresql/regent");
     hosts.awaitOutput(W, "regent status", "c is silent");
 
-    hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");
+    list("a regent_zone=east\nb regent_zone=west\nc regent_zone=south");
+
+    String output = hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");
 
     hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
+    assertThat(hosts.run(A, "regent history")).contains("c is in zone south");
+    assertThat(output).containsPattern("its zone] \\*+(\\s+(ok|skipping): .*){4}");
   }
 
   private void list(String dataNodes) {
@@ -177,7 +185,7 @@ class AnsibleTest extends PackagedCluster {
         [regent_data]
         %s
         [regent_witness]
-        w
+        w%s
         [all:vars]
         ansible_user=root
         ansible_python_interpreter=/usr/bin/python3
@@ -186,6 +194,7 @@ class AnsibleTest extends PackagedCluster {
         regent_database=orders
         regent_vip=%s
         """
-            .formatted(dataNodes, Topology.vip()));
+            .formatted(
+                dataNodes, dataNodes.contains("zone") ? " regent_zone=north" : "", Topology.vip()));
   }
 }

@@ -125,7 +125,7 @@ public final class CommandBody {
       case DISABLE_POOLER -> new Command.SetPooler(Optional.empty(), fields.by());
       case ENABLE_WITNESS_WAL -> enableWitnessWal(fields);
       case DISABLE_WITNESS_WAL -> new Command.SetWitnessWal(Optional.empty(), fields.by());
-      case ADD_NODE -> new Command.AddNode(fields.node("node"), fields.flag("vote"), fields.by());
+      case ADD_NODE -> addNode(fields);
       case REMOVE_NODE -> new Command.RemoveNode(fields.node("node"), fields.by());
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
       case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
@@ -193,13 +193,21 @@ public final class CommandBody {
         Optional.of(fields.node("node")), NodeTask.Kind.RESTART, Optional.empty(), fields.by());
   }
 
+  private static Command addNode(BodyFields fields) {
+    return new Command.AddNode(
+        fields.node("node"),
+        fields.flag("vote"),
+        fields.by(),
+        fields.parsed("zone", Zone::parse, Zone.ALLOWED));
+  }
+
   private static Command setNode(BodyFields fields) {
     Command.SetNode tags = tags(fields);
     Optional<String> zone =
         fields.parsed(
             "zone",
             text -> text.equals(Zone.NONE) ? Optional.of(text) : Zone.parse(text).map(Zone::name),
-            Zone.ALLOWED + ", or none");
+            Zone.ALLOWED);
     if (zone.isEmpty()) {
       return tags;
     }

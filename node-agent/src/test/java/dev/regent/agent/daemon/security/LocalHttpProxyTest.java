@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
@@ -45,7 +46,8 @@ class LocalHttpProxyTest {
                 .createServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       node.setNeedClientAuth(true);
       NodeSettings self =
-          new NodeSettings(A, NodeRole.DATA, "127.0.0.1", 1, 2, node.getLocalPort());
+          new NodeSettings(
+              A, NodeRole.DATA, "127.0.0.1", 1, 2, node.getLocalPort(), Optional.empty());
       Path file = directory.resolve("root.d/http.sock");
       try (RootSocket _ = LocalHttpProxy.open(directory, tls, self);
           SocketChannel root = SocketChannel.open(UnixDomainSocketAddress.of(file))) {

@@ -38,6 +38,8 @@ public final class ChangeCommands {
           true);
   private static final Field VOTE =
       flag("--vote", "vote", "Make the new standby a voter. A witness always votes.");
+  private static final Field FIRST_ZONE =
+      optional("--zone", "ZONE", "zone", "Use this zone instead of the one in the node's file.");
   private static final Field PRIORITY =
       optional(
           "--priority",
@@ -203,7 +205,7 @@ public final class ChangeCommands {
           """,
           "regent add-node --node c",
           CompletionCondition.MEMBER,
-          List.of(node("Add this node."), VOTE));
+          List.of(node("Add this node."), VOTE, FIRST_ZONE));
 
   public static final ChangeDefinition REMOVE_NODE =
       new ChangeDefinition(

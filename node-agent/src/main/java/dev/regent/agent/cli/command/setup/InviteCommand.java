@@ -21,6 +21,7 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.setup.InvitingMachine;
+import dev.regent.agent.setup.InvitingMachine.Admitted;
 import dev.regent.agent.setup.JoinToken;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.load.ConfigLoader;
@@ -32,6 +33,7 @@ import dev.regent.config.trust.TrustList;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -76,6 +78,7 @@ public final class InviteCommand extends DatabaseCommand {
                 CommonOptions.with(
                     WITNESS,
                     VOTE,
+                    ZoneOption.OPTION,
                     REPLACE,
                     YES,
                     ApplicationMachines.POOLER,
@@ -91,14 +94,18 @@ public final class InviteCommand extends DatabaseCommand {
 
   @Override
   protected String problem(Arguments arguments) {
+    if (!ZoneOption.problem(arguments).isEmpty()) {
+      return ZoneOption.problem(arguments);
+    }
     boolean isNode = arguments.has(WITNESS.name()) || arguments.has(VOTE.name());
     if (arguments.has(REPLACE.name())
         && (isNode || arguments.has(ApplicationMachines.POOLER.name()))) {
       return "a replacement has the role and the vote of the old machine; omit --witness,"
           + " --vote and --pooler";
     }
-    if (isNode && arguments.has(ApplicationMachines.POOLER.name())) {
-      return "an application machine is no node; omit --witness and --vote";
+    if ((isNode || arguments.has(ZoneOption.OPTION.name()))
+        && arguments.has(ApplicationMachines.POOLER.name())) {
+      return "an application machine is no node; omit --witness, --vote and --zone";
     }
     return arguments.has(WITNESS.name()) && arguments.has(VOTE.name())
         ? "a witness always votes; omit %s".formatted(VOTE.name())
@@ -161,9 +168,7 @@ public final class InviteCommand extends DatabaseCommand {
                   + "confirm that with --yes")
               .formatted(old.id()));
     }
-    if (vacancy.isPresent()) {
-      admit(request, machine, vacancy.get());
-    }
+    takePlace(request, machine, old.id(), vacancy);
     int code = wait.get().await(vacancies.status());
     if (code == ExitCodes.OK && old.role() == NodeRole.DATA) {
       request
@@ -175,37 +180,59 @@ public final class InviteCommand extends DatabaseCommand {
     return code;
   }
 
+  /** Admits the replacement, unless an interrupted command has done so, and records its zone. */
+  private void takePlace(
+      Request request,
+      InvitingMachine machine,
+      NodeId old,
+      Optional<InvitingMachine.Vacancy> vacancy)
+      throws SetupRefused, IOException, InterruptedException {
+    Optional<Zone> zone =
+        vacancy.isPresent()
+            ? admit(request, machine, vacancy.get()).zone()
+            : ZoneOption.of(request.arguments());
+    if (zone.isPresent()) {
+      ZoneOption.set(withNewKeys(request), machine.database(), old, zone.get());
+    }
+  }
+
   private int extend(Request request, InvitingMachine machine, Vacancies vacancies)
       throws SetupRefused, IOException, InterruptedException {
     TrustList list = TrustFile.read(TrustFile.of(machine.settings().local()));
     for (NodeId started : vacancies.unfinished()) {
       if (list.machine(started).isPresent() && canAdd(request, machine.database(), started)) {
         request.terminal().out().printf("Continuing the interrupted invitation of %s.%n", started);
-        return add(request, machine.database(), started);
+        return add(
+            request, machine.database(), new Admitted(started, ZoneOption.of(request.arguments())));
       }
     }
-    NodeId name =
+    Admitted admitted =
         admit(
             request,
             machine,
             vacancies.additional(
                 request.arguments().has(WITNESS.name()), request.arguments().has(VOTE.name())));
-    return awaitHello(withNewKeys(request), machine.database(), name)
-        ? add(request, machine.database(), name)
+    return awaitHello(withNewKeys(request), machine.database(), admitted.name())
+        ? add(request, machine.database(), admitted)
         : failed(
-            "node %s has not connected; check its log, then run regent add-node --node %s",
-            name, request.terminal());
+            "node %s has not connected; check its log, then run regent add-node --node %s"
+                + admitted.zone().map(zone -> " --zone " + zone).orElse(""),
+            admitted.name(),
+            request.terminal());
   }
 
-  private static NodeId admit(
+  /** The zone of the invitation takes precedence over one that was named on the new machine. */
+  private static Admitted admit(
       Request request, InvitingMachine machine, InvitingMachine.Vacancy vacancy)
       throws SetupRefused, IOException, InterruptedException {
-    return machine.invite(
-        vacancy,
-        token -> show(machine.address(), token, request.terminal()),
-        invited ->
-            NodeActions.onDataNodes(request.arguments(), request.terminal())
-                .change(NodeAction.ADMIT, invited));
+    Admitted admitted =
+        machine.invite(
+            vacancy,
+            token -> show(machine.address(), token, request.terminal()),
+            invited ->
+                NodeActions.onDataNodes(request.arguments(), request.terminal())
+                    .change(NodeAction.ADMIT, invited));
+    return new Admitted(admitted.name(), ZoneOption.of(request.arguments()).or(admitted::zone));
   }
 
   private Request withNewKeys(Request request) {
@@ -279,18 +306,19 @@ public final class InviteCommand extends DatabaseCommand {
         && answered.code() == 200;
   }
 
-  private static int add(Request request, DatabaseName database, NodeId name) {
+  private static int add(Request request, DatabaseName database, Admitted node) {
     List<String> words =
         new ArrayList<>(
             List.of(
                 "--node",
-                name.name(),
+                node.name().name(),
                 CommonOptions.DATABASE.name(),
                 database.name(),
                 "--timeout=60m"));
     if (request.arguments().has(VOTE.name())) {
       words.add(VOTE.name());
     }
+    node.zone().ifPresent(zone -> words.addAll(List.of(ZoneOption.OPTION.name(), zone.name())));
     request
         .arguments()
         .value(CommonOptions.CONFIG.name())

@@ -112,6 +112,7 @@ public final class SetupCommand extends ParsedCommand {
                     JoinTokenPrompt.FILE,
                     NAME,
                     HOST,
+                    ZoneOption.OPTION,
                     DATA,
                     PROGRAMS,
                     YES,
@@ -132,25 +133,16 @@ public final class SetupCommand extends ParsedCommand {
 
   @Override
   protected int run(Arguments arguments, Terminal terminal) {
+    if (!ZoneOption.problem(arguments).isEmpty()) {
+      return usageError(ZoneOption.problem(arguments), terminal);
+    }
     try {
       FromBackup.requireConsistent(arguments, arguments.has(JOIN.name()));
       MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
       MachineDefaults own = defaults(arguments);
       if (!arguments.has(JOIN.name())) {
-        Optional<FirstPooler> pooler = first(own, files, arguments, terminal);
-        int code = start(service, files, terminal);
-        if (code != ExitCodes.OK) {
-          return code;
-        }
-        if (!arguments.has(FromBackup.FLAG.name())) {
-          applySuggestions(service, files, terminal);
-        }
-        return Math.max(
-            pooler
-                .map(one -> one.enable(service.hasSystemd(), files.node(), terminal))
-                .orElse(code),
-            offerWitnessWal(service, files, arguments, terminal));
+        return finish(first(own, files, arguments, terminal), files, arguments, terminal);
       }
       return join(own, files, arguments, terminal) ? start(service, files, terminal) : ExitCodes.OK;
     } catch (Prompt.Missing missing) {
@@ -171,11 +163,29 @@ public final class SetupCommand extends ParsedCommand {
     }
   }
 
+  /** Starts the first machine, and does what needs a running cluster. */
+  private int finish(
+      Optional<FirstPooler> pooler, SetupFiles files, Arguments arguments, Terminal terminal)
+      throws IOException {
+    MachineService service = new MachineService(root);
+    int code = start(service, files, terminal);
+    if (code != ExitCodes.OK) {
+      return code;
+    }
+    if (!arguments.has(FromBackup.FLAG.name())) {
+      applySuggestions(service, files, terminal);
+    }
+    return Math.max(
+        pooler.map(one -> one.enable(service.hasSystemd(), files.node(), terminal)).orElse(code),
+        offerWitnessWal(service, files, arguments, terminal));
+  }
+
   private static MachineDefaults defaults(Arguments arguments) throws IOException, SetupRefused {
     return new MachineDefaults(
         MachineDefaults.name(arguments.value(NAME.name())),
         arguments.value(PROGRAMS.name()).map(Path::of),
-        arguments.value(DATA.name()).map(Path::of));
+        arguments.value(DATA.name()).map(Path::of),
+        ZoneOption.of(arguments));
   }
 
   private SetupFiles files(Arguments arguments, Terminal terminal) {

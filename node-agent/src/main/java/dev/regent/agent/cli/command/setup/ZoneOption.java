@@ -1,0 +1,57 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.client.ClusterClient;
+import dev.regent.agent.cli.client.JsonBuilder;
+import dev.regent.agent.cli.client.NodeReply;
+import dev.regent.agent.cli.command.DatabaseCommand.Request;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.setup.SetupRefused;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
+import java.util.Optional;
+
+/** The option by which a new machine gets its zone. */
+final class ZoneOption {
+  static final Option OPTION =
+      Option.value(
+          "--zone",
+          "ZONE",
+          "Put the new node into this zone, such as a rack or a data center. Give all nodes a"
+              + " zone, or none.");
+
+  private ZoneOption() {}
+
+  /** Returns what is wrong with the option's value, or an empty text. */
+  static String problem(Arguments arguments) {
+    return arguments
+        .value(OPTION.name())
+        .filter(text -> Zone.parse(text).isEmpty())
+        .map(text -> "%s must be %s; got: %s".formatted(OPTION.name(), Zone.ALLOWED, text))
+        .orElse("");
+  }
+
+  static Optional<Zone> of(Arguments arguments) {
+    return arguments.value(OPTION.name()).flatMap(Zone::parse);
+  }
+
+  /** Gives a replaced node the zone of its new machine, before commits depend on that machine. */
+  static void set(Request request, DatabaseName database, NodeId node, Zone zone)
+      throws SetupRefused {
+    String body =
+        new JsonBuilder()
+            .text("node", node.name())
+            .text("zone", zone.name())
+            .text("by", request.terminal().person())
+            .end();
+    String path = "%s/%s/set-node".formatted(ClusterClient.BASE, database);
+    if (!(request.nodes().command(path, body) instanceof NodeReply.Answered answer
+        && (answer.code() / 100 == 2 || answer.body().contains("already has these settings")))) {
+      throw new SetupRefused(
+          ("%s still has the zone of the old machine; run regent set-node --node %<s --zone %s,"
+                  + " and then this command again")
+              .formatted(node, zone));
+    }
+  }
+}
