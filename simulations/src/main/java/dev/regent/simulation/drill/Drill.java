@@ -9,6 +9,7 @@ import dev.regent.simulation.harness.load.Load;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.os.ProbeClock;
+import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.probes.Commit;
 import dev.regent.simulation.harness.probes.Probes;
 import java.sql.SQLException;
@@ -146,22 +147,21 @@ final class Drill {
 
   private void awaitService(Probes probes, MonotonicTime struck) {
     if (fault.effect() == Fault.Effect.MOVES) {
-      awaitWrites(probes, struck, Optional.of(scene.standby().node()));
+      List<NodeId> others = scene.standbys().stream().map(Server::node).toList();
+      Await.until(
+          RECOVERY_LIMIT,
+          "clients write again through one of " + others,
+          () -> others.stream().anyMatch(node -> probes.hasWritten(struck, Optional.of(node))));
     }
     MonotonicTime enough = struck.plus(fault.atLeast(scene.cell().timings()));
     if (ProbeClock.now().isBefore(enough)) {
       Await.pass(enough.since(ProbeClock.now()));
     }
     if (fault.effect() != Fault.Effect.DOWN) {
-      awaitWrites(probes, ProbeClock.now(), Optional.empty());
+      MonotonicTime since = ProbeClock.now();
+      Await.until(
+          RECOVERY_LIMIT, "clients write again", () -> probes.hasWritten(since, Optional.empty()));
     }
-  }
-
-  private static void awaitWrites(Probes probes, MonotonicTime since, Optional<NodeId> through) {
-    Await.until(
-        RECOVERY_LIMIT,
-        "clients write again" + through.map(node -> " through " + node).orElse(""),
-        () -> probes.hasWritten(since, through));
   }
 
   private void heal(Fault.Ready ready) {

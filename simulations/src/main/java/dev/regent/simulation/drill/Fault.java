@@ -31,7 +31,7 @@ public interface Fault {
 
   /** The expected effect of a fault. */
   enum Effect {
-    /** The other data node becomes primary. */
+    /** Another data node becomes primary. */
     MOVES,
     /** The primary stays where it is. */
     STAYS,

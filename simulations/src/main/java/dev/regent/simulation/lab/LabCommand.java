@@ -8,9 +8,7 @@ import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import dev.regent.config.settings.timing.Profile;
-import dev.regent.protocol.NodeId;
 import dev.regent.simulation.command.CommandWords;
-import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.ClusterShape;
 import dev.regent.simulation.harness.hosts.Installation;
@@ -55,12 +53,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** {@code regent lab}: runs a cluster on separate hosts, for exploration or for scenarios. */
 public final class LabCommand implements SubCommand {
-  private static final List<NodeId> DATA_NODES =
-      Stream.of("a", "b", "c", "d", "e").map(NodeId::new).toList();
   private static final Duration LOCK_LIMIT = Duration.ofSeconds(5);
   private static final Duration DOWN_LIMIT = Duration.ofMinutes(1);
 
@@ -113,8 +108,11 @@ public final class LabCommand implements SubCommand {
     List<String> plain = words.plain();
     String verb = plain.isEmpty() ? "" : plain.getFirst();
     List<String> rest = plain.isEmpty() ? plain : plain.subList(1, plain.size());
+    if (words.has("--layout") && !List.of("up", "run", "torture", "soak").contains(verb)) {
+      throw new CommandWords.Wrong("only up, run, torture and soak take --layout");
+    }
     return switch (verb) {
-      case "up" -> up(site, shape(words), screen);
+      case "up" -> up(site, ShapeOptions.shape(words), screen);
       case "down" -> down(site);
       case "shell" -> shell(site, rest);
       case "run" -> run(site, chosen(words, rest, terminal), screen);
@@ -123,35 +121,14 @@ public final class LabCommand implements SubCommand {
       case "soak" -> soak(site, words, screen);
       case "change" -> change(site, words, screen);
       case "sites" -> sites(site, words, screen);
-      case "upgrade" -> upgrade(site, shape(words), next(site, rest, terminal), screen);
+      case "upgrade" ->
+          upgrade(site, ShapeOptions.shape(words), next(site, rest, terminal), screen);
       case "list" -> list(terminal);
       default ->
           throw new CommandWords.Wrong(
               "specify up, down, shell, run, table, torture, soak, change, sites, upgrade or list;"
                   + " see regent help lab");
     };
-  }
-
-  private static Profile profile(CommandWords words) throws CommandWords.Wrong {
-    return Profile.named(words.text("--profile").orElse("default"))
-        .orElseThrow(
-            () -> new CommandWords.Wrong("--profile must be lan, fast, default or relaxed"));
-  }
-
-  private static ClusterShape shape(CommandWords words) throws CommandWords.Wrong {
-    int data =
-        switch (words.text("--data-nodes").orElse("2")) {
-          case "2" -> 2;
-          case "3" -> 3;
-          default -> throw new CommandWords.Wrong("--data-nodes must be 2 or 3");
-        };
-    int spares = (int) words.between("--spares", 0, 0, DATA_NODES.size() - data);
-    return new ClusterShape(
-        DATA_NODES.subList(0, data),
-        data == 2 ? List.of(new NodeId("w")) : List.of(),
-        DATA_NODES.subList(data, data + spares),
-        ClusterPlan.Terms.usual(profile(words)),
-        ClusterShape.Disk.SHARED);
   }
 
   private static int up(LabSetup site, ClusterShape shape, Screen screen) throws IOException {
@@ -232,8 +209,12 @@ public final class LabCommand implements SubCommand {
     return Shell.interactive(List.of("ip", "netns", "exec", wanted, shell));
   }
 
-  /** The scenarios and faults to run, and the file for the scenarios' outcomes. */
-  private record Chosen(List<Scenario> scenarios, List<String> faults, Optional<TrialFile> file) {}
+  /** The scenarios and faults to run, the scenarios' file of outcomes, and the faults' cluster. */
+  private record Chosen(
+      List<Scenario> scenarios,
+      List<String> faults,
+      Optional<TrialFile> file,
+      ClusterShape shape) {}
 
   private static Chosen chosen(CommandWords words, List<String> names, Terminal terminal)
       throws CommandWords.Wrong, BadScenario, IOException {
@@ -247,12 +228,17 @@ public final class LabCommand implements SubCommand {
     }
     List<Scenario> scenarios =
         words.has("--all") ? Scenarios.all() : scenarios(names, terminal.directory());
+    Optional<ClusterShape> inZones = ShapeOptions.inZones(words);
+    if (inZones.isPresent() && !scenarios.isEmpty()) {
+      throw new CommandWords.Wrong("a scenario sets its own nodes; use --layout only with faults");
+    }
     Set<String> done =
         words.has("--continue") && file.isPresent() ? file.get().read().keySet() : Set.of();
     return new Chosen(
         scenarios.stream().filter(scenario -> !done.contains(scenario.id())).toList(),
         words.has("--all") ? HostFaults.names() : names.stream().filter(FaultRuns::has).toList(),
-        file);
+        file,
+        inZones.orElseGet(ClusterShape::usual));
   }
 
   private static List<Scenario> scenarios(List<String> names, Path directory)
@@ -292,7 +278,7 @@ public final class LabCommand implements SubCommand {
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       boolean passed = chosen.scenarios().isEmpty() || runScenarios(site, chosen, screen);
-      int failed = chosen.faults().isEmpty() ? 0 : FaultRuns.run(site, chosen.faults(), screen);
+      int failed = FaultRuns.run(site, chosen.shape(), chosen.faults(), screen);
       return passed && failed == 0 ? ExitCodes.OK : ExitCodes.FAILED;
     }
   }
@@ -321,7 +307,7 @@ public final class LabCommand implements SubCommand {
       throws CommandWords.Wrong, IOException {
     long seed = words.number("--seed", 1);
     Duration length = Duration.ofMinutes(words.number("--minutes", 2));
-    ClusterShape shape = shape(words);
+    ClusterShape shape = ShapeOptions.shape(words);
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> Torture.run(lab, seed, length, screen));
@@ -331,7 +317,7 @@ public final class LabCommand implements SubCommand {
   private static int soak(LabSetup site, CommandWords words, Screen screen)
       throws CommandWords.Wrong, IOException {
     Duration length = Duration.ofMinutes(words.number("--minutes", 2));
-    ClusterShape shape = shape(words);
+    ClusterShape shape = ShapeOptions.shape(words);
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> Soak.run(lab, length, screen));
@@ -340,7 +326,7 @@ public final class LabCommand implements SubCommand {
 
   private static int change(LabSetup site, CommandWords words, Screen screen)
       throws CommandWords.Wrong, IOException {
-    Profile profile = profile(words);
+    Profile profile = ShapeOptions.profile(words);
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, ChangeTrial.shape(profile), lab -> ChangeTrial.run(lab, screen));

@@ -76,6 +76,12 @@ final class LabHelp {
                       "N",
                       "For up and torture: use 2 data nodes and a witness, or 3 data nodes."),
                   Option.value(
+                      "--layout",
+                      "LAYOUT",
+                      "For up, torture, soak and the faults of run: spread the nodes over three"
+                          + " zones as 1+1+witness, 1+1+1, 2+2+witness or 2+2+1. A round trip"
+                          + " takes 2 ms between zones, and 40 ms to the witness."),
+                  Option.value(
                       "--spares", "N", "For up: start this many more hosts for regent add-node."),
                   Option.flag("--all", "For run: run every scenario and fault."),
                   Option.value(
@@ -109,20 +115,22 @@ final class LabHelp {
               .formatted(host.name(), host.address(), topology.namespace(host.name())));
     }
     return """
-    Ready. Hosts, their addresses and namespaces; the VIP is %s:
+    Ready. Hosts, their addresses and namespaces%s:
     %s
     On a client's host (regent lab shell c1 --id %s):
-      PGPASSFILE=%s psql 'host=%s dbname=demo user=app'
-      PGPASSFILE=%s psql '%s'
+    %s  PGPASSFILE=%s psql '%s'
       ./regent status --url %s
     Ctrl-C, or regent lab down --id %s, removes everything.
     """
         .formatted(
-            Topology.VIP,
+            plan.vip().map(vip -> "; the VIP is " + vip.host()).orElse(""),
             hosts,
             site.id(),
-            plan.pgpass(),
-            Topology.VIP,
+            plan.vip()
+                .map(vip ->
+                    "  PGPASSFILE=%s psql 'host=%s dbname=demo user=app'%n"
+                        .formatted(plan.pgpass(), vip.host()))
+                .orElse(""),
             plan.pgpass(),
             hosts(plan),
             plan.urls().getFirst(),

@@ -1,12 +1,15 @@
 package dev.regent.simulation.harness.hosts;
 
+import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.StepVerb;
+import dev.regent.simulation.script.ZoneLayout;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +28,8 @@ public record ClusterShape(
     List<NodeId> witnesses,
     List<NodeId> spares,
     ClusterPlan.Terms terms,
-    Disk disk) {
+    Disk disk,
+    Zones zones) {
   /** The kind of disk that holds a data node's files; see {@link Disks}. */
   public enum Disk {
     /** The machine's own disk. */
@@ -34,6 +38,15 @@ public record ClusterShape(
     SMALL,
     /** A disk backed by a file, which can be stalled. */
     STALLABLE
+  }
+
+  /**
+   * The zones of the nodes.
+   *
+   * @param routed whether each zone has a subnet behind a {@link Router}, which rules out a VIP
+   */
+  public record Zones(SortedMap<NodeId, Zone> ofNodes, boolean routed) {
+    public static final Zones NONE = new Zones(new TreeMap<>(), false);
   }
 
   /** The documented ports. All nodes can use them, because each has its own address. */
@@ -57,7 +70,20 @@ public record ClusterShape(
         settings.spares(),
         new ClusterPlan.Terms(
             settings.profile(), settings.mode(), settings.confirmations(), settings.priorities()),
-        Disk.SHARED);
+        Disk.SHARED,
+        new Zones(new TreeMap<>(settings.zones()), false));
+  }
+
+  /** Returns a cluster in the default mode whose zones are routed subnets. */
+  public static ClusterShape routed(ZoneLayout layout, Profile profile) {
+    WorldSettings settings = layout.of(WorldSettings.usual(0));
+    return new ClusterShape(
+        settings.dataNodes(),
+        settings.witnesses(),
+        List.of(),
+        ClusterPlan.Terms.usual(profile),
+        Disk.SHARED,
+        new Zones(new TreeMap<>(settings.zones()), true));
   }
 
   /** Returns the shape that a scenario needs. */
@@ -74,7 +100,7 @@ public record ClusterShape(
   }
 
   public ClusterShape with(Disk other) {
-    return new ClusterShape(dataNodes, witnesses, spares, terms, other);
+    return new ClusterShape(dataNodes, witnesses, spares, terms, other, zones);
   }
 
   /** Returns the data nodes, including the spare ones. */
@@ -88,16 +114,18 @@ public record ClusterShape(
   }
 
   public Topology topology(String id) {
-    return Topology.of(id, servers(), witnesses);
+    Topology flat = Topology.of(id, servers(), witnesses);
+    return zones.routed() ? flat.spreadOver(zones.ofNodes()) : flat;
   }
 
-  /** Returns the cluster's plan, with each node in its own namespace and with a VIP. */
+  /** Returns the cluster's plan, with each node in its own namespace. */
   public ClusterPlan plan(Topology topology, ClusterDirectory place, PostgresBinaries programs) {
     return new ClusterPlan(
         place,
         programs,
         terms,
-        Optional.of(ClusterPlan.Vip.of(Topology.vip(), Topology.DEVICE)),
+        Optional.of(ClusterPlan.Vip.of(Topology.vip(), Topology.DEVICE))
+            .filter(_ -> !zones.routed()),
         topology.nodes().stream().map(host -> node(topology, host, place)).toList(),
         ownSettings(),
         Optional.of(Topology.network()),

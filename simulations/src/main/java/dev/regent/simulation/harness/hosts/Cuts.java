@@ -124,7 +124,8 @@ public record Cuts(SortedMap<Direction, Loss> ways, SortedSet<String> unheard) {
   }
 
   private List<String> rules(Topology topology, Host from, Host to) {
-    String sender = "ether saddr " + from.mac();
+    String sender =
+        from.segment() == to.segment() ? "ether saddr " + from.mac() : "ip saddr " + from.address();
     if (!from.isNode() || !to.isNode()) {
       Host node = from.isNode() ? from : to;
       boolean cut = node.isNode() && isAlone(topology, node.name());

@@ -2,7 +2,7 @@ package dev.regent.simulation.harness.hosts;
 
 /**
  * One machine of a lab: a network namespace with one interface, {@code eth0}, which is linked to
- * the bridge.
+ * the bridge of its subnet.
  *
  * @param name the name of the node or client
  * @param number the last byte of its addresses, which is unique in the lab
@@ -29,6 +29,15 @@ public record Host(String name, Kind kind, int number, Subnet subnet) {
    */
   public String mac() {
     return "02:00:c0:00:02:%02x".formatted(number);
+  }
+
+  /** Returns the number of its subnet, which is 0 in a lab without zones. */
+  int segment() {
+    return subnet == Subnet.ROUTED ? number / Router.SUBNET_SIZE : 0;
+  }
+
+  String bridge() {
+    return "br" + segment();
   }
 
   /** Returns the name of the bridge's end of the host's link. */

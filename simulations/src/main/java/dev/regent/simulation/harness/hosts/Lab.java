@@ -1,10 +1,15 @@
 package dev.regent.simulation.harness.hosts;
 
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;
+import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.CannotStart;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -78,8 +83,20 @@ public final class Lab {
       throw new CannotStart("cannot use the lab's files: " + failed.getMessage(), failed);
     }
     cell.awaitReady();
+    shape.zones().ofNodes().entrySet().stream()
+        .filter(node -> !shape.spares().contains(node.getKey()))
+        .forEach(node -> putInZone(node.getKey(), node.getValue()));
     installed.ifPresentOrElse(cell::startSpares, cell::startSpares);
     return work.apply(this);
+  }
+
+  /** The command is refused while the coordinator changes. */
+  private void putInZone(NodeId node, Zone zone) {
+    Map<String, Object> fields = Map.of("node", node.name(), "zone", zone.name());
+    Await.until(
+        Duration.ofMinutes(1),
+        node + " is in its zone",
+        () -> cell.ask(node, "set-node", fields).isAccepted());
   }
 
   /** Keeps the files until the next lab with this ID starts or the lab is taken down. */

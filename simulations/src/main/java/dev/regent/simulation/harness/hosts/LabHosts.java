@@ -187,7 +187,12 @@ public final class LabHosts {
   public ClusterPlan plan(ClusterPlan.Terms terms) {
     WorldSettings usual = WorldSettings.usual(0);
     return new ClusterShape(
-            usual.dataNodes(), usual.witnesses(), usual.spares(), terms, ClusterShape.Disk.SHARED)
+            usual.dataNodes(),
+            usual.witnesses(),
+            usual.spares(),
+            terms,
+            ClusterShape.Disk.SHARED,
+            ClusterShape.Zones.NONE)
         .plan(network.topology(), place, programs);
   }
 

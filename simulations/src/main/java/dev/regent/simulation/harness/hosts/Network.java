@@ -52,6 +52,9 @@ public final class Network {
   /** Builds the network with a firewall that drops nothing. No part of it may exist yet. */
   public void build() {
     topology.commands().forEach(Shell::run);
+    if (topology.subnet() == Subnet.ROUTED) {
+      new Router(topology).build();
+    }
     apply(Cuts.NONE);
   }
 

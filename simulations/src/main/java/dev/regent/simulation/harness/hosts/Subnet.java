@@ -3,6 +3,8 @@ package dev.regent.simulation.harness.hosts;
 /** The addresses of a lab. They are reserved for documentation (RFC 5737 and RFC 3849). */
 public enum Subnet {
   IPV4("192.0.2.", 24),
+  /** The addresses of {@link #IPV4} in four subnets, with a {@link Router} between them. */
+  ROUTED("192.0.2.", 26),
   IPV6("2001:db8::", 64);
 
   private static final int VIP = 100;

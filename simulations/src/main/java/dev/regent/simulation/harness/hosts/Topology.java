@@ -1,11 +1,13 @@
 package dev.regent.simulation.harness.hosts;
 
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
- * The description of a lab's network: the hosts, and a bridge in its own namespace that links them.
+ * The description of a lab's network: the hosts, and a namespace with a bridge for each subnet.
  *
  * <p>No interface of a lab is ever in the machine's own network, and every namespace has the lab's
  * ID in its name. So labs do not interfere with each other, and deleting the namespaces deletes the
@@ -51,6 +53,18 @@ public record Topology(String id, List<Host> hosts) {
         hosts.stream().map(one -> new Host(one.name(), one.kind(), one.number(), subnet)).toList());
   }
 
+  /** Moves the nodes of up to three zones into a subnet each. The clients are in the fourth. */
+  Topology spreadOver(SortedMap<NodeId, Zone> zones) {
+    List<Zone> subnets = zones.values().stream().distinct().toList();
+    List<Host> spread = new ArrayList<>();
+    for (Host host : hosts) {
+      int subnet = host.isNode() ? subnets.indexOf(zones.get(new NodeId(host.name()))) : 0;
+      int number = host.number() + subnet * Router.SUBNET_SIZE;
+      spread.add(new Host(host.name(), host.kind(), number, Subnet.ROUTED));
+    }
+    return new Topology(id, spread);
+  }
+
   public Subnet subnet() {
     return hosts.getFirst().subnet();
   }
@@ -91,8 +105,9 @@ public record Topology(String id, List<Host> hosts) {
     List<List<String>> commands = new ArrayList<>();
     String bridge = bridgeNamespace();
     commands.add(words("ip netns add " + bridge));
-    commands.add(words("ip -n %s link add br0 type bridge".formatted(bridge)));
-    commands.add(words("ip -n %s link set br0 up".formatted(bridge)));
+    for (String name : hosts.stream().map(Host::bridge).distinct().toList()) {
+      commands.add(words("ip -n %s link add %s up type bridge".formatted(bridge, name)));
+    }
     for (Host host : hosts) {
       String own = namespace(host.name());
       commands.add(words("ip netns add " + own));
@@ -101,7 +116,8 @@ public record Topology(String id, List<Host> hosts) {
           words(
               "ip -n %s link add %s type veth peer name %s address %s netns %s"
                   .formatted(bridge, host.port(), DEVICE, host.mac(), own)));
-      commands.add(words("ip -n %s link set %s master br0 up".formatted(bridge, host.port())));
+      commands.add(
+          words("ip -n %s link set %s master %s up".formatted(bridge, host.port(), host.bridge())));
       if (subnet() == Subnet.IPV6) {
         // The address survives a link that goes down, as a network manager would restore it.
         String settings = "net.ipv6.conf.%s.".formatted(DEVICE);

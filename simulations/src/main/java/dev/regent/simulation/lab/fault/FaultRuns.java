@@ -28,14 +28,15 @@ public final class FaultRuns {
    *
    * @return the number that did not pass, including those that could not be run
    */
-  public static int run(LabSetup site, List<String> names, Screen screen) throws IOException {
+  public static int run(LabSetup site, ClusterShape shape, List<String> names, Screen screen)
+      throws IOException {
     List<String> onSmall = names.stream().filter(HostFaults::fillsDisks).toList();
     List<String> usual = names.stream().filter(name -> !HostFaults.fillsDisks(name)).toList();
-    return run(site, ClusterShape.usual(), usual, screen)
-        + run(site, ClusterShape.usual().with(ClusterShape.Disk.SMALL), onSmall, screen);
+    return inOneLab(site, shape, usual, screen)
+        + inOneLab(site, shape.with(ClusterShape.Disk.SMALL), onSmall, screen);
   }
 
-  private static int run(LabSetup site, ClusterShape shape, List<String> names, Screen screen)
+  private static int inOneLab(LabSetup site, ClusterShape shape, List<String> names, Screen screen)
       throws IOException {
     return names.isEmpty() ? 0 : Lab.with(site, shape, lab -> runOn(lab, names, screen));
   }

@@ -67,9 +67,6 @@ public final class LabSteps {
     if (scenario.cold()) {
       return Optional.of("it begins before the cluster is formed");
     }
-    if (!scenario.settings().zones().isEmpty()) {
-      return Optional.of("the lab's configuration files have no zones");
-    }
     LabSteps any = new LabSteps(new TreeMap<>(), List.of());
     return scenario.steps().stream()
         .map(any::of)

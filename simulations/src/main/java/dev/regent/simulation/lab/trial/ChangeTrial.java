@@ -46,7 +46,8 @@ public final class ChangeTrial {
         usual.witnesses(),
         List.of(new NodeId("c"), new NodeId("d")),
         new ClusterPlan.Terms(profile, ProtectionMode.PERFORMANCE, 1, List.of()),
-        ClusterShape.Disk.SHARED);
+        ClusterShape.Disk.SHARED,
+        ClusterShape.Zones.NONE);
   }
 
   /** Runs the trial, prints each change's effect on clients, and returns an exit code. */
