@@ -84,6 +84,25 @@ class EvidenceStatusTest {
     assertThat(text(advice(12), "shortestSafe")).isEqualTo("lan");
   }
 
+  @Test
+  void aFarVoterRulesOutTheProfilesThatAreTooShortForIt() {
+    assertThat(text(adviceAt(25), "shortestSafe")).isEqualTo("lan");
+    assertThat(text(adviceAt(40), "shortestSafe", "text"))
+        .startsWith("fast Node w is 40 ms away, which is too far for lan. The shortest safe");
+    assertThat(text(adviceAt(76).get("roundTrip"), "from", "to", "durationMs")).isEqualTo("a w 76");
+    assertThat(text(adviceAt(76), "shortestSafe")).isEqualTo("relaxed");
+    assertThat(text(adviceAt(151), "shortestSafe", "text"))
+        .startsWith("null Node w is 151 ms away, which is too far for relaxed. No profile suits");
+  }
+
+  /** The primary had a quiet day at this distance from the witness. */
+  private static JsonNode adviceAt(int millis) {
+    var farthest = Optional.of(new SilenceSummary.RoundTrip(Samples.W, millis));
+    var summary = new SilenceSummary(Duration.ofDays(1).toMillis(), List.of(), List.of(), farthest);
+    var report = Reports.primary().build().with(summary, Optional.empty(), Optional.empty());
+    return status(Observations.EMPTY.with(report, Samples.ago(100))).at("/lease/advice");
+  }
+
   /** Both data nodes were the primary for that long, and had one silence too long for these. */
   private static JsonNode advice(int hours, String... profiles) {
     SilenceSummary summary =

@@ -39,10 +39,13 @@ public final class Doctor {
         CompletableFuture.supplyAsync(() -> KeyChecks.all(settings), Thread::startVirtualThread);
     var asked =
         CompletableFuture.supplyAsync(() -> OtherNodes.ask(settings), Thread::startVirtualThread);
+    var distance =
+        CompletableFuture.supplyAsync(() -> DistanceCheck.of(settings), Thread::startVirtualThread);
     PgBouncerChecks.release(PgBouncerProgram.version()).ifPresent(findings::add);
     HostSecurityChecks.selinux(root).ifPresent(findings::add);
     HostSecurityChecks.firewalld(PortChecks.needed(settings)).ifPresent(findings::add);
     findings.addAll(PortChecks.others(settings));
+    distance.join().ifPresent(findings::add);
     findings.addAll(keys.join());
     OtherNodes others = asked.join();
     MachineChecks.id(root).flatMap(others::clones).ifPresent(findings::add);

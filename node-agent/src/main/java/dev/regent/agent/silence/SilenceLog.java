@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ public final class SilenceLog {
   private final InstantSource wall;
   private final List<Silence> silences = new ArrayList<>();
   private final SortedMap<Long, Long> millisByDay = new TreeMap<>();
+  private Optional<SilenceSummary.RoundTrip> farthest = Optional.empty();
 
   /** What is stored across restarts. A day is counted from the epoch. */
   record Content(List<Silence> silences, Map<Long, Long> millisByDay) {}
@@ -41,6 +43,10 @@ public final class SilenceLog {
 
   synchronized void served(Duration time) {
     millisByDay.merge(day(wall.instant()), time.toMillis(), Long::sum);
+  }
+
+  synchronized void setFarthest(Optional<SilenceSummary.RoundTrip> voter) {
+    farthest = voter;
   }
 
   /** Records a time between two renewals that the guard has measured. */
@@ -75,7 +81,8 @@ public final class SilenceLog {
             .map(name -> new SilenceSummary.Failovers(name.name(), failovers(name)))
             .filter(failovers -> failovers.count() > 0)
             .toList(),
-        silences.stream().limit(SilenceSummary.LONGEST).toList());
+        silences.stream().limit(SilenceSummary.LONGEST).toList(),
+        farthest);
   }
 
   private int failovers(ProfileName name) {

@@ -31,6 +31,7 @@ public final class SilenceWatch {
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final SilenceLog log;
+  private final RoundTrips roundTrips = new RoundTrips();
   private Optional<Renewal> last = Optional.empty();
   private Optional<MonotonicTime> hungSince = Optional.empty();
 
@@ -44,6 +45,22 @@ public final class SilenceWatch {
   public void observe(AgentInput input, AgentStep step, MonotonicTime now) {
     watchRenewals(input, step, now);
     watchPostgres(step.next(), now);
+    watchRoundTrips(input, step.next(), now);
+  }
+
+  /** Also counts the answers that come after the majority's, which are those of a far voter. */
+  private void watchRoundTrips(AgentInput input, AgentState state, MonotonicTime now) {
+    Optional<Token> token = state.lease().token();
+    if (token.isEmpty()) {
+      roundTrips.keepOnly(_ -> false);
+      log.setFarthest(Optional.empty());
+    } else if (input instanceof AgentInput.Received(_, Message.LeaseAck ack)
+        && ack.token().equals(token.get())
+        && !ack.voter().node().equals(ack.session().node())) {
+      roundTrips.add(ack.voter().node(), now.since(new MonotonicTime(ack.round().bootTimeNanos())));
+      state.order().ifPresent(order -> roundTrips.keepOnly(order.voters().nodes()::contains));
+      log.setFarthest(roundTrips.farthest());
+    }
   }
 
   private void watchRenewals(AgentInput input, AgentStep step, MonotonicTime now) {

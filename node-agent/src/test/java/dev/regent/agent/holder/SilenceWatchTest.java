@@ -67,6 +67,19 @@ class SilenceWatchTest {
     assertThat(failovers()).containsExactly(1, 2, 1, 1);
   }
 
+  @Test
+  void theRoundTripIsTheShortestRecentOneOfAVoterThatAnswersAfterTheMajority() {
+    for (int millis : new int[] {300, 41, 40, 90, 42, 43, 44, 45}) {
+      assertThat(log.summary().farthest().filter(far -> far.voter().equals(Node.B))).isEmpty();
+      renewAfter(750);
+      node.after(Duration.ofMillis(millis)).hears(node.ack(Node.B));
+    }
+    assertThat(log.summary().farthest()).contains(new SilenceSummary.RoundTrip(Node.B, 40));
+
+    node.told(12, Node.follow(Remedy.REWIND));
+    assertThat(log.summary().farthest()).isEmpty();
+  }
+
   private void hang() {
     node.sees(PostgresStatus.UNRESPONSIVE);
     renewAfter(750);

@@ -1,9 +1,11 @@
 package dev.regent.protocol.report;
 
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.text.Limit;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How often a node was silent while it was the primary during the last days. It is evidence for the
@@ -12,11 +14,14 @@ import java.util.List;
  * @param observedMillis how long the node was the primary in that period
  * @param failovers how many of its silences would have caused a failover under each profile
  * @param longest its longest silences, the longest first
+ * @param farthest the voter with the longest round trip; empty unless the node is the primary, and
+ *     from an older release
  */
 public record SilenceSummary(
     long observedMillis,
     @Limit(items = 8) List<Failovers> failovers,
-    @Limit(items = SilenceSummary.LONGEST) List<Silence> longest) {
+    @Limit(items = SilenceSummary.LONGEST) List<Silence> longest,
+    Optional<RoundTrip> farthest) {
 
   /** How many silences a report lists. */
   public static final int LONGEST = 3;
@@ -34,6 +39,14 @@ public record SilenceSummary(
    * @param cutShort whether a failover ended the hang, so that its real length is unknown
    */
   public record Silence(Instant endedAt, long millis, boolean postgres, boolean cutShort) {}
+
+  /** How long a voter takes to answer a renewal of the lease. */
+  public record RoundTrip(NodeId voter, long millis) {}
+
+  /** Creates a summary without a round trip. */
+  public SilenceSummary(long observedMillis, List<Failovers> failovers, List<Silence> longest) {
+    this(observedMillis, failovers, longest, Optional.empty());
+  }
 
   public int failovers(ProfileName profile) {
     return failovers.stream()

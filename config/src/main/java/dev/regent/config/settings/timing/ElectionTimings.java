@@ -18,4 +18,12 @@ public record ElectionTimings(Duration beatInterval, Duration electionTimeout, D
   public ElectionTimings {
     InvalidSettings.throwIfAny(ElectionRules.violations(beatInterval, electionTimeout, stagger));
   }
+
+  /**
+   * Returns the longest round trip between two voters that these timings suit. An election takes
+   * two round trips, and should be over before the next voter stands.
+   */
+  public Duration longestRoundTrip() {
+    return stagger.dividedBy(2);
+  }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Timings that were chosen to work together. reference.conf shows the same numbers. */
 public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings roles) {
-  /** For one site, including virtual machines that are paused for at most 2 s: lease 4 s. */
+  /** For one region, including virtual machines that are paused for at most 2 s: lease 4 s. */
   public static final Profile DEFAULT =
       new Profile(
           new LeaseTimings(
@@ -35,7 +35,7 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
           new ElectionTimings(millis(100), millis(400), millis(50)),
           new RoleTimings(millis(3000), millis(300), millis(30_000), Duration.ZERO, millis(150)));
 
-  /** For virtual machines that are paused for snapshots, and for several zones: lease 10 s. */
+  /** For virtual machines that are paused for snapshots, and for distant voters: lease 10 s. */
   public static final Profile RELAXED =
       new Profile(
           new LeaseTimings(

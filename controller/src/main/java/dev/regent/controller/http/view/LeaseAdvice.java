@@ -6,6 +6,7 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.Session;
 import dev.regent.protocol.report.SilenceSummary;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -18,28 +19,39 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the silences that the data nodes have reported say about the choice of a profile.
+ * What the silences and round trips of the data nodes say about the choice of a profile.
  *
  * @param observedMs how long the reporting nodes were the primary during the last days
  * @param shortestSafe the shortest profile that would have caused no more failovers than the
- *     longest one. It is absent if it is shorter than the lease in force and evidence is lacking.
+ *     longest one, and suits the round trip. It is absent if it is shorter than the lease in force
+ *     and evidence is lacking, or if no profile suits the round trip.
  * @param text the conclusion, in a sentence or two
  * @param silences the longest silences, the longest first
+ * @param roundTrip from the primary to the farthest voter, once it has been measured
  */
 public record LeaseAdvice(
     long observedMs,
     List<ProfileView> profiles,
     Optional<String> shortestSafe,
     String text,
-    List<SilenceView> silences) {
+    List<SilenceView> silences,
+    Optional<RoundTripView> roundTrip) {
 
   /** Backups and snapshots, which cause most stalls, usually run once a day. */
   private static final Duration ENOUGH = Duration.ofDays(1);
 
   private static final int SHOWN = 5;
 
-  /** A profile, the silence that it tolerates, and how many failovers it would have caused. */
-  public record ProfileView(String profile, long ttlMs, long toleratesMs, int failovers) {}
+  private static final String TOO_EARLY =
+      "Keep the current profile until the primary has been observed for a whole day.";
+  private static final String TOO_FAR = "No profile suits that distance, so use a nearer machine.";
+
+  /** A profile, the silence and round trip that it tolerates, and the failovers it would cause. */
+  public record ProfileView(
+      String profile, long ttlMs, long toleratesMs, long roundTripMs, int failovers) {}
+
+  /** The time that a message from one node to another and its answer take. */
+  public record RoundTripView(String from, String to, long durationMs) {}
 
   /**
    * One silence of a primary.
@@ -51,31 +63,68 @@ public record LeaseAdvice(
       String node, String endedAt, long durationMs, String cause, boolean cutShort) {}
 
   static LeaseAdvice of(VoterState voter, Duration ttl) {
-    Map<NodeId, SilenceSummary> nodes = new TreeMap<>();
-    voter
-        .observations()
-        .reports()
-        .forEach((node, heard) -> heard.what().silences().ifPresent(one -> nodes.put(node, one)));
+    Map<NodeId, SilenceSummary> nodes = summaries(voter);
     long observed = nodes.values().stream().mapToLong(SilenceSummary::observedMillis).sum();
     List<ProfileView> profiles =
         Stream.of(ProfileName.values()).map(name -> profile(name, nodes.values())).toList();
     boolean isSynchronous =
         voter.replica().state().filter(state -> state.mode().isSynchronous()).isPresent();
     int unavoidable = profiles.getLast().failovers();
-    Optional<ProfileView> safe =
+    Optional<RoundTripView> roundTrip = roundTrip(voter, nodes);
+    long distance = roundTrip.map(RoundTripView::durationMs).orElse(0L);
+    List<ProfileView> quiet =
         profiles.reversed().stream()
             .takeWhile(one -> one.failovers() == unavoidable)
             .filter(one -> isSynchronous || !one.profile().equals(Words.of(ProfileName.LAN)))
+            .toList();
+    Optional<ProfileView> safe =
+        quiet.stream()
+            .filter(one -> distance <= one.roundTripMs())
             .reduce((_, shorter) -> shorter)
             .filter(one -> one.ttlMs() >= ttl.toMillis() || observed >= ENOUGH.toMillis());
+    String otherwise = distance > profiles.getLast().roundTripMs() ? TOO_FAR : TOO_EARLY;
     return new LeaseAdvice(
         observed,
         profiles,
         safe.map(ProfileView::profile),
-        safe.map(LeaseAdvice::text)
-            .orElse(
-                "Keep the current profile until the primary has been observed for a whole day."),
-        longest(nodes));
+        roundTrip.map(trip -> tooFar(trip, quiet)).orElse("")
+            + safe.map(LeaseAdvice::text).orElse(otherwise),
+        longest(nodes),
+        roundTrip);
+  }
+
+  private static Map<NodeId, SilenceSummary> summaries(VoterState voter) {
+    Map<NodeId, SilenceSummary> nodes = new TreeMap<>();
+    voter
+        .observations()
+        .reports()
+        .forEach((node, heard) -> heard.what().silences().ifPresent(one -> nodes.put(node, one)));
+    return nodes;
+  }
+
+  /** The last report of a primary that was lost still has its round trip, which does not count. */
+  private static Optional<RoundTripView> roundTrip(
+      VoterState voter, Map<NodeId, SilenceSummary> nodes) {
+    return voter
+        .replica()
+        .state()
+        .flatMap(state -> state.phase().lastHolder())
+        .map(Session::node)
+        .flatMap(primary ->
+            Optional.ofNullable(nodes.get(primary))
+                .flatMap(SilenceSummary::farthest)
+                .map(far -> new RoundTripView(primary.name(), far.voter().name(), far.millis())));
+  }
+
+  /** Names the longest of the profiles that only the distance rules out, if there is one. */
+  private static String tooFar(RoundTripView trip, List<ProfileView> longestFirst) {
+    return longestFirst.stream()
+        .filter(one -> trip.durationMs() > one.roundTripMs())
+        .findFirst()
+        .map(one ->
+            "Node %s is %d ms away, which is too far for %s. "
+                .formatted(trip.to(), trip.durationMs(), one.profile()))
+        .orElse("");
   }
 
   private static ProfileView profile(ProfileName name, Collection<SilenceSummary> nodes) {
@@ -84,6 +133,7 @@ public record LeaseAdvice(
         Words.of(name),
         lease.ttl().toMillis(),
         lease.toleratedSilence().toMillis(),
+        Profile.of(name).election().longestRoundTrip().toMillis(),
         nodes.stream().mapToInt(node -> node.failovers(name)).sum());
   }
 

@@ -24,8 +24,9 @@ public final class LeaseAdviceCommand extends DatabaseCommand {
                 """
                 Show how many failovers each profile would have caused during the last 7 days,
                 and which profile is the shortest safe one. The evidence is the times in which
-                the primary could not renew its lease or PostgreSQL hung. Use regent set-profile
-                to follow the advice. Scripts should use regent status --json.
+                the primary could not renew its lease or PostgreSQL hung, and its round trip to the
+                farthest voter. Use regent set-profile to follow the advice. Scripts should use
+                regent status --json.
                 """,
                 CommonOptions.REACHING)
             .withExamples("regent lease advise"),
@@ -57,11 +58,21 @@ public final class LeaseAdviceCommand extends DatabaseCommand {
         .line(
             "The primary was observed for %s of the last %d days."
                 .formatted(observed(advice.number("observedMs").orElse(0L)), SilenceSummary.DAYS))
+        .line(roundTrip(advice))
         .blankLine()
         .add(profiles(advice))
         .add(silences(advice))
         .blankLine()
         .line(advice.shown("text"));
+  }
+
+  private static String roundTrip(JsonObject advice) {
+    return advice
+        .object("roundTrip")
+        .map(trip ->
+            "A round trip from %s to the farthest voter, %s, takes %s ms."
+                .formatted(trip.shown("from"), trip.shown("to"), trip.shown("durationMs")))
+        .orElse("The round trips to the voters have not been measured.");
   }
 
   private static String observed(long millis) {
@@ -70,12 +81,13 @@ public final class LeaseAdviceCommand extends DatabaseCommand {
   }
 
   private static Text profiles(JsonObject advice) {
-    Table table = Table.withHeader("PROFILE", "LEASE", "TOLERATES", "FAILOVERS");
+    Table table = Table.withHeader("PROFILE", "LEASE", "TOLERATES", "ROUND TRIP", "FAILOVERS");
     for (JsonObject profile : advice.objects("profiles")) {
       table.row(
           profile.shown("profile"),
           time(profile, "ttlMs"),
           time(profile, "toleratesMs"),
+          profile.number("roundTripMs").map(millis -> "up to " + millis + " ms").orElse("-"),
           profile.shown("failovers"));
     }
     return table.lines();

@@ -79,6 +79,7 @@ class DoctorCommandTest {
         .containsPattern("(?m)^BAD +postgresql +no PostgreSQL server is installed at .*apt-get")
         .containsPattern("(?m)^BAD +passwords +.*regent.password.*head -c 24")
         .containsPattern("(?m)^ok +disk of the state directory .* ms")
+        .containsPattern("(?m) round trip +\\d+ ms to b, .* suit up to 75 ms")
         .containsPattern(
             "(?m)^ok +other node +127.0.0.1:" + port(other.url()) + " takes connections");
   }

@@ -97,7 +97,8 @@ class StatusCommandTest {
     String lease =
         """
         'lease':{'profile':'default','ttlMs':4000,'advice':{'observedMs':90000000,'text':'Keep it.',
-        'profiles':[{'profile':'fast','ttlMs':1800,'toleratesMs':1200,'failovers':2}],
+        'profiles':[{'profile':'fast','ttlMs':1800,'toleratesMs':1200,'failovers':2,
+        'roundTripMs':50}],'roundTrip':{'from':'a','to':'w','durationMs':40},
         'silences':[{'node':'a','endedAt':'2026-01-02T03:04:05Z',
         'durationMs':1500,'cause':'renewal'}]}},
         'problems'\
@@ -110,9 +111,10 @@ class StatusCommandTest {
             """
             orders: the profile is default, with a lease of 4.0 s
             The primary was observed for 25 hours of the last 7 days.
+            A round trip from a to the farthest voter, w, takes 40 ms.
 
-            PROFILE  LEASE  TOLERATES  FAILOVERS
-            fast     1.8 s  1.2 s      2
+            PROFILE  LEASE  TOLERATES  ROUND TRIP   FAILOVERS
+            fast     1.8 s  1.2 s      up to 50 ms  2
 
             SILENCE  NODE  ENDED                 CAUSE
             1.5 s    a     2026-01-02T03:04:05Z  lease not renewed
