@@ -198,7 +198,7 @@ final class SyncDecision {
             .health(node)
             .filter(health ->
                 health.isLost(
-                    view.settings().timings().standbyGrace(), view.lease().patience(), view.now()))
+                    view.settings().timings().standbyGrace(), stall(view, node), view.now()))
             .isPresent();
     boolean missing =
         view.leaderMemory()
@@ -206,6 +206,18 @@ final class SyncDecision {
             .filter(health -> health.missingSince().isPresent())
             .isPresent();
     return grace || (down && missing) || !view.state().mayConfirm(node);
+  }
+
+  /**
+   * Returns how long probes must show a standby stuck. They notice that up to two probes late, so
+   * the loss of a zone of standbys would cost more than a failover. A daemon that has been silent
+   * for the whole time makes up for half of it (Z3).
+   */
+  private static Duration stall(RoleView view, NodeId node) {
+    boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();
+    return view.lease()
+        .patience()
+        .dividedBy(isSilent && view.state().zone(node).isPresent() ? 2 : 1);
   }
 
   /** Every server has only just started, so a standby that reports is given more time. */

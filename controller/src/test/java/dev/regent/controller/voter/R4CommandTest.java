@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.controller.role.Given;
 import dev.regent.controller.role.ReportBuilder;
 import dev.regent.protocol.Format;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
@@ -156,6 +158,27 @@ class R4CommandTest {
     Command order = new Command.SetProfile(ProfileName.RELAXED, "ann");
     assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
         .startsWith("[b] cannot read this change");
+  }
+
+  @Test
+  @DisplayName("M17, Z1: no zone is stored while a node runs a release that would ignore it")
+  void aZoneWaitsForTheUpgrade() {
+    Cell cell = Cell.formed();
+    readsUpTo(cell, Optional.of(Format.SEVENTEENTH));
+    Optional<Zone> east = Zone.parse("east");
+    for (Command order :
+        List.of(
+            new Command.SetZone(Given.A, east, "ann"),
+            new Command.AddNode(Given.C, false, "ann", east))) {
+      assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
+          .startsWith("[b] cannot read this change");
+    }
+    List<Member> inFile = List.of(Given.member(Given.A).in(east));
+    cell.change(
+        Given.W,
+        turn ->
+            assertThat(MemberRecording.event(turn, inFile))
+                .isEqualTo(new LedgerEvent.MembersRecorded(List.of(Given.member(Given.A)))));
   }
 
   @Test

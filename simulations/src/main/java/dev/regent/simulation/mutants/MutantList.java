@@ -19,6 +19,7 @@ public final class MutantList {
           "keeper",
           "roles",
           "sync",
+          "zones",
           "witness",
           "members",
           "postgres",
