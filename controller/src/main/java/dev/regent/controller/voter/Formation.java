@@ -240,7 +240,7 @@ final class Formation {
         Member moved = heard.what().member().map(member::at).orElse(member);
         if (!moved.cluster().equals(member.cluster())) {
           return Optional.of(
-              MemberRecording.event(
+              Proposals.membersRecorded(
                   turn, members.stream().map(one -> one.equals(member) ? moved : one).toList()));
         }
       }

@@ -160,7 +160,7 @@ final class OperatorCommands {
         yield true;
       }
       case CommandRules.Verdict.RecordFirst _ -> {
-        MemberRecording.propose(turn);
+        Proposals.recordMembers(turn);
         yield true;
       }
     };

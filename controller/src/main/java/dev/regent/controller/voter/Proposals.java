@@ -2,12 +2,18 @@ package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Ballot;
 import dev.regent.controller.ledger.Leadership;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Format;
 import dev.regent.protocol.IdempotencyKey;
+import dev.regent.protocol.Member;
 import dev.regent.protocol.Milestone;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.state.Phase;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -39,5 +45,37 @@ final class Proposals {
     }
     turn.send(
         turn.setup().self(), new Message.Accepted(entry.revision(), turn.replica().signature()));
+  }
+
+  /** Records the members that this voter knows, which may be those of its file (M8). */
+  static void recordMembers(Turn turn) {
+    propose(turn, membersRecorded(turn, turn.setup().members()));
+  }
+
+  /** Leaves out the zones if they would lock out a node that cannot read them (M17). */
+  static LedgerEvent membersRecorded(Turn turn, List<Member> members) {
+    List<NodeId> older = hasZones(members) ? OperatorCommands.older(turn, Format.ZONES) : List.of();
+    if (older.isEmpty()) {
+      return new LedgerEvent.MembersRecorded(members);
+    }
+    turn.note(
+        Effect.Level.WARN,
+        ("the zones of the configuration file are not used, because %s cannot read them or does"
+                + " not answer; once it runs this release, set them with regent set-node")
+            .formatted(older));
+    return new LedgerEvent.MembersRecorded(
+        members.stream().map(member -> member.in(Optional.empty())).toList());
+  }
+
+  /** Zones count only in the ledger, so those of the file are recorded as soon as possible. */
+  static boolean areZonesDue(Turn turn, RoleView view) {
+    return view.state().members().isEmpty()
+        && view.state().phase() instanceof Phase.Primary
+        && hasZones(turn.setup().members())
+        && OperatorCommands.older(turn, Format.ZONES).isEmpty();
+  }
+
+  private static boolean hasZones(List<Member> members) {
+    return members.stream().anyMatch(member -> member.zone().isPresent());
   }
 }

@@ -36,7 +36,7 @@ final class RoleControl {
   static void act(Turn turn, Leadership.Leading leading) {
     // M19: a majority answered at the addresses of this node's file, so they are the right ones.
     if (turn.setup().hasMoved(leading.committed().state())) {
-      MemberRecording.propose(turn);
+      Proposals.recordMembers(turn);
       return;
     }
     Optional<LedgerEvent> relocation = Formation.relocation(turn, leading.committed().state());
@@ -57,8 +57,8 @@ final class RoleControl {
       case RoleDecision.Propose propose -> Proposals.propose(turn, propose.event());
       case RoleDecision.AskReports ask -> askReports(turn, view);
       case RoleDecision.HandOver handOver -> handOver(turn, handOver.to());
-      case RoleDecision.Hold _ when MemberRecording.isDueForZones(turn, view) ->
-          MemberRecording.propose(turn);
+      case RoleDecision.Hold _ when Proposals.areZonesDue(turn, view) ->
+          Proposals.recordMembers(turn);
       case RoleDecision.Hold hold -> {
         repeatRequests(turn, view);
         LeaderPlacement.decide(view, turn.setup().order())
@@ -77,7 +77,7 @@ final class RoleControl {
                 turn,
                 CommandRules.decide(view, restart) instanceof CommandRules.Verdict.Do(var event)
                     ? event
-                    : MemberRecording.event(turn, turn.setup().members())));
+                    : Proposals.membersRecorded(turn, turn.setup().members())));
   }
 
   static RoleView view(Turn turn, Leadership.Leading leading) {

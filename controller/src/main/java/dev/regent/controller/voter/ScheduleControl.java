@@ -82,7 +82,7 @@ final class ScheduleControl {
     switch (verdict) {
       case CommandRules.Verdict.Do(var event) ->
           Proposals.propose(turn, event, Optional.of(next.key()));
-      case CommandRules.Verdict.RecordFirst _ -> MemberRecording.propose(turn);
+      case CommandRules.Verdict.RecordFirst _ -> Proposals.recordMembers(turn);
       case CommandRules.Verdict.Refuse(var refusal) -> drop(turn, next, refusal.message());
       case CommandRules.Verdict.AskNodes _ -> drop(turn, next, "settings cannot be scheduled");
     }

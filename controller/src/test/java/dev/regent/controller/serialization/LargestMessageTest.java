@@ -11,6 +11,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.GrantCandidate;
 import dev.regent.protocol.event.LedgerEvent;
@@ -137,6 +138,7 @@ class LargestMessageTest {
   private Object inflate(Object value, boolean large) throws ReflectiveOperationException {
     return switch (value) {
       case NodeId _ -> newNode();
+      case Zone _ -> new Zone("z".repeat(40));
       case DatabaseName _, SystemId _, SyncSet _ -> value;
       case ServerSettings settings -> settings(settings, large);
       case Command.Schedule _, Scheduled _, LedgerEvent.CommandScheduled _ -> record(value, false);

@@ -177,7 +177,7 @@ class R4CommandTest {
     cell.change(
         Given.W,
         turn ->
-            assertThat(MemberRecording.event(turn, inFile))
+            assertThat(Proposals.membersRecorded(turn, inFile))
                 .isEqualTo(new LedgerEvent.MembersRecorded(List.of(Given.member(Given.A)))));
   }
 

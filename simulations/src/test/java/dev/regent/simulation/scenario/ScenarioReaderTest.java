@@ -139,6 +139,31 @@ class ScenarioReaderTest {
   }
 
   @Test
+  void aStepAboutAZoneBecomesStepsAboutItsNodes() throws BadScenario {
+    Scenario scenario =
+        zoned(
+            "east = [a, b], \"dc.2\" = [w]", "0s cut zone east -> zone dc.2, 1s isolate zone east");
+
+    assertThat(scenario.steps())
+        .extracting(Step::text)
+        .containsExactly("cut a -> w", "cut b -> w", "cut a <-> w", "cut b <-> w");
+    assertThat(ScenarioReader.read("x.conf", ScenarioWriter.text(scenario))).isEqualTo(scenario);
+  }
+
+  @Test
+  void aNodeInTwoZonesAndAnUnknownZoneAreRefused() {
+    assertThatThrownBy(() -> zoned("east = [a], west = [a]", "0s power off zone north"))
+        .hasMessageContaining("no node without a zone: a; allowed: b, w")
+        .hasMessageContaining("not understood: 0s power off zone north");
+  }
+
+  private static Scenario zoned(String zones, String steps) throws BadScenario {
+    return ScenarioReader.read(
+        "x.conf",
+        "title = t, source = s, cluster.zones { %s }, steps = [%s]".formatted(zones, steps));
+  }
+
+  @Test
   void everyVerbAndClaimIsReadInItsOwnForm() {
     List<String> nodes = List.of("node");
     for (StepVerb verb : StepVerb.values()) {

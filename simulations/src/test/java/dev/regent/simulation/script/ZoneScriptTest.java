@@ -69,7 +69,8 @@ class ZoneScriptTest {
         cluster.ask(new Command.Switchover(Optional.of(SceneKit.B), false, "ann"));
         cluster.expectPrimary(SceneKit.B, WATCHED).settle();
       }
-      fault.accept(cluster);
+      // A witness becomes the coordinator after some calm seconds.
+      fault.accept(cluster.runFor(Duration.ofSeconds(6)));
       Duration outage = ZoneKit.longestOutage(cluster, WATCHED);
       cluster.expectService(Duration.ofSeconds(1));
       cluster.requireNothingLost();
