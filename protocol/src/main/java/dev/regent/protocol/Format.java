@@ -85,6 +85,9 @@ public final class Format {
   /** The zones of the nodes (Z1). */
   public static final int ZONES = EIGHTEENTH;
 
+  /** Drained nodes (Z6). */
+  public static final int DRAINS = EIGHTEENTH;
+
   /** The newest format that this release reads. */
   public static final int NEWEST = EIGHTEENTH;
 

@@ -1,5 +1,6 @@
 package dev.regent.protocol;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param delay the delay before the node applies WAL, at least 1 ms; empty for no delay. A delayed
  *     standby does not replay up to a required position in time (S1), so it is neither a
  *     synchronous standby nor a candidate.
+ * @param drain present while the node is drained. It changes none of the other tags (Z6).
  */
 public record NodeTags(
     boolean neverPrimary,
@@ -26,10 +28,21 @@ public record NodeTags(
     boolean noReaders,
     boolean maintenance,
     Optional<NodeId> follows,
-    Optional<Duration> delay) {
+    Optional<Duration> delay,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Drain> drain) {
+
+  /** The stages of a drain. Each drain causes at most one switchover, which may be aborted. */
+  public enum Drain {
+    /** If the node is or becomes the primary, the leader starts a switchover. */
+    ORDERED,
+    /** A switchover away from the node has been started. */
+    SWITCHED
+  }
+
   /** No restrictions. */
   public static final NodeTags NONE =
-      new NodeTags(false, false, false, false, Optional.empty(), Optional.empty());
+      new NodeTags(
+          false, false, false, false, Optional.empty(), Optional.empty(), Optional.empty());
 
   /** PostgreSQL stores the delay in milliseconds, in 31 bits. */
   public static final Duration LONGEST_DELAY = Duration.ofDays(24);
@@ -47,6 +60,16 @@ public record NodeTags(
   /** Returns the tags after the node's promotion, which ends its maintenance and its delay. */
   public NodeTags serving() {
     return new NodeTags(
-        neverPrimary, neverSynchronous, noReaders, false, follows, Optional.empty());
+        neverPrimary, neverSynchronous, noReaders, false, follows, Optional.empty(), drain);
+  }
+
+  public NodeTags with(Optional<Drain> next) {
+    return new NodeTags(
+        neverPrimary, neverSynchronous, noReaders, maintenance, follows, delay, next);
+  }
+
+  /** Returns whether load balancers and poolers may send readers to the node as a standby. */
+  public boolean takesReaders() {
+    return !noReaders && !maintenance && drain.isEmpty();
   }
 }

@@ -74,10 +74,9 @@ final class RequiredRole {
       case Command.Once once -> by(once.command(), scheduled);
       case Command.Schedule later -> by(later.command(), scheduled);
       case Command.Cancel cancel -> toCancel(cancel, scheduled);
-      case Command.Failover failover ->
-          failover.acceptDataLoss() ? AccessRole.ADMIN : AccessRole.OPERATOR;
-      case Command.Switchover _,
-          Command.Pause _,
+      case Command.Failover failover when failover.acceptDataLoss() -> AccessRole.ADMIN;
+      case Command.Switchover _, Command.Failover _, Command.OfDrain _ -> AccessRole.OPERATOR;
+      case Command.Pause _,
           Command.Resume _,
           Command.SetNode _,
           Command.SetZone _,

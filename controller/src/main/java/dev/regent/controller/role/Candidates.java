@@ -59,7 +59,8 @@ final class Candidates {
   /**
    * Selects the candidate with the highest (timeline, max(flushed, replayed)). Among equals, it
    * excludes those with a much larger replay backlog, and then prefers a node that is neither full
-   * nor damaged (Q3). Priority and name decide the rest.
+   * nor damaged (Q3), and one that is not drained (Z6). Priority, the last primary's zone (Z5) and
+   * the name decide the rest.
    */
   static Optional<NodeReport> best(RoleView view, List<NodeReport> candidates) {
     Optional<WalPosition> furthest =
@@ -73,8 +74,36 @@ final class Candidates {
         .filter(report -> report.postgres().unreplayed() - least <= Backlog.MUCH_BYTES)
         .max(
             Comparator.comparing(Candidates::isSound)
+                .thenComparing(report -> !view.state().isDrained(report.session().node()))
                 .thenComparingInt(report -> priority(view, report.session().node()))
+                .thenComparing(report -> isInPrimaryZone(view, report))
                 .thenComparing(report -> report.session().node(), Comparator.reverseOrder()));
+  }
+
+  /**
+   * Selects the target of a switchover. Every target catches up before it is promoted, so one that
+   * is ahead for a moment is no reason to leave the primary's zone (Z5), unless it has a higher
+   * priority.
+   */
+  static Optional<NodeReport> bestTarget(RoleView view, List<NodeReport> targets) {
+    int highest =
+        targets.stream()
+            .mapToInt(report -> priority(view, report.session().node()))
+            .max()
+            .orElse(0);
+    List<NodeReport> near =
+        targets.stream()
+            .filter(report -> isInPrimaryZone(view, report) && isSound(report))
+            .filter(report -> priority(view, report.session().node()) == highest)
+            .toList();
+    return best(view, near.isEmpty() ? targets : near);
+  }
+
+  private static boolean isInPrimaryZone(RoleView view, NodeReport report) {
+    return view.state()
+        .lastPromoted()
+        .filter(last -> view.state().isSameZone(last.node(), report.session().node()))
+        .isPresent();
   }
 
   static boolean isSound(NodeReport report) {

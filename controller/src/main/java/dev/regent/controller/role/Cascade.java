@@ -16,7 +16,7 @@ public final class Cascade {
 
   /**
    * Returns the standby from which {@code node} should stream instead of the primary. That standby
-   * must be a member that is not leaving, not in maintenance and not the primary. The result is
+   * must be a member that is not leaving, drained, in maintenance or the primary. The result is
    * empty if the nodes would form a cycle, which would receive no WAL. It is also empty while the
    * synchronous set still relies on {@code node}, because commits would wait for feedback that the
    * primary cannot receive.
@@ -33,7 +33,7 @@ public final class Cascade {
     return state
         .member(node)
         .filter(member -> member.copy().isPresent() && !member.leaving())
-        .filter(_ -> !state.tags(node).maintenance())
+        .filter(_ -> !state.tags(node).maintenance() && !state.isDrained(node))
         .isPresent();
   }
 

@@ -9,6 +9,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.DrainCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -83,6 +84,7 @@ public final class CommandRules {
       case Command.SetWitnessWal order -> WitnessRules.decide(view, order);
       case Command.Notify order -> WebhookRules.decide(view, order);
       case Command.OfMembers order -> MemberRules.decide(view, order);
+      case DrainCommand order -> DrainRules.decide(view, order);
       case Command.RunTask order -> TaskRules.decide(view, order);
       case Command.OfSettings order -> SettingsRules.decide(view, order);
       case Command.Schedule order ->

@@ -77,7 +77,8 @@ public final class FailoverDecision {
     if (down.isPresent()) {
       return replaceOrRestart(view, primary, down.get());
     }
-    return SyncDecision.decide(view, primary);
+    return DrainRules.handOver(view, primary.holder().node())
+        .orElseGet(() -> SyncDecision.decide(view, primary));
   }
 
   /**

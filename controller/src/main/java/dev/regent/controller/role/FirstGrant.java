@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RunningPrimary;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import java.util.ArrayList;
@@ -71,8 +72,7 @@ final class FirstGrant {
     }
     NodeId node = writable.getFirst().session().node();
     return new RoleDecision.Propose(
-        new LedgerEvent.Paused(
-            "adopt", Optional.of(new LedgerEvent.Running(node, systems.getFirst()))));
+        new LedgerEvent.Paused("adopt", Optional.of(new RunningPrimary(node, systems.getFirst()))));
   }
 
   /** Returns the node that creates the database if all are empty, by priority and then by name. */

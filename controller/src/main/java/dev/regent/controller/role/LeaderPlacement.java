@@ -8,6 +8,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +30,8 @@ public final class LeaderPlacement {
     return replaceVoter(view)
         .or(() -> MemberChangeDecision.decide(view))
         .or(() -> outOfTouch(view))
-        .or(() -> preferWitness(view, order));
+        .or(() -> preferWitness(view, order))
+        .or(() -> leaveDrained(view, order));
   }
 
   /** Readmits a voter that has lost its journal, if it is still the same machine (L6, L7). */
@@ -161,15 +163,30 @@ public final class LeaderPlacement {
   private static Optional<RoleDecision> preferWitness(RoleView view, List<NodeId> order) {
     NodeId first = order.getFirst();
     boolean firstIsWitness = !view.dataNodes().contains(first);
-    return firstIsWitness
-            && !first.equals(view.self())
-            && isCalm(view)
-            && view.contacts().contains(first)
-            && holder(view)
-                .filter(primary -> renewsAt(view, first) && !isUnheard(view, primary, first))
-                .isPresent()
+    return firstIsWitness && mayTakeOver(view, first)
         ? Optional.of(new RoleDecision.HandOver(first))
         : Optional.empty();
+  }
+
+  /** A drained leader hands over, so that stopping its machine causes no election (Z6). */
+  private static Optional<RoleDecision> leaveDrained(RoleView view, List<NodeId> order) {
+    if (!view.state().isDrained(view.self())) {
+      return Optional.empty();
+    }
+    return order.stream()
+        .filter(voter -> mayTakeOver(view, voter))
+        .min(Comparator.comparing(view.state()::isLastPromoted))
+        .map(RoleDecision.HandOver::new);
+  }
+
+  private static boolean mayTakeOver(RoleView view, NodeId voter) {
+    return !voter.equals(view.self())
+        && !view.state().isDrained(voter)
+        && isCalm(view)
+        && view.contacts().contains(voter)
+        && holder(view)
+            .filter(primary -> renewsAt(view, voter) && !isUnheard(view, primary, voter))
+            .isPresent();
   }
 
   private static boolean isCalm(RoleView view) {

@@ -69,7 +69,8 @@ final class MemberRules {
         set.follows().isPresent()
             ? set.follows().filter(node -> !node.equals(Command.SetNode.PRIMARY))
             : now.follows(),
-        set.delay().isPresent() ? set.delay().filter(Duration::isPositive) : now.delay());
+        set.delay().isPresent() ? set.delay().filter(Duration::isPositive) : now.delay(),
+        now.drain());
   }
 
   private static Optional<Verdict> refusal(RoleView view, Command.SetNode set) {

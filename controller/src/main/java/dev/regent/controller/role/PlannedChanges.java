@@ -87,7 +87,7 @@ public final class PlannedChanges {
         && !obstacles(view).isEmpty();
   }
 
-  private static boolean isHeard(RoleView view, NodeId node) {
+  static boolean isHeard(RoleView view, NodeId node) {
     Duration timeout = view.election().electionTimeout();
     return node.equals(view.self())
         || view.observations()

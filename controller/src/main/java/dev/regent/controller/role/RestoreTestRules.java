@@ -54,7 +54,7 @@ final class RestoreTestRules {
     DatabaseState state = view.state();
     return view.dataNodes().stream()
         .filter(node -> !state.isLastPromoted(node) && !state.isLeaving(node))
-        .filter(node -> !state.tags(node).maintenance())
+        .filter(node -> !state.tags(node).maintenance() && !state.isDrained(node))
         .filter(node -> view.fresh(node).filter(Candidates::isFit).isPresent())
         .toList();
   }

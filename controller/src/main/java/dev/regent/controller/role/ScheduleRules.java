@@ -54,7 +54,7 @@ public final class ScheduleRules {
 
   private static boolean canWait(Command command) {
     return switch (command) {
-      case Command.Switchover _, Command.Pause _, Command.Resume _ -> true;
+      case Command.Switchover _, Command.Pause _, Command.Resume _, Command.OfDrain _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
       case Command.OfRestore _,
           Command.OfUpgrade _,
@@ -101,7 +101,8 @@ public final class ScheduleRules {
     Optional<NodeId> primary = view.state().lastPromoted().map(Promotion::node);
     boolean stopsPrimary =
         switch (scheduled.command()) {
-          case Command.Switchover switchover -> switchover.target().isEmpty();
+          case Command.Switchover switchover ->
+              switchover.target().isEmpty() && switchover.zone().isEmpty();
           case Command.RunTask task ->
               task.kind() == NodeTask.Kind.RESTART && task.node().equals(primary);
           case Command _ -> false;

@@ -7,6 +7,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
@@ -40,7 +41,50 @@ final class SwitchoverRules {
         .isPresent()) {
       return SiteRules.switchover(view, primary, switchover);
     }
-    return switchover(view, switchover, primary.holder().node());
+    NodeId holder = primary.holder().node();
+    return switchover
+        .zone()
+        .map(zone -> toZone(view, switchover, zone, holder))
+        .orElseGet(() -> switchover(view, switchover, holder));
+  }
+
+  private static Verdict toZone(RoleView view, Command.Switchover order, Zone zone, NodeId holder) {
+    List<NodeId> there =
+        view.dataNodes().stream()
+            .filter(node -> view.state().zone(node).equals(Optional.of(zone)))
+            .toList();
+    if (there.isEmpty()) {
+      return CommandRules.refuse(
+          Kind.UNKNOWN, "no data node is in zone %s; %s".formatted(zone, zones(view)));
+    }
+    if (there.contains(holder)) {
+      return CommandRules.refuse(
+          Kind.CONFLICT, "the primary %s is in zone %s already".formatted(holder, zone));
+    }
+    Optional<NodeId> target = fittest(view, holder, there);
+    return target.isPresent()
+        ? switchover(
+            view, new Command.Switchover(target, order.immediateOnBound(), order.by()), holder)
+        : CommandRules.refuse(
+            Kind.UNFIT,
+            "no standby in zone %s can be promoted now; %s"
+                .formatted(zone, obstacle(view, holder, there)));
+  }
+
+  /** Lists the zones, for a command that has named another one. */
+  static String zones(RoleView view) {
+    return view.state().zones().isEmpty()
+        ? "no node has a zone"
+        : "the zones are " + view.state().zones();
+  }
+
+  /** Says why the first of these standbys is no target. A refusal has no room for all reasons. */
+  static String obstacle(RoleView view, NodeId holder, List<NodeId> standbys) {
+    return standbys.stream()
+        .flatMap(node ->
+            unfit(view, node, holder).map(why -> "as for %s, %s".formatted(node, why)).stream())
+        .findFirst()
+        .orElse("no other data node remains");
   }
 
   private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {
@@ -89,12 +133,20 @@ final class SwitchoverRules {
 
   /** Returns the best target of a switchover, if any standby is ready for one. */
   static Optional<NodeId> fittest(RoleView view, NodeId holder) {
+    return fittest(view, holder, view.dataNodes());
+  }
+
+  /** Returns the best target among the given nodes. */
+  static Optional<NodeId> fittest(RoleView view, NodeId holder, List<NodeId> nodes) {
     List<NodeReport> fit =
-        view.dataNodes().stream()
+        nodes.stream()
             .filter(node -> !node.equals(holder) && unfit(view, node, holder).isEmpty())
             .flatMap(node -> view.fresh(node).stream())
             .toList();
-    return Candidates.best(view, fit).map(report -> report.session().node());
+    List<NodeReport> undrained =
+        fit.stream().filter(report -> !view.state().isDrained(report.session().node())).toList();
+    return Candidates.bestTarget(view, undrained.isEmpty() ? fit : undrained)
+        .map(report -> report.session().node());
   }
 
   private static Optional<String> unfit(RoleView view, NodeId target, NodeId holder) {
@@ -103,6 +155,9 @@ final class SwitchoverRules {
           "it is excluded from promotion (never-primary, delay or maintenance); change that with "
               + Advice.include(target, view.state().tags(target)));
     }
+    if (view.state().isDrained(target) && !view.isPrimaryStopping()) {
+      return Optional.of("it is drained; end that with regent undrain --node " + target);
+    }
     Optional<NodeId> through = Cascade.through(view.state(), holder, target);
     if (through.isPresent()) {
       return Optional.of(
@@ -110,11 +165,16 @@ final class SwitchoverRules {
                   .formatted(through.get())
               + " --node %s --follows primary".formatted(target));
     }
-    Optional<NodeReport> report = view.fresh(target);
-    if (report.isEmpty()) {
-      return Optional.of("no report from it within " + DurationFormat.of(view.lease().patience()));
-    }
-    Optional<String> unable = unable(view, report.get());
+    return view.fresh(target)
+        .map(report -> unready(view, report, holder))
+        .orElseGet(() ->
+            Optional.of("no report from it within " + DurationFormat.of(view.lease().patience())));
+  }
+
+  /** Returns why a standby that the operator allows cannot take over at the moment. */
+  private static Optional<String> unready(RoleView view, NodeReport report, NodeId holder) {
+    NodeId target = report.session().node();
+    Optional<String> unable = unable(view, report);
     if (unable.isPresent()) {
       return unable;
     }
@@ -130,10 +190,10 @@ final class SwitchoverRules {
     if (stuck) {
       return Optional.of("it does not confirm WAL at the moment (frozen, cut off or overloaded)");
     }
-    long lag = view.fresh(holder).map(primary -> lag(primary.postgres(), report.get())).orElse(0L);
+    long lag = view.fresh(holder).map(primary -> lag(primary.postgres(), report)).orElse(0L);
     return lag > MAX_SWITCHOVER_LAG_BYTES
         ? Optional.of("it is " + lag + " bytes behind; the limit is " + MAX_SWITCHOVER_LAG_BYTES)
-        : slow(view, report.get());
+        : slow(view, report);
   }
 
   /** Returns what the target's own report says against a switchover to it. */

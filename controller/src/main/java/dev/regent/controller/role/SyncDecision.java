@@ -159,7 +159,7 @@ final class SyncDecision {
   }
 
   private static SyncReason why(RoleView view, List<NodeId> lost) {
-    if (lost.stream().anyMatch(view.state()::mayConfirm)) {
+    if (lost.stream().anyMatch(node -> view.state().mayConfirm(node) && !isSpared(view, node))) {
       return SyncReason.STANDBY_LOST;
     }
     return lost.stream().allMatch(view.state()::isLeaving)
@@ -183,7 +183,7 @@ final class SyncDecision {
    * time as a silent primary (R1), so writes stall for no longer than a failover would take.
    */
   private static boolean isLost(RoleView view, NodeId node) {
-    if (isAboutToStop(view, node) || isRelieved(view, node)) {
+    if (isAboutToStop(view, node) || isRelieved(view, node) || isSpared(view, node)) {
       return true;
     }
     if (isConnectingAfterUpgrade(view, node)) {
@@ -218,6 +218,30 @@ final class SyncDecision {
     return view.lease()
         .patience()
         .dividedBy(isSilent && view.state().zone(node).isPresent() ? 2 : 1);
+  }
+
+  /**
+   * Returns whether a drained standby can be done without (Z6). In protection mode it confirms
+   * commits for as long as they would otherwise wait.
+   */
+  private static boolean isSpared(RoleView view, NodeId node) {
+    DatabaseState state = view.state();
+    if (!state.isDrained(node) || state.keepsWal(node)) {
+      return false;
+    }
+    long others =
+        view.dataNodes().stream()
+            .filter(other -> !state.isDrained(other) && state.mayConfirm(other))
+            .filter(other ->
+                state.sync().contains(other)
+                    ? !isLost(view, other)
+                    : isKeepingUp(view, other, view.serving().timeline()))
+            .count();
+    return state.wantedMode() != ProtectionMode.PROTECTION
+        || others >= view.wantedConfirmations()
+        || WitnessView.of(view)
+            .filter(witness -> !state.isDrained(witness.node()) && witness.canConfirm())
+            .isPresent();
   }
 
   /** Every server has only just started, so a standby that reports is given more time. */
@@ -349,7 +373,8 @@ final class SyncDecision {
       boolean another =
           !node.equals(primary.holder().node())
               && !sync.contains(node)
-              && view.state().mayConfirm(node);
+              && view.state().mayConfirm(node)
+              && !isSpared(view, node);
       if (mayJoin && another && isKeepingUp(view, node, primary.timeline())) {
         joining.add(node);
       }

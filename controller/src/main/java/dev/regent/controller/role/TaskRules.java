@@ -175,6 +175,7 @@ final class TaskRules {
     long left =
         view.dataNodes().stream()
             .filter(node -> !node.equals(without) && state.mayConfirm(node))
+            .filter(node -> !state.isDrained(node))
             .filter(node ->
                 state.phase().lastHolder().filter(holder -> holder.node().equals(node)).isEmpty())
             .count();

@@ -89,6 +89,9 @@ final class RequiredFormat {
     if (entry.event() instanceof LedgerEvent.ZoneChanged) {
       return Math.max(Format.ZONES, entry.state().format());
     }
+    if (entry.event() instanceof LedgerEvent.OfDrain) {
+      return Math.max(Format.DRAINS, entry.state().format());
+    }
     if (entry.event() instanceof LedgerEvent.WitnessWalChanged) {
       return Math.max(Format.WITNESS_WAL, entry.state().format());
     }

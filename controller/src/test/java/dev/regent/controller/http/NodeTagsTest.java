@@ -51,7 +51,9 @@ class NodeTagsTest {
 
   @Test
   void whoFollowsAnotherSaysSoInPatronisWords() {
-    NodeTags following = new NodeTags(false, false, false, false, Optional.of(Samples.A), NO_DELAY);
+    NodeTags following =
+        new NodeTags(
+            false, false, false, false, Optional.of(Samples.A), NO_DELAY, Optional.empty());
     server.access.become(Samples.tagged(following), Reports.standby(), 100);
     assertThat(server.get("/patroni").json().get("tags").toString())
         .isEqualTo("{\"replicatefrom\":\"a\"}");
@@ -63,7 +65,13 @@ class NodeTagsTest {
   void aDelayedStandbyIsForReadersWhoSayHowOldRowsMayBe() {
     NodeTags delayed =
         new NodeTags(
-            false, false, false, false, Optional.empty(), Optional.of(Duration.ofHours(1)));
+            false,
+            false,
+            false,
+            false,
+            Optional.empty(),
+            Optional.of(Duration.ofHours(1)),
+            Optional.empty());
     server.access.become(Samples.tagged(delayed), Reports.standby(), 100);
     assertThat(code("/replica")).isEqualTo(503);
     assertThat(code("/read-only")).isEqualTo(503);
@@ -74,7 +82,13 @@ class NodeTagsTest {
   private static NodeTags tags(
       boolean neverPrimary, boolean neverSynchronous, boolean noReaders, boolean maintenance) {
     return new NodeTags(
-        neverPrimary, neverSynchronous, noReaders, maintenance, Optional.empty(), NO_DELAY);
+        neverPrimary,
+        neverSynchronous,
+        noReaders,
+        maintenance,
+        Optional.empty(),
+        NO_DELAY,
+        Optional.empty());
   }
 
   private static int code(String path) {

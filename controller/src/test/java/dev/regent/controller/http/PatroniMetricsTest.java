@@ -104,7 +104,8 @@ class PatroniMetricsTest {
 
     server.access.become(
         Samples.tagged(
-            new NodeTags(true, false, false, false, Optional.empty(), Optional.empty())));
+            new NodeTags(
+                true, false, false, false, Optional.empty(), Optional.empty(), Optional.empty())));
 
     assertThat(metrics()).containsEntry("failover_priority", "0");
   }

@@ -24,7 +24,14 @@ class ReadersSeatTest {
     assertThat(
             seat(
                 Samples.tagged(
-                    new NodeTags(false, false, true, false, Optional.empty(), Optional.empty()))))
+                    new NodeTags(
+                        false,
+                        false,
+                        true,
+                        false,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()))))
         .hasValue(Samples.A);
   }
 

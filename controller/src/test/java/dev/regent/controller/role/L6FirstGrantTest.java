@@ -9,6 +9,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RunningPrimary;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -123,7 +124,7 @@ class L6FirstGrantTest {
     assertThat(event)
         .isEqualTo(
             new LedgerEvent.Paused(
-                "adopt", Optional.of(new LedgerEvent.Running(Given.B, Given.SYSTEM))));
+                "adopt", Optional.of(new RunningPrimary(Given.B, Given.SYSTEM))));
     DatabaseState paused = StateChange.apply(view.state(), Given.REVISION, event);
     assertThat(paused.phase()).isEqualTo(new Phase.Paused(Optional.of(Given.B)));
     assertThat(paused.systemId()).contains(Given.SYSTEM);

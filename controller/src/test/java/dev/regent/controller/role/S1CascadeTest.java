@@ -175,14 +175,17 @@ class S1CascadeTest {
   }
 
   private static NodeTags following(NodeId node) {
-    return new NodeTags(false, false, false, false, Optional.of(node), Optional.empty());
+    return new NodeTags(
+        false, false, false, false, Optional.of(node), Optional.empty(), Optional.empty());
   }
 
   private static NodeTags late() {
-    return new NodeTags(false, false, false, false, Optional.empty(), Optional.of(HOUR));
+    return new NodeTags(
+        false, false, false, false, Optional.empty(), Optional.of(HOUR), Optional.empty());
   }
 
   private static NodeTags resting() {
-    return new NodeTags(false, false, false, true, Optional.empty(), Optional.empty());
+    return new NodeTags(
+        false, false, false, true, Optional.empty(), Optional.empty(), Optional.empty());
   }
 }

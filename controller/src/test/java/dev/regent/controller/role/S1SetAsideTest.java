@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 @DisplayName("S1, S2: nobody counts on a standby that a person set aside, or that is to restart")
 class S1SetAsideTest {
   private static final NodeTags NEVER_PRIMARY =
-      new NodeTags(true, false, false, false, Optional.empty(), Optional.empty());
+      new NodeTags(true, false, false, false, Optional.empty(), Optional.empty(), Optional.empty());
   private static final NodeTags MAINTENANCE =
-      new NodeTags(false, false, false, true, Optional.empty(), Optional.empty());
+      new NodeTags(false, false, false, true, Optional.empty(), Optional.empty(), Optional.empty());
   private static final NodeTask RESTART =
       new NodeTask(NodeTask.Kind.RESTART, Given.REVISION, Optional.empty());
 

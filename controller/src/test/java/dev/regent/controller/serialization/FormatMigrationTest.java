@@ -11,12 +11,14 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Zone;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
@@ -209,6 +211,21 @@ class FormatMigrationTest {
       assertThat(given.format()).isEqualTo(Format.ZONES);
       var remove = new LedgerEvent.ZoneChanged(node, Optional.empty(), "ann");
       assertThat(StateChange.apply(given, entry.revision(), remove)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aJournalOfEachOlderFormatCanDrainANodeAndEndThat() throws IOException {
+    for (Entry entry : entriesToMigrate(Format.DRAINS, _ -> true)) {
+      ObjectNode fields = MAPPER.valueToTree(entry.state());
+      fields.set("members", MAPPER.valueToTree(List.of(Given.member(Given.A).with(NodeTags.NONE))));
+      DatabaseState before = MAPPER.treeToValue(fields, DatabaseState.class);
+      var drain =
+          new DrainEvent.Drained(List.of(Given.A), new DrainEvent.Effects(true, true, true), "ann");
+      DatabaseState drained = StateChange.apply(before, entry.revision(), drain);
+      assertThat(drained.format()).isEqualTo(Format.DRAINS);
+      var end = new DrainEvent.Undrained(List.of(Given.A), "ann");
+      assertThat(StateChange.apply(drained, entry.revision(), end)).isEqualTo(before);
     }
   }
 

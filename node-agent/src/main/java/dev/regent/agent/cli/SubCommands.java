@@ -94,6 +94,8 @@ public final class SubCommands {
         Section.of(
             "Switch over and maintain",
             change(ChangeCommands.SWITCHOVER),
+            change(ChangeCommands.DRAIN),
+            change(ChangeCommands.UNDRAIN),
             new RestartCommand(),
             new StopCommand(Confirmation.ofProcess()),
             new StartCommand(),

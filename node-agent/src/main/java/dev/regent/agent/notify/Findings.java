@@ -73,7 +73,10 @@ final class Findings {
   private static Set<NodeId> excused(VoterState voter, DatabaseState state) {
     return Stream.concat(
             members(state)
-                .filter(one -> one.leaving() || state.tags(one.node()).maintenance())
+                .filter(one ->
+                    one.leaving()
+                        || state.tags(one.node()).maintenance()
+                        || state.isDrained(one.node()))
                 .map(Member::node),
             voter.observations().reports().values().stream()
                 .filter(heard -> heard.what().announcesStop())

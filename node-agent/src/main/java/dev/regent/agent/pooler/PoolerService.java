@@ -159,7 +159,9 @@ public final class PoolerService implements AutoCloseable {
 
   /** Returns whether clients should use this node's pooler. Never blocks. */
   public PoolerVerdict verdict() {
-    return stoppingSince.isPresent() ? PoolerVerdict.STOPPING : verdictUntilStop();
+    boolean yields =
+        verdictUntilStop().takesClients() && routing().filter(Routing::yieldsClients).isPresent();
+    return stoppingSince.isPresent() || yields ? PoolerVerdict.STOPPING : verdictUntilStop();
   }
 
   /** Returns the same verdict, except that a stop counts only once it has reached the pooler. */

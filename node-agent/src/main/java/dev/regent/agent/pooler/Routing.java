@@ -13,6 +13,7 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
@@ -31,6 +32,7 @@ import java.util.function.Predicate;
  *
  * @param recent the reports of the data nodes that have not fallen silent
  * @param tags what operators have said about each node
+ * @param isNear whether a node is known to be in the same zone as this one
  * @param holder the node that the ledger allows to be the primary
  * @param paused whether automatic failover is paused, so that silent daemons mean nothing
  */
@@ -38,6 +40,7 @@ record Routing(
     NodeId self,
     List<NodeReport> recent,
     Function<NodeId, NodeTags> tags,
+    Predicate<NodeId> isNear,
     Optional<NodeId> holder,
     boolean paused,
     boolean isSwitchingOver,
@@ -61,6 +64,7 @@ record Routing(
             .map(Observations.Heard::what)
             .toList(),
         state::tags,
+        node -> state.isSameZone(voter.setup().self(), node),
         phase.leasable().flatMap(_ -> phase.lastHolder()).map(Session::node),
         phase instanceof Phase.Paused,
         phase instanceof Phase.SwitchingOver,
@@ -116,6 +120,15 @@ record Routing(
         .findFirst();
   }
 
+  /** Returns whether this node is drained, and another one's pooler can have its clients (Z6). */
+  boolean yieldsClients() {
+    return tags.apply(self).drain().isPresent()
+        && recent.stream()
+            .filter(report -> tags.apply(node(report)).drain().isEmpty())
+            .flatMap(report -> report.pooler().flatMap(PoolerReport::verdict).stream())
+            .anyMatch(PoolerVerdict::takesClients);
+  }
+
   boolean isPrimaryHere() {
     return primaryReport().map(Routing::node).equals(Optional.of(self));
   }
@@ -144,14 +157,15 @@ record Routing(
                 report -> report.lease().map(Token::revision).orElse(Revision.NONE)));
   }
 
-  /** Keeps the current standby if it can, and otherwise prefers the one on this machine. */
+  /** Prefers a standby in this zone (Z5), then the current one, and then this machine's. */
   private Optional<NodeId> standby(Optional<NodeId> current) {
     Predicate<NodeReport> isCurrent = report -> current.equals(Optional.of(node(report)));
     return recent.stream()
         .filter(this::servesReaders)
         .filter(report -> lag(report) <= (isCurrent.test(report) ? LAG_TO_LEAVE : LAG_TO_JOIN))
         .min(
-            Comparator.comparing((NodeReport report) -> !isCurrent.test(report))
+            Comparator.comparing((NodeReport report) -> !isNear.test(node(report)))
+                .thenComparing(report -> !isCurrent.test(report))
                 .thenComparing(report -> !node(report).equals(self)))
         .map(Routing::node);
   }
@@ -162,8 +176,7 @@ record Routing(
         && report.postgres().status() == PostgresStatus.STANDBY
         && report.postgres().receiver().filter(PostgresView.Receiver::streaming).isPresent()
         && !report.announcesStop()
-        && !said.noReaders()
-        && !said.maintenance()
+        && said.takesReaders()
         && said.delay().isEmpty();
   }
 

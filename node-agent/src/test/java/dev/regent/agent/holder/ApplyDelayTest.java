@@ -35,7 +35,9 @@ class ApplyDelayTest {
   }
 
   private static Instruction told(Desired desired) {
-    NodeTags late = new NodeTags(false, false, false, false, Optional.empty(), Optional.of(HOUR));
+    NodeTags late =
+        new NodeTags(
+            false, false, false, false, Optional.empty(), Optional.of(HOUR), Optional.empty());
     return new Instruction(
         Node.SESSION,
         Node.revision(11),

@@ -104,6 +104,7 @@ final class PooledServer implements PortController.Surroundings, AutoCloseable {
                 primary.id,
                 recent,
                 _ -> NodeTags.NONE,
+                _ -> false,
                 Optional.of(holder),
                 false,
                 false,
@@ -113,7 +114,15 @@ final class PooledServer implements PortController.Surroundings, AutoCloseable {
   void announceSwitchover() {
     routing =
         routing.map(old ->
-            new Routing(old.self(), old.recent(), old.tags(), old.holder(), false, true, contact));
+            new Routing(
+                old.self(),
+                old.recent(),
+                old.tags(),
+                old.isNear(),
+                old.holder(),
+                false,
+                true,
+                contact));
   }
 
   /** Pauses all ports, which closes their server connections. */

@@ -9,6 +9,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ class RoutingTest {
           true, Optional.of(7L), List.of(), List.of(), Optional.empty(), Optional.empty());
 
   private Optional<NodeId> holder = Optional.of(A);
+  private List<NodeId> zoneOfC = List.of();
   private NodeTags tagsOfC = NodeTags.NONE;
   private boolean paused;
   private boolean answers = true;
@@ -79,8 +81,37 @@ class RoutingTest {
     assertThat(read(A, primary(A, 1), standby(B).behind(20))).contains(A);
     assertThat(read(B, primary(A, 1), standby(B).behind(20))).contains(B);
     assertThat(read(B, primary(A, 1), standby(B).behind(70))).contains(A);
-    tagsOfC = new NodeTags(false, false, true, false, Optional.empty(), Optional.empty());
+    tagsOfC =
+        new NodeTags(
+            false, false, true, false, Optional.empty(), Optional.empty(), Optional.empty());
     assertThat(read(C, primary(A, 1), standby(C))).contains(A);
+  }
+
+  @Test
+  void readersReturnToAStandbyInThePoolersZone() {
+    zoneOfC = List.of(A, C);
+    assertThat(read(B, primary(A, 1), standby(B), standby(C))).contains(C);
+    assertThat(read(C, primary(A, 1), standby(B), standby(C).behind(70))).contains(B);
+    zoneOfC = List.of(B, C);
+    assertThat(read(B, primary(A, 1), standby(B), standby(C))).contains(B);
+  }
+
+  @Test
+  void aDrainedNodeGivesUpItsReadersAndItsPoolersClients() {
+    TestReport serving = primary(A, 1).with(withVerdict(PoolerVerdict.SERVING));
+    assertThat(routing(serving, standby(C)).yieldsClients()).isFalse();
+    tagsOfC = NodeTags.NONE.with(Optional.of(NodeTags.Drain.ORDERED));
+    assertThat(read(C, primary(A, 1), standby(C))).contains(A);
+    assertThat(routing(serving, standby(C)).yieldsClients()).isTrue();
+    TestReport onlyOne = standby(C).with(withVerdict(PoolerVerdict.SERVING));
+    assertThat(
+            routing(primary(A, 1).with(withVerdict(PoolerVerdict.DOWN)), onlyOne).yieldsClients())
+        .isFalse();
+  }
+
+  private static PoolerReport withVerdict(PoolerVerdict verdict) {
+    return new PoolerReport(
+        true, Optional.empty(), List.of(), List.of(), Optional.of(verdict), Optional.empty());
   }
 
   private Optional<NodeId> write(TestReport... reports) {
@@ -96,6 +127,7 @@ class RoutingTest {
         C,
         Stream.of(reports).map(TestReport::build).toList(),
         node -> node.equals(C) ? tagsOfC : NodeTags.NONE,
+        zoneOfC::contains,
         holder,
         paused,
         false,

@@ -81,6 +81,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.KeepUpgrade.class, name = "keep-upgrade"),
   @JsonSubTypes.Type(value = Command.ReportUpgrade.class, name = "report-upgrade"),
   @JsonSubTypes.Type(OrderCommand.class),
+  @JsonSubTypes.Type(DrainCommand.class),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -92,9 +93,14 @@ public sealed interface Command {
     return CommandFormat.of(this);
   }
 
-  /** Changes the primary in a planned way, without losing data (R3). */
-  record Switchover(Optional<NodeId> target, boolean immediateOnBound, String by)
-      implements Command {}
+  /** Changes the primary without losing data (R3), to a given node, or to one in a given zone. */
+  record Switchover(
+      Optional<NodeId> target, boolean immediateOnBound, String by, Optional<Zone> zone)
+      implements Command {
+    public Switchover(Optional<NodeId> target, boolean immediateOnBound, String by) {
+      this(target, immediateOnBound, by, Optional.empty());
+    }
+  }
 
   /** Forces a failover. Acknowledged writes are lost only if that is accepted (S3). */
   record Failover(Optional<NodeId> target, boolean acceptDataLoss, String by) implements Command {}
@@ -184,9 +190,8 @@ public sealed interface Command {
   record SetZone(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
 
   /**
-   * Orders a one-time operation on one data node's PostgreSQL, or on all if no node is named.
-   *
-   * @param source the node to copy from; if empty, the primary
+   * Orders a one-time operation on one data node's PostgreSQL, or on all if no node is named. A
+   * copy without a {@code source} comes from the primary, or from a standby in its own zone (Z5).
    */
   record RunTask(Optional<NodeId> node, NodeTask.Kind kind, Optional<NodeId> source, String by)
       implements Command {}
@@ -373,6 +378,9 @@ public sealed interface Command {
 
   /** The commands with a signed order have a file of their own. */
   sealed interface OfOrders extends Command permits OrderCommand {}
+
+  /** The commands that begin and end a drain have a file of their own. */
+  sealed interface OfDrain extends Command permits DrainCommand {}
 
   /** A command that is not repeated while the ledger has a receipt for its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

@@ -16,6 +16,8 @@ final class CommandFormat {
           Format.LARGE_SETTINGS;
       case Command.SetZone _ -> Format.ZONES;
       case Command.AddNode add when add.zone().isPresent() -> Format.ZONES;
+      case Command.Switchover switchover when switchover.zone().isPresent() -> Format.ZONES;
+      case DrainCommand _ -> Format.DRAINS;
       case Command.RunTask task -> task.kind().format();
       case Command.SetNode _, Command.OfSettings _ -> Format.SETTINGS;
       case Command.Schedule later -> Math.max(Format.SCHEDULE, later.command().format());

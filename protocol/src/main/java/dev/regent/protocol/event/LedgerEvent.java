@@ -106,6 +106,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.RestoreDiscarded.class, name = "restore-discarded"),
   @JsonSubTypes.Type(UpgradeEvent.class),
   @JsonSubTypes.Type(OrderEvent.class),
+  @JsonSubTypes.Type(DrainEvent.class),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
 })
 public sealed interface LedgerEvent {
@@ -188,15 +189,12 @@ public sealed interface LedgerEvent {
    *
    * @param running the running primary that a new formation adopts; empty for every later pause
    */
-  record Paused(String by, Optional<Running> running) implements LedgerEvent {
+  record Paused(String by, Optional<RunningPrimary> running) implements LedgerEvent {
     /** Pauses a database that Regent already manages. */
     public Paused(String by) {
       this(by, Optional.empty());
     }
   }
-
-  /** A writable PostgreSQL server that ran before the formation, and is to keep running. */
-  record Running(NodeId node, SystemId systemId) {}
 
   /**
    * A grant with its own token. The holder takes the lease and leaves PostgreSQL as it is (H6).
@@ -256,6 +254,9 @@ public sealed interface LedgerEvent {
 
   /** An operator put a node into a zone, or into none (Z1). */
   record ZoneChanged(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
+
+  /** A drain begins or ends. The events have a file of their own. */
+  sealed interface OfDrain extends OfMembers permits DrainEvent {}
 
   /** An operator ordered a one-time operation on the PostgreSQL servers of these nodes. */
   record TaskOrdered(List<NodeId> nodes, NodeTask.Kind kind, Optional<NodeId> source, String by)

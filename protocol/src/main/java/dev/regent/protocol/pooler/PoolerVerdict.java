@@ -12,7 +12,7 @@ public enum PoolerVerdict {
   /** The daemon has just started, and has not yet looked at PgBouncer, which may be serving. */
   STARTING,
 
-  /** The node is shutting down. Its pooler serves until the end of the shutdown. */
+  /** The node is drained or shutting down. Its pooler serves until the end of a shutdown. */
   STOPPING,
 
   /** The node has neither a majority nor a primary, so the pooler is closed. */

@@ -161,6 +161,25 @@ public record DatabaseState(
     return member(node).flatMap(Member::tags).orElse(NodeTags.NONE);
   }
 
+  /** Returns whether the cluster uses this node only if it cannot do without it (Z6). */
+  public boolean isDrained(NodeId node) {
+    return tags(node).drain().isPresent();
+  }
+
+  /** Returns the drained nodes, sorted by name. */
+  public List<NodeId> drained() {
+    return members.stream()
+        .flatMap(List::stream)
+        .map(Member::node)
+        .filter(this::isDrained)
+        .toList();
+  }
+
+  /** Returns whether both nodes are known to be in the same zone. */
+  public boolean isSameZone(NodeId one, NodeId other) {
+    return zone(one).isPresent() && zone(one).equals(zone(other));
+  }
+
   /** Returns the node's zone, if it has one (Z1). */
   public Optional<Zone> zone(NodeId node) {
     return member(node).flatMap(Member::zone);

@@ -8,6 +8,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,6 +108,29 @@ final class MemberChange {
   static DatabaseState zoned(DatabaseState state, LedgerEvent.ZoneChanged change) {
     requirePrimary(state);
     return changed(state, change.node(), member -> member.in(change.zone()));
+  }
+
+  /** Begins or ends a drain, and leaves the operator's other tags as they are (Z6). */
+  static DatabaseState drained(DatabaseState state, DrainEvent event) {
+    Optional<NodeTags.Drain> stage =
+        Optional.of(NodeTags.Drain.ORDERED).filter(_ -> event instanceof DrainEvent.Drained);
+    DatabaseState next = state;
+    for (NodeId node : event.nodes()) {
+      next = inStage(next, node, stage);
+    }
+    return next;
+  }
+
+  /** Notes that a drained primary has had its switchover, so that an abort causes no other (Z6). */
+  static DatabaseState switching(DatabaseState state, NodeId primary) {
+    return state.isDrained(primary)
+        ? inStage(state, primary, Optional.of(NodeTags.Drain.SWITCHED))
+        : state;
+  }
+
+  private static DatabaseState inStage(
+      DatabaseState state, NodeId node, Optional<NodeTags.Drain> stage) {
+    return changed(state, node, member -> member.with(state.tags(node).with(stage)));
   }
 
   /** Gives each of the nodes a task, which replaces any task that it has not done yet. */

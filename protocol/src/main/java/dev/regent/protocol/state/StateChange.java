@@ -6,9 +6,11 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.RunningPrimary;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.site.SiteState;
 import java.util.Optional;
@@ -90,6 +92,7 @@ public final class StateChange {
               UpgradeChange.forgotten(RestoreChange.forgotten(state), revision), revision, event);
       case LedgerEvent.NodeTagged tagged -> MemberChange.tagged(state, tagged);
       case LedgerEvent.ZoneChanged zoned -> MemberChange.zoned(state, zoned);
+      case DrainEvent drain -> MemberChange.drained(state, drain);
       case LedgerEvent.TaskOrdered ordered -> MemberChange.tasked(state, revision, ordered);
       case LedgerEvent.TaskEnded ended -> MemberChange.ended(state, ended);
     };
@@ -214,13 +217,14 @@ public final class StateChange {
       DatabaseState state, LedgerEvent.SwitchoverStarted started) {
     Invariants.require(state.phase() instanceof Phase.Primary, "only a primary switches over");
     Phase.Primary primary = (Phase.Primary) state.phase();
-    return state.with(
-        new Phase.SwitchingOver(
-            primary.token(),
-            primary.holder(),
-            primary.timeline(),
-            started.target(),
-            started.immediateOnBound()));
+    return MemberChange.switching(state, primary.holder().node())
+        .with(
+            new Phase.SwitchingOver(
+                primary.token(),
+                primary.holder(),
+                primary.timeline(),
+                started.target(),
+                started.immediateOnBound()));
   }
 
   private static DatabaseState aborted(DatabaseState state, LedgerEvent.SwitchoverAborted abort) {
@@ -283,7 +287,7 @@ public final class StateChange {
   }
 
   /** A formation over a running primary begins as a pause, and only a resume grants it (L6). */
-  private static DatabaseState begunPaused(DatabaseState state, LedgerEvent.Running running) {
+  private static DatabaseState begunPaused(DatabaseState state, RunningPrimary running) {
     Invariants.require(
         state.phase() instanceof Phase.Vacant,
         "a running primary is taken over before anything is granted (L6)");

@@ -15,6 +15,9 @@ record StateFormat(DatabaseState state) {
         || state.scheduled().stream().anyMatch(one -> one.command().format() == Format.ZONES)) {
       return Format.ZONES;
     }
+    if (!state.drained().isEmpty()) {
+      return Format.DRAINS;
+    }
     if (ordersCopyInPlace()) {
       return Format.COPY_IN_PLACE;
     }

@@ -20,6 +20,7 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.RunningPrimary;
 import dev.regent.protocol.event.SyncReason;
 import java.util.List;
 import java.util.Optional;
@@ -134,8 +135,7 @@ class StateChangeTest {
       assertThat(follows(phase, new LedgerEvent.Paused("ann")))
           .isEqualTo(phase instanceof Phase.Primary || phase instanceof Phase.Resuming);
       LedgerEvent overRunning =
-          new LedgerEvent.Paused(
-              "adopt", Optional.of(new LedgerEvent.Running(A, new SystemId("7"))));
+          new LedgerEvent.Paused("adopt", Optional.of(new RunningPrimary(A, new SystemId("7"))));
       assertThat(follows(phase, overRunning)).isEqualTo(phase instanceof Phase.Vacant);
     }
   }

@@ -13,7 +13,7 @@ public final class AdvisedCommands {
   private static final String VERB =
       "(?:backup|lease|notify|security|set-profile|settings|witness-wal) [a-z]+|[a-z][a-z-]*";
   private static final String OPTION =
-      " --(?:delay|follows|maintenance|mode|never-primary|node|target|to) [\\w-]+| --[a-z-]+";
+      " --(?:delay|follows|maintenance|mode|never-primary|node|target|to|zone) [\\w-]+| --[a-z-]+";
 
   /** A command after "see" is a reference, and one after "then" follows another step. */
   private static final Pattern COMMAND =
@@ -78,6 +78,7 @@ public final class AdvisedCommands {
             "restart --node %s",
             "reinit --node %s",
             "remove-node --node %s",
+            "drain --node %s",
             "set-node --node %s --maintenance yes");
     return Stream.concat(
             general,

@@ -22,6 +22,7 @@ public final class MutantList {
           "zones",
           "witness",
           "members",
+          "drain",
           "postgres",
           "restore",
           "upgrade",

@@ -88,6 +88,8 @@ public enum StepVerb {
   COPY_ANEW("copy NODE anew"),
   BEGIN_MAINTENANCE("begin maintenance of NODE"),
   END_MAINTENANCE("end maintenance of NODE"),
+  DRAIN("drain NODE"),
+  UNDRAIN("undrain NODE"),
   RESTORE_ON("restore on NODE"),
   ACCEPT_RESTORE("accept restore"),
   DISCARD_RESTORE("discard restore"),

@@ -153,12 +153,12 @@ public final class Chaos {
   private void strike(FaultKind fault) {
     Node node = random.oneOf(world.nodes());
     if (!node.isFrozen()) {
+      world.sim().trace().news("chaos", fault.name(), node.id());
       strike(fault, node);
     }
   }
 
   private void strike(FaultKind fault, Node node) {
-    world.sim().trace().news("chaos", fault.name(), node.id());
     switch (fault) {
       case ISOLATE -> others(node).forEach(other -> cutBoth(node.id(), other));
       case CUT_PAIR -> cutBoth(node.id(), random.oneOf(others(node)));
@@ -192,6 +192,7 @@ public final class Chaos {
       case WITNESS_WAL -> WitnessSteps.strike(world, random, this::act);
       case LONG_STEPS -> LongStepFaults.strike(world, random, this::act);
       case ZONE -> heal(new ZoneSteps(world, random, this::act).strike());
+      case DRAIN -> untilHealed(node, StepVerb.DRAIN, StepVerb.UNDRAIN);
       case SET_ZONE -> heal(new ZoneSteps(world, random, this::act).mislabel(node.id()));
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
       case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));

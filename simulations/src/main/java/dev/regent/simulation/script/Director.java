@@ -227,6 +227,8 @@ public final class Director {
     actions.put(StepVerb.REMOVE_NODE, scene -> ask(new Command.RemoveNode(scene.node(0), BY)));
     actions.put(StepVerb.GIVE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), true, BY)));
     actions.put(StepVerb.TAKE_VOTE, scene -> ask(new Command.SetVote(scene.node(0), false, BY)));
+    actions.put(StepVerb.DRAIN, scene -> ask(DrainSteps.drain(scene.node(0))));
+    actions.put(StepVerb.UNDRAIN, scene -> ask(DrainSteps.undrain(scene.node(0))));
     actions.put(StepVerb.SET_ZONE, scene -> ask(ZoneSteps.put(scene.node(0), scene.places.get(1))));
     actions.put(StepVerb.RESTART_IN_TURN, scene -> ask(task(scene, NodeTask.Kind.RESTART)));
     actions.put(StepVerb.COPY_ANEW, scene -> ask(task(scene, NodeTask.Kind.COPY)));

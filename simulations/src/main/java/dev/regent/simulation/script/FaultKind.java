@@ -69,5 +69,7 @@ public enum FaultKind {
   /** A zone loses its power, or is cut off in one direction or in both. */
   ZONE,
   /** An operator gives a node another zone or none, and corrects that later. */
-  SET_ZONE
+  SET_ZONE,
+  /** An operator drains a node, and ends that later. */
+  DRAIN
 }

@@ -45,6 +45,12 @@ public final class Repairs {
         .findFirst();
   }
 
+  private static void endDrains(World world) {
+    world.database().stream()
+        .flatMap(state -> state.drained().stream())
+        .forEach(node -> world.leader().ifPresent(leader -> leader.ask(DrainSteps.undrain(node))));
+  }
+
   private static void mend(Postgres server) {
     server.volume().mend();
     server.strain().end();
@@ -55,8 +61,8 @@ public final class Repairs {
   }
 
   /**
-   * Periodically restarts daemons, resumes the cluster and ends maintenance. One attempt is not
-   * enough, because a daemon may still end after the death of its guard.
+   * Periodically restarts daemons, resumes the cluster and ends maintenance and drains. One attempt
+   * is not enough, because a daemon may still end after the death of its guard.
    */
   private static void insist(World world) {
     world
@@ -81,6 +87,7 @@ public final class Repairs {
                       world
                           .leader()
                           .ifPresent(leader -> leader.ask(Director.maintenance(node, false, BY))));
+              endDrains(world);
               insist(world);
             });
   }

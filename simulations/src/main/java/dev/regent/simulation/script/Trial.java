@@ -100,6 +100,9 @@ public final class Trial {
     if (seed % 3 == 1) {
       kinds.add(FaultKind.SET_ZONE);
     }
+    if (seed % 7 >= 4) {
+      kinds.addAll(Collections.nCopies(1 + kinds.size() / 4, FaultKind.DRAIN));
+    }
     if (seed % 5 == 1) {
       kinds.add(FaultKind.WITNESS_WAL);
     }

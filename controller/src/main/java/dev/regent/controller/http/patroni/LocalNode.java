@@ -106,9 +106,11 @@ public record LocalNode(
     return PatroniTags.of(NodeViews.tags(ordered()), ordered().follows().map(NodeId::name));
   }
 
-  /** Returns false if an operator has excluded readers or put the node into maintenance. */
+  /**
+   * Returns false if an operator has excluded readers, drained the node or put it into maintenance.
+   */
   public boolean takesReaders() {
-    return !ordered().noReaders() && !ordered().maintenance();
+    return ordered().takesReaders();
   }
 
   /** Returns whether an operator has set an apply delay for this node. */

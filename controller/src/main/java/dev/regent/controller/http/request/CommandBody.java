@@ -2,10 +2,12 @@ package dev.regent.controller.http.request;
 
 import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Zone;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.DrainCommand;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Instant;
@@ -45,6 +47,8 @@ public final class CommandBody {
     GIVE_VOTE("give-vote"),
     TAKE_VOTE("take-vote"),
     SET_NODE("set-node"),
+    DRAIN("drain"),
+    UNDRAIN("undrain"),
     RESTART("restart"),
     REINIT("reinit"),
     RELOAD("reload"),
@@ -114,6 +118,7 @@ public final class CommandBody {
       case ADD_WEBHOOK -> WebhookBodies.add(fields);
       case REMOVE_WEBHOOK -> WebhookBodies.remove(fields);
       case SET_NODE -> setNode(fields);
+      case DRAIN, UNDRAIN -> drain(verb, fields);
       case RESTART -> restart(fields);
       case REINIT -> reinit(fields);
       case RELOAD -> reload(fields);
@@ -133,8 +138,19 @@ public final class CommandBody {
   }
 
   private static Command switchover(BodyFields fields) {
-    return new Command.Switchover(
-        fields.optionalNode("target"), fields.flag("immediate"), fields.by());
+    Optional<NodeId> target = fields.optionalNode("target");
+    Optional<Zone> zone = fields.parsed("zone", Zone::parse, Zone.ALLOWED);
+    fields.require(target.isEmpty() || zone.isEmpty(), "name a target or a zone, but not both");
+    return new Command.Switchover(target, fields.flag("immediate"), fields.by(), zone);
+  }
+
+  private static Command drain(Verb verb, BodyFields fields) {
+    Optional<NodeId> node = fields.optionalNode("node");
+    Optional<Zone> zone = fields.parsed("zone", Zone::parse, Zone.ALLOWED);
+    fields.require(node.isPresent() != zone.isPresent(), "name either a node or a zone");
+    return verb == Verb.DRAIN
+        ? new DrainCommand.Drain(node, zone, fields.by())
+        : new DrainCommand.Undrain(node, zone, fields.by());
   }
 
   private static Command failover(BodyFields fields) {

@@ -148,6 +148,7 @@ public final class NodeViews {
             tags.neverSynchronous() ? "never-synchronous" : "",
             tags.noReaders() ? "no-readers" : "",
             tags.maintenance() ? "maintenance" : "",
+            tags.drain().isPresent() ? "drained" : "",
             tags.follows().map("follows %s"::formatted).orElse(""),
             tags.delay().map(DelayText::of).map("delay %s"::formatted).orElse(""))
         .filter(tag -> !tag.isEmpty())

@@ -46,6 +46,7 @@ public final class ReadersAddressOwner {
         && node.streaming()
         && node.delayMs().isEmpty()
         && !node.tags().contains("no-readers")
+        && !node.tags().contains("drained")
         && !node.tags().contains("maintenance");
   }
 }

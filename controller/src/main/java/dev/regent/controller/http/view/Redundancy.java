@@ -61,6 +61,7 @@ final class Redundancy {
             .ifPresent(missing::add);
       }
     }
+    state.get().drained().forEach(node -> missing.add(node + " is drained"));
     ofSync(voter, state.get()).ifPresent(missing::add);
     nobodyElse(voter, state.get(), primary.holder().node()).ifPresent(missing::add);
     ofVoters(nodes, voters).forEach(missing::add);
@@ -133,7 +134,11 @@ final class Redundancy {
     if (state.countedWitness().isPresent() && warns(node, WarningCode.WITNESS_WAL)) {
       return Optional.of("standby %s cannot reach the witness's WAL".formatted(node.node()));
     }
-    boolean isAwaited = state.mode().isSynchronous() && !node.syncMember() && tags.mayConfirm();
+    boolean isAwaited =
+        state.mode().isSynchronous()
+            && !node.syncMember()
+            && tags.mayConfirm()
+            && tags.drain().isEmpty();
     return unableToTakeOver(node)
         .or(() ->
             Optional.of("standby %s is not in the synchronous set yet".formatted(node.node()))

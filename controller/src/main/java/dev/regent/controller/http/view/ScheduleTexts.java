@@ -3,6 +3,7 @@ package dev.regent.controller.http.view;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.DrainCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
@@ -64,6 +65,7 @@ public final class ScheduleTexts {
       case Command.Switchover switchover -> switchover.target();
       case Command.OfMembers order -> Optional.of(order.node());
       case Command.RunTask task -> task.node();
+      case DrainCommand order -> order.node();
       case Command _ -> Optional.empty();
     };
   }

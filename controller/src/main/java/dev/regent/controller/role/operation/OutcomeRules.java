@@ -7,6 +7,7 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.UpgradeEvent;
@@ -118,6 +119,8 @@ final class OutcomeRules {
               : doneOrFailed(now.member(node).isEmpty(), node + " became the primary, and stays");
       case LedgerEvent.NodeTagged tagged -> tagged(tagged);
       case LedgerEvent.TaskOrdered order -> task(order);
+      case DrainEvent drain ->
+          drain instanceof DrainEvent.Drained order ? DrainOutcome.of(order, latest, now) : DONE;
       case LedgerEvent.ClusterRecovered _ -> serves(Optional.empty());
       case LedgerEvent.TaskEnded _,
           LedgerEvent.ZoneChanged _,

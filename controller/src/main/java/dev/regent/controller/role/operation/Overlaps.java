@@ -8,6 +8,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.DrainCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.state.Activity;
 import java.time.Duration;
@@ -92,6 +93,7 @@ record Overlaps(
       case Command.AddNode add -> isWitness(view, add.node()) ? SERVING : NO_COPIES;
       case Command.RemoveNode _ -> REMOVAL;
       case Command.SetVote _ -> VOTE;
+      case DrainCommand order -> order instanceof DrainCommand.Drain ? SERVING : ANY_TIME;
       // This needs no primary, because a standby that was excluded may be the only node left.
       case Command.SetNode set -> set.delay().orElse(Duration.ZERO).isZero() ? ANY_TIME : DELAY;
       // This replaces a reinitialization that waits for room.

@@ -3,6 +3,7 @@ package dev.regent.controller.role.witness;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -22,9 +23,17 @@ public record WitnessView(RoleView view, WitnessWal witness) {
     return witness.node();
   }
 
-  /** Returns whether the witness may enter S or stay in it. */
+  /**
+   * Returns whether the witness may enter S or stay in it. A drained one may do so only in
+   * protection mode, where commits would otherwise wait (Z6).
+   */
   public boolean isWanted() {
-    return witness.enabled() && view.wantedConfirmations() == 1 && view.state().mayConfirm(node());
+    boolean isSpared =
+        view.state().isDrained(node()) && view.state().wantedMode() != ProtectionMode.PROTECTION;
+    return witness.enabled()
+        && view.wantedConfirmations() == 1
+        && view.state().mayConfirm(node())
+        && !isSpared;
   }
 
   /** Returns the store if it has caught up with the serving primary. */

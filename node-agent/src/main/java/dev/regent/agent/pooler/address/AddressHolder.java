@@ -106,7 +106,7 @@ final class AddressHolder {
       case TAKE -> take(false, view);
       case RENEW -> renew(false, view.now());
       case ANNOUNCE -> renew(true, view.now());
-      case HAND_OVER -> node.betweenTransactions(() -> release("this node is stopping"));
+      case HAND_OVER -> node.betweenTransactions(() -> release("this node is drained or stopping"));
       case RELEASE ->
           release(
               AddressChoice.isHeldElsewhere(view)

@@ -202,6 +202,8 @@ public final class LabSteps {
     actions.put(
         StepVerb.SET_ZONE,
         words -> ask("set-node", Map.of("node", words.name(0), "zone", words.name(1))));
+    actions.put(StepVerb.DRAIN, words -> ask("drain", Map.of("node", words.name(0))));
+    actions.put(StepVerb.UNDRAIN, words -> ask("undrain", Map.of("node", words.name(0))));
     actions.put(StepVerb.RESTART_IN_TURN, words -> ask("restart", Map.of("node", words.name(0))));
     actions.put(StepVerb.COPY_ANEW, words -> ask("reinit", Map.of("node", words.name(0))));
     actions.put(StepVerb.BEGIN_MAINTENANCE, words -> ask("set-node", maintenance(words, true)));

@@ -7,6 +7,7 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -14,6 +15,11 @@ import java.util.stream.Collectors;
 /** Describes the events that change the members, their votes, their tags and their tasks. */
 final class MemberTexts {
   private static final String NO_LONGER_COUNTS = "no longer counts toward a majority";
+  private static final String NO_STANDBY =
+      "; warning: no standby remains that could take over if the primary fails";
+  private static final String NO_MAJORITY =
+      "; warning: the remaining voters are no majority, so the database stops if all drained"
+          + " machines are off at once";
 
   private MemberTexts() {}
 
@@ -45,6 +51,7 @@ final class MemberTexts {
           about("voter-removed", node, "its vote was taken away", NO_LONGER_COUNTS);
       case LedgerEvent.ClusterRecovered recovered -> of(recovered);
       case LedgerEvent.NodeTagged tagged -> of(tagged);
+      case DrainEvent drain -> of(drain);
       case LedgerEvent.ZoneChanged zoned -> of(zoned);
       case LedgerEvent.TaskOrdered(var nodes, var kind, var source, var by) ->
           EventText.general(
@@ -73,6 +80,24 @@ final class MemberTexts {
   private static EventText of(LedgerEvent.ZoneChanged zoned) {
     String what = zoned.zone().map(zone -> "is in zone " + zone).orElse("is in no zone");
     return about("zone-changed", zoned.node(), "asked by " + zoned.by(), what);
+  }
+
+  private static EventText of(DrainEvent event) {
+    String nodes = Words.list(event.nodes());
+    return switch (event) {
+      case DrainEvent.Drained(var _, var effects, var by) ->
+          EventText.general(
+              "nodes-drained",
+              "asked by " + by,
+              "all work moves away from %s%s%s%s"
+                  .formatted(
+                      nodes,
+                      effects.movesPrimary() ? ", beginning with a switchover" : "",
+                      effects.keepsStandby() ? "" : NO_STANDBY,
+                      effects.keepsMajority() ? "" : NO_MAJORITY));
+      case DrainEvent.Undrained(var _, var by) ->
+          EventText.general("nodes-undrained", "asked by " + by, "work may return to " + nodes);
+    };
   }
 
   private static EventText of(LedgerEvent.VoteOrdered order) {

@@ -62,6 +62,7 @@ public final class ChangeCommand extends DatabaseCommand {
     }
     if (!dryRun) {
       risks(request.arguments(), before).forEach(outcome::warn);
+      warningsOfDrain(request, database).forEach(outcome::warn);
     }
     String body = change.body(request.arguments(), request.terminal().person(), dryRun);
     return new CommandCall(outcome, database.path() + "/" + change.name(), body)
@@ -86,6 +87,13 @@ public final class ChangeCommand extends DatabaseCommand {
         .toList();
   }
 
+  /** The coordinator knows what a drain leaves behind, and says so in its dry run. */
+  private Stream<String> warningsOfDrain(Request request, DatabaseSelection.Made.One database) {
+    return change.goal() == CompletionCondition.DRAINED
+        ? Stream.of(plan(request, database).split("; warning: ")).skip(1)
+        : Stream.empty();
+  }
+
   private boolean waitsForDaemons(Arguments arguments) {
     return change.goal() == CompletionCondition.OTHER_PRIMARY
         && Stream.of(ChangeDefinition.DRY_RUN, ChangeDefinition.AT, ChangeDefinition.NO_WAIT)
@@ -106,10 +114,11 @@ public final class ChangeCommand extends DatabaseCommand {
       return false;
     }
     request.terminal().out().println(database.name() + ": " + plan(request, database));
-    return !person
-        .get()
-        .confirm(
-            "Open sessions on the primary will be disconnected. Continue?", request.terminal());
+    String question =
+        change.goal() == CompletionCondition.DRAINED
+            ? "If the primary is drained, its open sessions will be disconnected. Continue?"
+            : "Open sessions on the primary will be disconnected. Continue?";
+    return !person.get().confirm(question, request.terminal());
   }
 
   private String plan(Request request, DatabaseSelection.Made.One database) {

@@ -12,6 +12,8 @@ public final class ChangeCommands {
           "NODE",
           "target",
           "Promote this node. By default, Regent chooses the best standby.");
+  private static final Field TARGET_ZONE =
+      optional("--zone", "ZONE", "zone", "Promote the best standby in this zone.");
   private static final Field IMMEDIATE =
       flag(
           "--immediate",
@@ -112,7 +114,7 @@ public final class ChangeCommands {
           """,
           "regent switchover --target b",
           CompletionCondition.OTHER_PRIMARY,
-          List.of(TARGET, IMMEDIATE));
+          List.of(TARGET, TARGET_ZONE, IMMEDIATE));
 
   public static final ChangeDefinition FAILOVER =
       new ChangeDefinition(
@@ -126,6 +128,35 @@ public final class ChangeCommands {
           "regent failover --target b --dry-run",
           CompletionCondition.NEW_PRIMARY,
           List.of(TARGET, ACCEPT_DATA_LOSS));
+
+  public static final ChangeDefinition DRAIN =
+      new ChangeDefinition(
+          "drain",
+          "Move all work away from a node or a zone",
+          """
+          Prepare a node, or all nodes of a zone, for maintenance. Regent moves the primary
+          role, the synchronous duty, the readers, the addresses and the coordinator away,
+          and the command waits for that. PostgreSQL keeps running on the nodes as a standby.
+          """,
+          "regent drain --zone east --dry-run",
+          CompletionCondition.DRAINED,
+          List.of(
+              optional("--node", "NODE", "node", "Drain this data node or witness."),
+              optional("--zone", "ZONE", "zone", "Drain all nodes in this zone.")));
+
+  public static final ChangeDefinition UNDRAIN =
+      new ChangeDefinition(
+          "undrain",
+          "End the drain of a node or a zone",
+          """
+          Let drained nodes work again, with the options that regent set-node has given them.
+          The primary role stays where it is.
+          """,
+          "regent undrain --zone east",
+          CompletionCondition.NONE,
+          List.of(
+              optional("--node", "NODE", "node", "End the drain of this node."),
+              optional("--zone", "ZONE", "zone", "End the drain of all nodes in this zone.")));
 
   public static final ChangeDefinition PAUSE =
       new ChangeDefinition(

@@ -85,9 +85,9 @@ public record ChangeDefinition(
     return fields.stream().flatMap(field -> field.placeholder().stream()).findFirst().orElse("");
   }
 
-  /** Returns whether the command asks for confirmation because it disconnects every client. */
+  /** Returns whether the command asks for confirmation because it may disconnect every client. */
   boolean asksFirst() {
-    return goal == CompletionCondition.OTHER_PRIMARY;
+    return goal == CompletionCondition.OTHER_PRIMARY || goal == CompletionCondition.DRAINED;
   }
 
   /** Returns the body of the API request. */
@@ -131,6 +131,9 @@ public record ChangeDefinition(
     if (odd.isPresent()) {
       return odd;
     }
+    if (name.endsWith("drain") && arguments.has("--node") == arguments.has("--zone")) {
+      return Optional.of("either --node NODE or --zone ZONE is required");
+    }
     return fields.stream()
         .filter(field -> field.required() && !arguments.has(field.option().name()))
         .map(field -> field.option().form() + " is required")
@@ -169,7 +172,7 @@ public record ChangeDefinition(
   /** Returns the node to which the goal refers, if one was named. */
   Optional<String> target(Arguments arguments) {
     return switch (goal) {
-      case MEMBER, VOTER, GONE, TASK, RELOADED, VOTE, OPTIONS -> arguments.value("--node");
+      case MEMBER, VOTER, GONE, TASK, RELOADED, VOTE, OPTIONS, DRAINED -> arguments.value("--node");
       case OTHER_PRIMARY, NEW_PRIMARY -> arguments.value("--target");
       case PRIMARY, PAUSED, MODE, PROFILE, NONE -> Optional.empty();
     };

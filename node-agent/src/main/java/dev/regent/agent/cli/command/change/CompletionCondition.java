@@ -37,6 +37,8 @@ enum CompletionCondition {
   VOTE,
   /** The node has its options, and commits no longer wait for it if they exclude that. */
   OPTIONS,
+  /** The drained nodes have no work left; see {@link DrainProgress}. */
+  DRAINED,
   /** The change is complete as soon as it is accepted. */
   NONE;
 
@@ -50,6 +52,11 @@ enum CompletionCondition {
 
     /** The status shows nothing left to do, but only the operation can tell whether it was done. */
     record Unconfirmed(String text) implements Progress {}
+
+    /**
+     * The status shows work that is left, but only the operation can tell whether it has failed.
+     */
+    record InDoubt() implements Progress {}
 
     /** The change has ended, but not with the requested result. */
     record Missed(String text) implements Progress {}
@@ -74,6 +81,7 @@ enum CompletionCondition {
       case VOTE -> new Progress.Unconfirmed("the vote of %s has changed".formatted(name));
       case OPTIONS -> new Progress.Unconfirmed("the options of %s are set".formatted(name));
       case MODE -> mode(now);
+      case DRAINED -> DrainProgress.of(target, now);
       case PROFILE ->
           new Progress.Reached("the profile is now " + StatusText.profile(now).orElse("set"));
       case MEMBER, VOTER -> member(name, now);
@@ -188,7 +196,7 @@ enum CompletionCondition {
   }
 
   /** Returns whether the ledger names a primary whose server is writable and accepts clients. */
-  private static boolean serves(JsonObject now) {
+  static boolean serves(JsonObject now) {
     return now.shown("phase").equals("primary")
         && now.objects("nodes").stream()
             .filter(node -> node.text("node").equals(now.text("primary")))

@@ -96,13 +96,15 @@ public final class CompletionWaiter {
   /** Asks the node that gave the status first, so that a silent node does not delay the answer. */
   private CompletionCondition.Progress confirmed(
       CompletionCondition.Progress progress, ApiRevision accepted, URI node) {
-    if (!(progress instanceof CompletionCondition.Progress.Unconfirmed(String text))) {
+    if (!(progress instanceof CompletionCondition.Progress.Unconfirmed
+        || progress instanceof CompletionCondition.Progress.InDoubt)) {
       return progress;
     }
     ClusterClient nodes = outcome.request().nodes();
     Optional<OperationResource> operation =
         OperationResource.read(nodes.only(node), nodes, path, accepted);
-    if (operation.filter(OperationResource::isDone).isPresent()) {
+    if (progress instanceof CompletionCondition.Progress.Unconfirmed(String text)
+        && operation.filter(OperationResource::isDone).isPresent()) {
       return new CompletionCondition.Progress.Reached(text);
     }
     return operation
@@ -114,7 +116,9 @@ public final class CompletionWaiter {
   private Optional<Integer> end(
       ApiRevision accepted, CompletionCondition.Progress progress, ToIntFunction<String> reached) {
     return switch (progress) {
-      case CompletionCondition.Progress.Going _, CompletionCondition.Progress.Unconfirmed _ ->
+      case CompletionCondition.Progress.Going _,
+          CompletionCondition.Progress.Unconfirmed _,
+          CompletionCondition.Progress.InDoubt _ ->
           Optional.empty();
       case CompletionCondition.Progress.Reached(var text) -> Optional.of(reached.applyAsInt(text));
       case CompletionCondition.Progress.Missed(var text) ->

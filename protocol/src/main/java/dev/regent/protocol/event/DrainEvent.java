@@ -1,0 +1,29 @@
+package dev.regent.protocol.event;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+
+/** Begins or ends the drain of some nodes (Z6). */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = DrainEvent.Drained.class, name = "nodes-drained"),
+  @JsonSubTypes.Type(value = DrainEvent.Undrained.class, name = "nodes-undrained")
+})
+public sealed interface DrainEvent extends LedgerEvent.OfDrain {
+  List<NodeId> nodes();
+
+  /** An operator told the cluster to move all work away from these nodes. */
+  record Drained(List<NodeId> nodes, Effects effects, String by) implements DrainEvent {}
+
+  /** An operator ended the drain of these nodes. */
+  record Undrained(List<NodeId> nodes, String by) implements DrainEvent {}
+
+  /**
+   * What the leader expected of a drain, together with all earlier ones that have not ended.
+   *
+   * @param movesPrimary whether the primary is among the nodes
+   * @param keepsStandby whether a running standby remains that could take over
+   * @param keepsMajority whether the remaining voters that answer are a majority
+   */
+  record Effects(boolean movesPrimary, boolean keepsStandby, boolean keepsMajority) {}
+}
