@@ -99,13 +99,15 @@ record Rewind(ServerContext server, DataDirectory directory) {
       UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
     LinkedDirectories linked = new LinkedDirectories(server.layout());
-    Optional<String> obstacle = obstacle(linked);
+    DivergedWalBackup diverged = new DivergedWalBackup(server);
+    Optional<String> noRoom = diverged.obstacle(wal, fork, end);
+    Optional<String> obstacle = obstacle(linked).or(() -> noRoom);
     if (obstacle.isPresent()) {
       return obstacle;
     }
     List<String> command =
         command(upstream.upstream(), upstream.rewindRole(), upstream.session().database());
-    new DivergedWalBackup(server).keepWal(wal, fork, end);
+    diverged.keepWal(wal, fork, end);
     new CheckpointWal(server).keep(upstream, fork.lsn());
     NodeFiles own = new NodeFiles(directory);
     own.save();
