@@ -103,9 +103,12 @@ public final class CommandRules {
   }
 
   private static Verdict failover(RoleView view, Command.Failover failover) {
-    Optional<Verdict> unknown = failover.target().flatMap(target -> unknownNode(view, target));
-    if (unknown.isPresent()) {
-      return unknown.get();
+    Optional<Verdict> unfit =
+        failover
+            .target()
+            .flatMap(target -> unknownNode(view, target).or(() -> halfWritten(view, target)));
+    if (unfit.isPresent()) {
+      return unfit.get();
     }
     Optional<Token> token =
         view.state().phase() instanceof Phase.Revoked revoked
@@ -134,6 +137,14 @@ public final class CommandRules {
     return new Verdict.Do(
         new LedgerEvent.PrimaryRevoked(
             token.get(), RevokeReason.OPERATOR, failover.target(), failover.acceptDataLoss()));
+  }
+
+  /** No accepted loss makes such a node a candidate (S2). */
+  private static Optional<Verdict> halfWritten(RoleView view, NodeId target) {
+    String why = " cannot be promoted, because a rewind or a new copy of its data is unfinished";
+    return view.fresh(target)
+        .filter(report -> !report.directoryIntact())
+        .map(_ -> refuse(Kind.UNFIT, target + why));
   }
 
   private static Verdict pause(RoleView view, Command.Pause pause) {

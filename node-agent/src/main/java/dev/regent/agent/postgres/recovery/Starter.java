@@ -61,9 +61,10 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     if (!directory.isWhole()) {
       throw JobFailed.retry(
           ProblemCode.NOT_INTACT,
-          "a rewind or a replacement of "
-              + server.layout().data()
-              + " was interrupted; the node will be reinitialized");
+          ("a rewind or a replacement of %s was interrupted, so this node cannot be promoted. It"
+                  + " continues when a primary serves. Bring back a data node that has the"
+                  + " database; if all are lost, rebuild the cluster from its backups")
+              .formatted(server.layout().data()));
     }
     start(Optional.empty());
     server.requireRecovery();
