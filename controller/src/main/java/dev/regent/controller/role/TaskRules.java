@@ -69,8 +69,11 @@ final class TaskRules {
     return switch (kind) {
       case RELOAD -> Optional.empty();
       case RESTART -> restart(view, node, primary);
-      case COPY -> copy(view, node, primary);
-      case COPY_IN_PLACE -> repeated(view, node).or(() -> copy(view, node, primary));
+      case COPY -> copy(view, node, primary).or(() -> unfitLayout(view, node));
+      case COPY_IN_PLACE ->
+          repeated(view, node)
+              .or(() -> copy(view, node, primary))
+              .or(() -> unfitLayout(view, node).filter(_ -> !offersInPlace(view, node)));
       case ARCHIVE_LAST_WAL, USE_RESTORE, UNDO_RESTORE ->
           refuse(Kind.INVALID, "only a restore orders this task");
     };
@@ -127,7 +130,16 @@ final class TaskRules {
     }
     return wouldStall(view, node) && !canWitnessStandIn(view)
         ? refuse(Kind.UNFIT, stall(view, node))
-        : irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
+        : Optional.empty();
+  }
+
+  private static Optional<Verdict> unfitLayout(RoleView view, NodeId node) {
+    return irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
+  }
+
+  /** The node's warning names the option if its layout and its release allow it (I14). */
+  private static boolean offersInPlace(RoleView view, NodeId node) {
+    return irreplaceable(view, node).filter(why -> why.contains("reinit --in-place")).isPresent();
   }
 
   /** A second order would delete the copy that the first one is making. */

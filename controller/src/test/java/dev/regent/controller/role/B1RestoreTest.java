@@ -3,6 +3,7 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
@@ -165,6 +166,25 @@ class B1RestoreTest extends LedgerSteps {
     give(report(paused(Given.TL2)));
 
     assertThat(refusal(ACCEPT)).contains("restart its daemon");
+  }
+
+  @Test
+  void aMountPointIsReplacedInPlaceOnlyIfItsNodeOffersThat() {
+    var inPlace =
+        new Command.RunTask(
+            Optional.of(Given.B), NodeTask.Kind.COPY_IN_PLACE, Optional.empty(), "ann");
+    reportMountPoint("/data/log is a mount point");
+    assertThat(refusal(inPlace)).contains("restart its daemon");
+
+    reportMountPoint("only regent reinit --in-place can replace the data directory");
+    assertThat(CommandRules.decide(view(), inPlace)).isNotInstanceOf(Verdict.Refuse.class);
+  }
+
+  private void reportMountPoint(String message) {
+    reports =
+        ViewBuilder.in(Given.primary())
+            .report(primary())
+            .report(standby().warning(WarningCode.MOUNT_POINT, message));
   }
 
   @Test

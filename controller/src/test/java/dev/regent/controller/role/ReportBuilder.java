@@ -128,7 +128,11 @@ public final class ReportBuilder {
   }
 
   ReportBuilder warning(WarningCode code) {
-    warnings = Optional.of(List.of(new NodeReport.Warning(code.text(), "")));
+    return warning(code, "");
+  }
+
+  ReportBuilder warning(WarningCode code, String message) {
+    warnings = Optional.of(List.of(new NodeReport.Warning(code.text(), message)));
     return this;
   }
 

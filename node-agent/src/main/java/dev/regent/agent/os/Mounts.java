@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,15 @@ public record Mounts(Path table) {
 
   /** Returns the first mount point at or below a path without links. */
   public Optional<String> firstIn(Path realPath) throws IOException {
+    return first(point -> (point + "/").startsWith(realPath + "/"));
+  }
+
+  /** Returns the first mount point below a path without links. */
+  public Optional<String> firstBelow(Path realPath) throws IOException {
+    return first(point -> point.startsWith(realPath + "/"));
+  }
+
+  private Optional<String> first(Predicate<String> isWanted) throws IOException {
     if (!Files.isReadable(table)) {
       return Optional.empty();
     }
@@ -35,7 +45,7 @@ public record Mounts(Path table) {
       return lines
           .map(mount -> unescaped(mount.split(" ", -1)[MOUNT_POINT_FIELD]))
           .map(raw -> new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
-          .filter(point -> (point + "/").startsWith(realPath + "/"))
+          .filter(isWanted)
           .min(Comparator.naturalOrder());
     }
   }

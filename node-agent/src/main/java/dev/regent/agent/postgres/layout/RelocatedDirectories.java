@@ -41,6 +41,14 @@ public final class RelocatedDirectories {
         : Optional.empty();
   }
 
+  /** Returns a mount point that lies in this directory. */
+  public static Optional<String> mountBelow(PostgresFiles files, Path directory)
+      throws IOException {
+    return files.isDirectory(directory)
+        ? Mounts.ofThisProcess().firstBelow(files.realPath(directory))
+        : Optional.empty();
+  }
+
   /** Returns whether a path lies in a directory. Neither has to exist. */
   public static boolean isInside(PostgresFiles files, Path path, Path directory)
       throws IOException {

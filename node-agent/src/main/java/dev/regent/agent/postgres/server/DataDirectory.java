@@ -99,6 +99,25 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
 
   /** Refuses a place whose volume is not mounted, or that no directory can be renamed to. */
   public void requirePlace() throws JobFailed, IOException {
+    requireMounted();
+    refuse(mountPoint());
+  }
+
+  /**
+   * Accepts a data directory that is itself a mount point, because its contents can be replaced.
+   */
+  public void requirePlaceToOverwrite() throws JobFailed, IOException {
+    requireMounted();
+    refuse(volumeInside());
+  }
+
+  private static void refuse(Optional<String> unfitLayout) throws JobFailed {
+    if (unfitLayout.isPresent()) {
+      throw JobFailed.stop(ProblemCode.MOUNT_POINT, unfitLayout.get());
+    }
+  }
+
+  private void requireMounted() throws JobFailed, IOException {
     Path place = layout.place();
     if (files.isSymbolicLink(layout.data()) && !files.isDirectory(place)) {
       throw JobFailed.stop(
@@ -110,24 +129,31 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     if (missing.isPresent()) {
       throw JobFailed.stop(ProblemCode.NOT_MOUNTED, missing.get());
     }
-    Optional<String> mountPoint = mountPoint();
-    if (mountPoint.isPresent()) {
-      throw JobFailed.stop(ProblemCode.MOUNT_POINT, mountPoint.get());
-    }
+  }
+
+  public boolean isMountPoint() throws IOException {
+    return RelocatedDirectories.isMountPoint(files, layout.place());
   }
 
   /**
-   * Returns why no other directory can take this one's place. A mount point cannot be renamed. A
-   * volume inside would move away with the old directory, and hide the new files after a reboot.
+   * Returns why no other directory can take this one's place. The coordinator accepts an order to
+   * replace the directory in place only if this text names that option.
    */
   public Optional<String> mountPoint() throws IOException {
-    Path data = layout.data();
-    if (RelocatedDirectories.isMountPoint(files, layout.place())) {
-      return Optional.of(
-          ("data directory %s is a mount point, which cannot be replaced by a copy; move the"
-                  + " database to a directory in it, such as %s, and set data-directory to that")
-              .formatted(data, data.resolve(settings.database().name())));
+    Optional<String> inside = volumeInside();
+    if (inside.isPresent() || !isMountPoint()) {
+      return inside;
     }
+    return Optional.of(
+        ("only regent reinit --in-place can replace the data directory %s, which is a mount point;"
+                + " for any other copy, move the database to a directory in it, such as %s, and"
+                + " set data-directory to that")
+            .formatted(layout.data(), layout.data().resolve(settings.database().name())));
+  }
+
+  /** A volume inside would move away with the old directory, and hide new files after a reboot. */
+  private Optional<String> volumeInside() throws IOException {
+    Path data = layout.data();
     for (Path target : RelocatedDirectories.targetsOf(files, data)) {
       if (RelocatedDirectories.isInside(files, target, layout.place())) {
         return Optional.of(
@@ -136,7 +162,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
                 .formatted(Quote.forMessage(target.toString())));
       }
     }
-    return RelocatedDirectories.mountIn(files, layout.place())
+    return RelocatedDirectories.mountBelow(files, layout.place())
         .map(point ->
             ("%s is a mount point, so the data directory around it cannot be replaced by a copy;"
                     + " stop this node, mount the volume elsewhere, and put a symbolic link here")

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * The old directory is untouched until then. After an {@link Overwrite}, the old one is not kept.
  *
  * <p>The directories beside the data directory are {@code new} during the copy, {@code ready} once
- * it is complete, and {@code kept} for the replaced one.
+ * it is complete, and {@code kept} for the replaced one. A mount point can only be overwritten, and
+ * its copy is made inside it.
  *
  * <p><b>Failure modes.</b> After an interruption during the copy, the side directory and its
  * external tablespaces are removed, and the copy is taken again. After an interruption between the
@@ -97,11 +98,14 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
       throws JobFailed, IOException {
     upstream.requireNotExcluded();
     CopyVolumes volumes = volumes(upstream);
-    if (overwrite().isUnderWay() || isBackupInTheWay(volumes)) {
+    if (!directory.isAbsent() && (overwrite().isUnderWay() || isBackupInTheWay(volumes))) {
+      volumes.requireRoomInPlace();
       overwrite().empty();
+    } else {
+      directory.requirePlace();
     }
     volumes.makeRoom(keepsOld(), job);
-    Path side = server.layout().sibling(NEW);
+    Path side = CopyVolumes.side(directory);
     try {
       fill(upstream, slot, volumes, fromBackup);
     } catch (JobFailed failed) {
@@ -115,10 +119,43 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     own.save();
     own.restoreInto(side);
     directory.mark(side);
-    Path ready = server.layout().sibling("ready");
-    server.files().rename(side, ready);
+    putInPlace(side);
+    server.files().deleteUnsynced(BackupRepair.searchNote(server));
+  }
+
+  private void putInPlace(Path side) throws JobFailed, IOException {
+    if (directory.isMountPoint()) {
+      overwrite().moveUp(side);
+      outside().release();
+      directory.markNotIntact(FRESH);
+      new NodeFiles(directory).discard();
+    } else {
+      Path ready = server.layout().sibling("ready");
+      server.files().rename(side, ready);
+      outside().release();
+      swap(ready);
+    }
+  }
+
+  /**
+   * Gives a node without data the least that a repair needs: the owner marker, the version, and
+   * empty tablespaces in the places where a base backup would have them.
+   */
+  void createEmpty(UpstreamServer source, CopyVolumes volumes) throws JobFailed, IOException {
+    directory.requirePlace();
+    Path side = server.layout().sibling(NEW);
+    server.files().makeDirectory(side);
+    server.files().makeDirectory(side.resolve("pg_tblspc"));
+    for (UpstreamServer.Tablespace tablespace : volumes.sizes().tablespaces()) {
+      Path link = side.resolve("pg_tblspc").resolve(tablespace.oid());
+      server.files().link(link, createLocation(tablespace, volumes));
+    }
+    String version = source.session().value("SELECT pg_read_file('PG_VERSION')");
+    server.files().write(side.resolve("PG_VERSION"), version);
+    directory.mark(side);
+    directory.markNotIntact(DataDirectory.BEING_REPAIRED);
+    directory.replaceAbsent(side);
     outside().release();
-    swap(ready);
   }
 
   /** Deletes the database here, unless a copy of the source would not fit even then. */
@@ -129,7 +166,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
 
   /** Measures the source. What an interrupted copy has left must not count as used. */
   CopyVolumes volumes(UpstreamServer source) throws JobFailed, IOException {
-    directory.requirePlace();
+    directory.requirePlaceToOverwrite();
     removeInterrupted();
     return new CopyVolumes(server, directory, source.sizes());
   }
@@ -137,7 +174,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   private boolean isBackupInTheWay(CopyVolumes volumes) throws IOException {
     return isUnprovenBackup()
         && job.remedy().allowsRewind()
-        && !volumes.fits(false)
+        && !volumes.fitsBeside(false)
         && volumes.fitsInPlace();
   }
 
@@ -153,7 +190,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   private void fill(
       UpstreamServer upstream, List<String> slot, CopyVolumes volumes, boolean fromBackup)
       throws JobFailed, IOException {
-    Path side = server.layout().sibling(NEW);
+    Path side = CopyVolumes.side(directory);
     server.files().makeDirectory(side);
     if (fromBackup
         && new BackupCopy(server).isMade(upstream, side, volumes.sizes(), isShort(List.of(side)))) {
@@ -188,6 +225,7 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     for (Path place : server.layout().places()) {
       server.files().deleteTree(Layout.beside(place, NEW));
     }
+    server.files().deleteTree(CopyVolumes.side(directory));
     outside().delete();
   }
 
@@ -236,18 +274,23 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
         "--dbname=" + server.config().conninfo(upstream.upstream(), ReplicationClient.BASE_BACKUP));
     command.addAll(List.of("--checkpoint=fast", "--wal-method=stream", "--no-password"));
     for (UpstreamServer.Tablespace tablespace : volumes.sizes().tablespaces()) {
-      Path origin = volumes.origin(tablespace);
-      if (origin.startsWith(volumes.unmapped())) {
-        server.files().makeDirectory(volumes.unmapped());
-      }
-      command.add(
-          RelocatedDirectories.mappingOption(tablespace.location(), outside().create(origin, "")));
+      Path location = createLocation(tablespace, volumes);
+      command.add(RelocatedDirectories.mappingOption(tablespace.location(), location));
     }
     Optional<Path> wal = volumes.walOrigin();
     if (wal.isPresent()) {
       command.add("--waldir=" + outside().create(wal.get(), ""));
     }
     return command;
+  }
+
+  private Path createLocation(UpstreamServer.Tablespace tablespace, CopyVolumes volumes)
+      throws IOException {
+    Path origin = volumes.origin(tablespace);
+    if (origin.startsWith(volumes.unmapped())) {
+      server.files().makeDirectory(volumes.unmapped());
+    }
+    return outside().create(origin, "");
   }
 
   private List<String> transferOptions(UpstreamServer source) throws JobFailed {

@@ -29,6 +29,16 @@ import org.slf4j.LoggerFactory;
 record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer.Sizes sizes) {
   private static final Logger LOG = LoggerFactory.getLogger(CopyVolumes.class);
 
+  /** The markers must be written before anything is deleted. */
+  private static final long MARKER_BYTES = 1 << 20;
+
+  /** Returns where a copy is written. Nothing beside a mount point is on the same volume. */
+  static Path side(DataDirectory directory) throws IOException {
+    return directory.isMountPoint()
+        ? directory.layout().place().resolve("pg_regent_new")
+        : directory.layout().sibling(BaseBackup.NEW);
+  }
+
   /** Returns the path after which the new WAL directory is named, if pg_wal is a link. */
   Optional<Path> walOrigin() throws IOException {
     Path wal = server.layout().wal();
@@ -53,17 +63,28 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns whether the copy fits now.
+   * Returns whether the copy can be made now, without giving up the data directory first.
    *
-   * @param keepsOld whether the present data directory stays beside the copy
+   * @param keepsOld whether the present data directory stays beside the finished copy
    */
-  boolean fits(boolean keepsOld) throws IOException {
+  boolean fitsBeside(boolean keepsOld) throws IOException {
+    return !directory.isMountPoint() && fits(keepsOld);
+  }
+
+  private boolean fits(boolean keepsOld) throws IOException {
     return lacking(keepsOld, List.of()).isEmpty();
   }
 
   /** Returns whether the copy would fit without the data directory and the kept ones. */
   boolean fitsInPlace() throws IOException {
     return lackingInPlace().isEmpty();
+  }
+
+  /** Returns the needs of a backup, which is larger than the source if that has shrunk since. */
+  CopyVolumes forBackup(long bytes) {
+    long data = sizes.data() + Math.max(0, bytes - sizes.all());
+    return new CopyVolumes(
+        server, directory, new UpstreamServer.Sizes(data, sizes.wal(), sizes.tablespaces()));
   }
 
   /** Fails unless the copy {@link #fitsInPlace}. */
@@ -85,12 +106,7 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
     List<Path> kept = directory.kept();
     Optional<Volumes.Need> lack = lacking(keepsOld, kept);
     if (lack.isEmpty()) {
-      for (Path one : kept) {
-        if (!fits(keepsOld)) {
-          LOG.warn("Deleting {} before its time, because a new copy needs the room", one);
-          directory.deleteKept(one);
-        }
-      }
+      deleteKeptUntilItFits(keepsOld, List.of());
       lack = lacking(keepsOld, List.of());
     }
     if (lack.isPresent()) {
@@ -100,15 +116,31 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
     }
   }
 
+  /** Does the same as {@link #makeRoom} for a copy that overwrites the data directory. */
+  void makeRoomInPlace() throws JobFailed, IOException {
+    requireRoomInPlace();
+    deleteKeptUntilItFits(false, List.of(server.layout().place()));
+  }
+
+  private void deleteKeptUntilItFits(boolean keepsOld, List<Path> overwritten) throws IOException {
+    for (Path one : directory.kept()) {
+      if (lacking(keepsOld, overwritten).isPresent()) {
+        LOG.warn("Deleting {} before its time, because a new copy needs the room", one);
+        directory.deleteKept(one);
+      }
+    }
+  }
+
   private Optional<Volumes.Need> lackingInPlace() throws IOException {
     List<Path> deleted = new ArrayList<>(directory.kept());
     deleted.add(server.layout().place());
-    return lacking(false, deleted);
+    Optional<Volumes.Need> lack = lacking(false, deleted);
+    return lack.isPresent() ? lack : Volumes.tooSmall(Map.of(side(directory), MARKER_BYTES));
   }
 
   /** Returns the first volume that would lack room after these data directories were deleted. */
   private Optional<Volumes.Need> lacking(boolean keepsOld, List<Path> deleted) throws IOException {
-    Path side = server.layout().sibling(BaseBackup.NEW);
+    Path side = side(directory);
     Map<Path, Long> needs = new LinkedHashMap<>(Map.of(side, sizes.data()));
     Path wal = walOrigin().map(origin -> Layout.beside(origin, BaseBackup.NEW)).orElse(side);
     needs.merge(wal, sizes.wal(), Long::sum);

@@ -2,13 +2,16 @@ package dev.regent.agent.postgres.standby;
 
 import dev.regent.agent.os.FileReads;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.SettingsFiles;
+import dev.regent.agent.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +42,15 @@ public record NodeFiles(DataDirectory directory) {
   /** The entries of the data directory that hold the database, and Regent's own link. */
   private static final Pattern DATABASE =
       Pattern.compile("base|global|pg_(?!log$)[a-z_]+|standby\\.signal");
+
+  /** A name from another node must not lead out of its directory. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("(?!\\.\\.?$|lost\\+found$)[^/]+");
+
+  private static final int MOST_FETCHED_BYTES = 1 << 20;
+
+  private static final String LIST =
+      "SELECT name, isdir FROM pg_ls_dir(?) name, pg_stat_file(? || name, true)"
+          + " WHERE isdir OR size <= ?";
 
   private static final Set<String> CREDENTIAL_SETTINGS =
       Set.of(
@@ -77,6 +89,39 @@ public record NodeFiles(DataDirectory directory) {
         });
     discard();
     files().rename(draft, saved());
+  }
+
+  /**
+   * Saves the primary's small files for a node that has none of its own. A base backup would bring
+   * them, but a backup has outdated ones, such as an earlier pg_hba.conf.
+   */
+  void saveFrom(SqlSession primary) throws JobFailed, IOException {
+    Path draft = directory.layout().sibling(SAVED + "_new");
+    files().deleteTree(draft);
+    files().makeDirectory(draft);
+    fetch(primary, "", draft, MAX_DEPTH);
+    discard();
+    files().rename(draft, saved());
+  }
+
+  private void fetch(SqlSession primary, String prefix, Path target, int depth)
+      throws JobFailed, IOException {
+    for (List<String> entry : primary.rows(LIST, "./" + prefix, prefix, MOST_FETCHED_BYTES)) {
+      String name = prefix + entry.getFirst();
+      boolean isDirectory = entry.getLast().equals("t");
+      if (!PLAIN_NAME.matcher(entry.getFirst()).matches()
+          || DATABASE.matcher(name).matches()
+          || TRANSIENT.matcher(isDirectory ? name + "/" : name).matches()) {
+        continue;
+      }
+      if (!isDirectory) {
+        String hex = primary.value("SELECT encode(pg_read_binary_file(?), 'hex')", name);
+        files().makeParents(target.resolve(name));
+        files().write(target.resolve(name), HexFormat.of().parseHex(hex));
+      } else if (depth > 0) {
+        fetch(primary, name + "/", target, depth - 1);
+      }
+    }
   }
 
   /** Gives a restored copy these files and the current configuration files in place of its own. */

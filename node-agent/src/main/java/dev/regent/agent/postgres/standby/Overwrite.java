@@ -1,6 +1,9 @@
 package dev.regent.agent.postgres.standby;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import dev.regent.agent.os.FileTrees;
+import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.LinkedDirectories;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
@@ -9,6 +12,8 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.protocol.Revision;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +29,7 @@ import org.slf4j.LoggerFactory;
 record Overwrite(ServerContext server, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(Overwrite.class);
   private static final String EMPTIED = "overwritten";
+  private static final String LOST_AND_FOUND = "lost+found";
 
   /** Returns whether the directory has been given up, and no copy has replaced it yet. */
   boolean isUnderWay() throws IOException {
@@ -48,6 +54,31 @@ record Overwrite(ServerContext server, DataDirectory directory) {
         server.files().deleteTree(entry);
       }
     }
+  }
+
+  /**
+   * Gives an emptied mount point the contents of a copy that lies in it. The control file comes
+   * last. After an interruption the directory is still being overwritten, and is copied again.
+   */
+  void moveUp(Path copy) throws IOException {
+    PostgresFiles files = server.files();
+    Path place = server.layout().place();
+    files.deleteTree(copy.resolve(LOST_AND_FOUND));
+    for (Path old : files.list(place, one -> !one.equals(copy) && !one.endsWith(LOST_AND_FOUND))) {
+      // The owner marker and the link to the WAL must never be missing, so a rename replaces them.
+      Path next = copy.resolve(old.getFileName());
+      if (files.notExists(next, NOFOLLOW_LINKS)
+          || files.isDirectory(next, NOFOLLOW_LINKS)
+          || files.isDirectory(old, NOFOLLOW_LINKS)) {
+        files.deleteTree(old);
+      }
+    }
+    List<Path> entries = new ArrayList<>(files.list(copy, one -> !one.endsWith("global")));
+    entries.add(copy.resolve("global"));
+    for (Path entry : entries) {
+      new FileTrees(files).move(entry, place.resolve(entry.getFileName()));
+    }
+    files.delete(copy);
   }
 
   /** Removes only what pgBackRest cannot handle, because it reuses the files that are equal. */

@@ -19,11 +19,15 @@ record Reinitialization(Rejoin rejoin, Job.CopyAnew job) {
     }
     if (!directory.isAbsent()) {
       directory.requireOurs();
-      directory.requirePlace();
-      rejoin.releaseSlot();
-      if (job.inPlace()) {
-        giveUpOld(copy);
+      if (job.inPlace() || overwrite().isUnderWay()) {
+        directory.requirePlaceToOverwrite();
+      } else {
+        directory.requirePlace();
       }
+      rejoin.releaseSlot();
+    }
+    if (job.inPlace() && (!directory.isAbsent() || directory.isMountPoint())) {
+      giveUpOld(copy);
     }
     if (job.source().isEmpty()) {
       rejoin.clone(job.follow(), copy);

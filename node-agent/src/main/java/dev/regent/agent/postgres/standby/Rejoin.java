@@ -110,7 +110,9 @@ public record Rejoin(
     try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
       upstream.require(job.upstream().systemId());
       keepUnarchived(upstream, ARCHIVING);
-      copy.take(upstream);
+      if (!new BackupRepair(copy, upstream).restoreFirstCopy()) {
+        copy.take(upstream);
+      }
       followCopied(job, upstream, copy);
     }
   }

@@ -10,10 +10,13 @@ import dev.regent.agent.postgres.backup.Repository;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.postgres.server.DataDirectory;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.TimelineHistory;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.ByteFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,8 +32,39 @@ record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServe
   /** The status cannot name the other remedy while a repository does not answer. */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
+  /** A search that is only to save time must not delay the copy for long. */
+  private static final Duration OPTIONAL_LIMIT = Duration.ofSeconds(20);
+
+  /** Replaying a byte of WAL is taken to last as long as copying this many bytes. */
+  private static final int REPLAY_COST = 4;
+
+  /** Returns false for a database so small that a backup's own WAL segment outweighs it. */
+  boolean canBeFaster() throws JobFailed {
+    return isWorthReplaying(FlushPosition.segmentBytes(upstream.session()));
+  }
+
+  private boolean isWorthReplaying(long walBytes) {
+    return walBytes <= sizes.all() / REPLAY_COST;
+  }
+
+  /** Does the same as {@link #choose}, but also fails if a copy of the primary would be faster. */
+  DeltaRestore chooseIfFaster() throws BackupFailed, JobFailed, IOException {
+    DeltaRestore restore = chooseWithin(OPTIONAL_LIMIT);
+    long wal = upstream.flushed().bytesSince(restore.backup().start());
+    if (!isWorthReplaying(wal)) {
+      throw new BackupFailed(
+          "copying %s is faster than replaying the %s of WAL since the backup %s"
+              .formatted(ByteFormat.of(sizes.all()), ByteFormat.of(wal), restore.backup().label()));
+    }
+    return restore;
+  }
+
   /** Returns the newest such backup in the first repository that has one, or fails with why. */
   DeltaRestore choose() throws BackupFailed, JobFailed, IOException {
+    return chooseWithin(LIMIT);
+  }
+
+  private DeltaRestore chooseWithin(Duration limit) throws BackupFailed, JobFailed, IOException {
     // From here on, the primary keeps the WAL that follows the archive.
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     List<String> reasons = new ArrayList<>();
@@ -40,7 +74,7 @@ record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServe
             .read(server.layout().repository())
             .orElseThrow(() -> new BackupFailed("this node does not know the repository yet"));
     Repository repository = Repository.fromStored(stored);
-    for (PgBackRest tool : PgBackRest.current(server.settings(), repository).within(LIMIT).each()) {
+    for (PgBackRest tool : PgBackRest.current(server.settings(), repository).within(limit).each()) {
       try {
         return new DeltaRestore(server, tool, backupIn(tool));
       } catch (BackupFailed unusable) {
@@ -70,10 +104,10 @@ record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServe
     if (end.isEmpty() || !upstream.hasWalFrom(end.get())) {
       throw new BackupFailed("the archive ends before the WAL that the primary still has");
     }
-    Set<String> own = tablespaces().keySet();
-    List<String> theirs = sizes.tablespaces().stream().map(UpstreamServer.Tablespace::oid).toList();
-    if (!own.equals(Set.copyOf(theirs))
-        || !own.equals(Set.copyOf(BackupTablespaces.of(tool, backup).values()))) {
+    Set<String> theirs =
+        Set.copyOf(sizes.tablespaces().stream().map(UpstreamServer.Tablespace::oid).toList());
+    if (!(DataDirectory.of(server).isAbsent() || theirs.equals(tablespaces().keySet()))
+        || !theirs.equals(Set.copyOf(BackupTablespaces.of(tool, backup).values()))) {
       throw new BackupFailed("the backup, this node and the primary have different tablespaces");
     }
     return backup;

@@ -134,6 +134,14 @@ final class ArchivingPair implements BeforeEachCallback, AfterEachCallback {
     }
   }
 
+  /** Has the primary remove the WAL before its present segment, while the standby is stopped. */
+  void leaveStandbyBehind() throws Exception {
+    run("ALTER SYSTEM SET wal_keep_size = 0");
+    a.must(new Job.Reload(a.next()));
+    run("SELECT pg_drop_replication_slot('regent_b')");
+    run("CHECKPOINT");
+  }
+
   /** Changes the database, restores it from one repository alone, and compares all contents. */
   void assertRestores(Repository repository) throws Exception {
     run("CREATE TABLE public.after_backup AS SELECT random()");

@@ -53,11 +53,8 @@ class BackupRepairTest {
     pair.run("INSERT INTO cold VALUES (2)");
     pair.tool.backup(BackupType.FULL, ArchivingPair.RETENTION, _ -> {});
     pair.run("INSERT INTO cold VALUES (3)");
-    pair.run("ALTER SYSTEM SET wal_keep_size = 0");
-    pair.a.must(new Job.Reload(pair.a.next()));
-    pair.run("SELECT pg_drop_replication_slot('regent_b')");
     pair.flush();
-    pair.run("CHECKPOINT");
+    pair.leaveStandbyBehind();
   }
 
   @AfterEach
@@ -127,8 +124,7 @@ class BackupRepairTest {
   @Test
   @DisplayName("D1: a standby with commits of its own is not overwritten without an order")
   void aDivergedStandbyIsNotOverwritten() throws Exception {
-    // A rewind needs room for the WAL that it would discard.
-    volumes.leaveFree(b.root.resolve("main"), 24 << 20);
+    // The volume does not even have room for the WAL that a rewind would have to save.
     b.must(new Job.Start());
     b.promote(3);
     b.must(new Job.Kill());
@@ -136,6 +132,62 @@ class BackupRepairTest {
     assertThat(failure(Remedy.REWIND)).contains("--in-place");
 
     assertThat(data.resolve("global/pg_control")).exists();
+  }
+
+  @Test
+  @DisplayName("D1: a newer backup of an abandoned timeline is passed over")
+  void aBackupOfAnAbandonedTimelineIsNotUsed() throws Exception {
+    Object inode = Files.getAttribute(data.resolve(UNCHANGED), "unix:ino");
+    Path primary = pair.a.settings.dataDirectory();
+    Path snapshot = primary.resolveSibling("snapshot");
+    pair.a.must(new Job.Kill());
+    ProcessBuilder copy = new ProcessBuilder("cp", "-a", primary.toString(), snapshot.toString());
+    assertThat(copy.start().waitFor()).isZero();
+    restartPrimary(3);
+    pair.run("CREATE TABLE abandoned ()");
+    pair.tool.backup(BackupType.FULL, ArchivingPair.RETENTION, _ -> {});
+    pair.a.must(new Job.Kill());
+    Files.move(primary, primary.resolveSibling("abandoned"));
+    Files.move(snapshot, primary);
+    restartPrimary(4);
+    pair.flush();
+
+    b.follow(pair.a, Remedy.REWIND);
+
+    assertFollows();
+    assertThat(b.query("SELECT to_regclass('abandoned') IS NULL")).isEqualTo("t");
+    assertThat(Files.getAttribute(data.resolve(UNCHANGED), "unix:ino")).isEqualTo(inode);
+  }
+
+  @Test
+  @DisplayName("D1, S2: a repair outlasts the loss of the primary, and then a full volume")
+  void aRepairWaitsForThePrimaryAndForRoom() throws Exception {
+    Object inode = Files.getAttribute(data.resolve(UNCHANGED), "unix:ino");
+    renameBundles("", ".hidden");
+    failure(Remedy.REWIND);
+    renameBundles(".hidden", "");
+    Job follow = new Job.Follow(pair.a.upstream(), Remedy.REWIND, true);
+    pair.a.must(new Job.Kill());
+    assertThat(b.run(follow)).isInstanceOf(JobResult.Failed.class);
+    assertThat(b.run(new Job.Start())).isInstanceOf(JobResult.Failed.class);
+    restartPrimary(3);
+    pair.flush();
+
+    volumes.leaveFree(b.root.resolve("main"), 0);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(failure(Remedy.REWIND)).contains("free some space, or enlarge the volume");
+    }
+    assertThat(b.observe().directoryIntact()).isFalse();
+
+    volumes.leaveFree(b.root.resolve("main"), 10 << 20);
+    b.follow(pair.a, Remedy.REWIND);
+    assertFollows();
+    assertThat(Files.getAttribute(data.resolve(UNCHANGED), "unix:ino")).isEqualTo(inode);
+  }
+
+  private void restartPrimary(int timeline) {
+    pair.a.must(new Job.Start());
+    ArchivingPair.lead(pair.a, timeline);
   }
 
   private void assertFollows() throws Exception {

@@ -10,6 +10,7 @@ import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.TestVolumes;
 import dev.regent.agent.postgres.VolumeLayouts;
 import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +152,34 @@ class InPlaceCopyTest {
 
     assertThat(volume.resolve("orders.regent_new")).doesNotExist();
     assertThat(b.observe().directoryIntact()).isTrue();
+  }
+
+  @Test
+  void aMountPointIsReplacedInPlace() throws Exception {
+    b.must(new Job.Kill());
+    Path point = volumes.mount(b.root.resolve("point"));
+    VolumeLayouts.relocate(b.settings.dataDirectory(), point);
+    Path lostAndFound = Files.createDirectory(point.resolve("lost+found"));
+    Files.writeString(point.resolve("own.crt"), "certificate");
+    Path stale = Files.createFile(point.resolve("stale"));
+    b.restartEngine();
+    assertThat(b.warning(WarningCode.MOUNT_POINT)).contains("regent reinit --in-place");
+    StandbyTest.assertRefused(b.run(copy(false)), "mount-point");
+    a.insert(2);
+    volumes.leaveFree(point, LITTLE);
+
+    b.must(copy(true));
+
+    assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("2");
+    assertThat(b.observe().directoryIntact()).isTrue();
+    assertThat(point.resolve("own.crt")).hasContent("certificate");
+    assertThat(lostAndFound).exists();
+    assertThat(List.of(stale, point.resolve("pg_regent_new"))).noneMatch(Files::exists);
+
+    volumes.mount(point.resolve("log"));
+    b.restartEngine();
+    assertThat(b.warning(WarningCode.MOUNT_POINT)).doesNotContain("--in-place");
+    StandbyTest.assertRefused(b.run(copy(true)), "mount-point");
   }
 
   private Job copy(boolean inPlace) {
