@@ -13,7 +13,13 @@ enum LongStep {
   FETCH("java", "/pg_wal/xlogtemp"),
   ARCHIVING("archive-push", "/pg_wal/0"),
   BACKUP("pgbackrest", "/data/base/"),
-  RESTORE("pgbackrest", ".regent_restore/base/");
+  RESTORE("pgbackrest", ".regent_restore/base/"),
+  /** A standby that has fallen behind is repaired in place from the backups. */
+  REPAIR("pgbackrest", "/data/base/"),
+  /** An operator has the standby's data deleted and copied again. */
+  IN_PLACE("sending backup", "/base/"),
+  /** A node without data starts from the backups. */
+  FIRST_COPY("pgbackrest", "/data/base/");
 
   private final String process;
   private final String path;
@@ -31,7 +37,7 @@ enum LongStep {
   /** Returns whether the standby streams during this step, and has every acknowledged commit. */
   boolean hasStreamingStandby() {
     return switch (this) {
-      case BASE_BACKUP, REWIND, CRASH_RECOVERY, FETCH -> false;
+      case BASE_BACKUP, REWIND, CRASH_RECOVERY, FETCH, REPAIR, IN_PLACE, FIRST_COPY -> false;
       case REPLAY, CHECKPOINT, ARCHIVING, BACKUP, RESTORE -> true;
     };
   }

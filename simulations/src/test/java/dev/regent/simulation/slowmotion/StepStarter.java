@@ -20,6 +20,11 @@ record StepStarter(SlowCluster cluster, Clients clients, Roles roles) {
       "TRUNCATE public.ballast;"
           + " INSERT INTO public.ballast SELECT repeat('x', 1900) FROM generate_series(1, 2000)";
 
+  /** Takes 160 MB, and writes little WAL. */
+  private static final String BULK =
+      "CREATE TABLE public.bulk WITH (fillfactor = 10)"
+          + " AS SELECT repeat('x', 400) FROM generate_series(1, 20000)";
+
   private static final String SWITCH_SEGMENT =
       "SELECT pg_logical_emit_message(false, 'test', ''), pg_switch_wal()";
 
@@ -49,11 +54,50 @@ record StepStarter(SlowCluster cluster, Clients clients, Roles roles) {
       case ARCHIVING -> archiving();
       case BACKUP -> backup();
       case RESTORE -> restore();
+      case REPAIR -> repair();
+      case IN_PLACE -> inPlace();
+      case FIRST_COPY -> firstCopy();
     };
   }
 
   /** The standby returns after the primary has removed WAL that it needs. */
   private Started baseBackup() {
+    leaveStandbyBehind();
+    cluster.repair();
+    Started started = awaitSlowed(roles, roles.primary());
+    // A base backup that wrongly confirms commits gets the time to do so.
+    var _ = clients.isAcknowledgedBy(roles.primary(), FEEDBACK_LIMIT);
+    return started;
+  }
+
+  private Started repair() {
+    leaveStandbyBehind();
+    backUpLargeDatabase();
+    cluster.files().slow(roles.standby(), LongStep.REPAIR.rule());
+    cluster.repair();
+    return awaitSlowed(roles, roles.standby());
+  }
+
+  private Started inPlace() {
+    cluster.files().slow(roles.primary(), LongStep.IN_PLACE.rule());
+    cluster.regent("reinit", "--node=" + roles.standby(), "--in-place", "--no-wait").succeeded();
+    return awaitSlowed(roles, roles.primary());
+  }
+
+  private Started firstCopy() {
+    backUpLargeDatabase();
+    cluster.files().slow(roles.standby(), LongStep.FIRST_COPY.rule());
+    cluster.hurt(roles.standby(), HostOperation.REJOIN);
+    return awaitSlowed(roles, roles.standby());
+  }
+
+  /** The backups are faster than the primary only if the database is larger than their WAL. */
+  private void backUpLargeDatabase() {
+    onPrimary(BULK);
+    cluster.regent("backup", "now", "--type=full").succeeded();
+  }
+
+  private void leaveStandbyBehind() {
     cluster.hurt(roles.standby(), HostOperation.POWER_OFF);
     onPrimary(
         "SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE %s"
@@ -77,11 +121,6 @@ record StepStarter(SlowCluster cluster, Clients clients, Roles roles) {
               roles.primary(), "SELECT %s >= pg_walfile_name('%s')".formatted(oldest, kept));
         },
         "t"::equals);
-    cluster.repair();
-    Started started = awaitSlowed(roles, roles.primary());
-    // A base backup that wrongly confirms commits gets the time to do so.
-    var _ = clients.isAcknowledgedBy(roles.primary(), FEEDBACK_LIMIT);
-    return started;
   }
 
   private String standbysSlot() {

@@ -72,7 +72,9 @@ record Trial(LongStep step, Fault fault, Set<Option> options) {
         chosen.add(option);
       }
     }
-    if (step == LongStep.FETCH) {
+    // In protection mode, the only standby may be overwritten only while the witness stands in.
+    boolean overwrites = step == LongStep.REPAIR || step == LongStep.IN_PLACE;
+    if (step == LongStep.FETCH || (overwrites && chosen.contains(Option.PROTECTION))) {
       chosen.add(Option.WITNESS_WAL);
     }
     if (fault != Fault.POSTGRES_CRASHED) {

@@ -129,5 +129,6 @@ record TrialRun(Trial trial, SlowCluster cluster, Clients clients, Diary diary) 
     if (trial.step() == LongStep.RESTORE) {
       cluster.regent("restore", "--discard").succeeded();
     }
+    cluster.run(roles.primary(), "DROP TABLE IF EXISTS public.bulk");
   }
 }

@@ -13,9 +13,9 @@ class TrialTest {
   void aSeedRunsEveryPairAndTheRegressions(long seed) {
     List<Trial> trials = Trial.selected(seed, new Properties());
 
-    assertThat(trials).hasSize(65).containsAll(Trial.REGRESSIONS);
+    assertThat(trials).hasSize(86).containsAll(Trial.REGRESSIONS);
     assertThat(trials.stream().map(trial -> List.of(trial.step(), trial.fault())).distinct())
-        .hasSize(63);
+        .hasSize(84);
     assertThat(trials).isNotEqualTo(Trial.selected(seed + 1, new Properties()));
   }
 
