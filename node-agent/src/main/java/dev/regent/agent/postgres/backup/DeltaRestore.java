@@ -26,7 +26,9 @@ public record DeltaRestore(ServerContext server, PgBackRest tool, Backup backup)
     AtomicLong done = new AtomicLong();
     long total = backup.databaseBytes();
     ToolRunner helpers = server.helpers();
-    try (var _ = server.copying().as(Step.Kind.REPAIR).of(done::get, total)) {
+    boolean hasTables = server.files().exists(server.layout().data().resolve("base"));
+    Step.Kind kind = hasTables ? Step.Kind.REPAIR : Step.Kind.RESTORE;
+    try (var _ = server.copying().as(kind).of(done::get, total)) {
       var ended =
           new PgBackRestProcess(server.settings(), command(tablespaces), PgBackRest.COPY_LIMIT)
               .run(
