@@ -39,6 +39,12 @@ enum ScenarioGroup {
       In these scenarios, an operator adds and removes nodes and votes while machines fail, are \
       cut off and return.
       """),
+  ZONES(
+      "zones-",
+      "zones: the loss of a zone",
+      """
+      In these scenarios, a whole [zone](zones.md) loses its power or is cut off.
+      """),
   DEPLOYMENTS(
       "D",
       "D: incidents of other deployments",

@@ -32,6 +32,7 @@ public final class OtherZoneLost implements Directed {
 
     SceneKit.require(
         cluster.world().acknowledged() == acknowledged, "no commit is on the primary alone");
+    SceneKit.require(!cluster.state().sync().isAlone(), "a standby can still take over");
     cluster.heal().settle();
   }
 }
