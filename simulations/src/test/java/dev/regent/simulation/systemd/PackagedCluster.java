@@ -253,6 +253,9 @@ public abstract class PackagedCluster extends OrderedSteps {
    * The harness mounts them read-only in the cache directory, which removing the package deletes.
    */
   final void unmountBorrowedVersions(NodeId node) {
-    hosts.run(node, "! mountpoint -q %s || umount %<s".formatted("/var/cache/regent/postgresql"));
+    for (String borrowed : List.of("postgresql", "newest")) {
+      hosts.run(
+          node, "! mountpoint -q %s || umount %<s".formatted("/var/cache/regent/" + borrowed));
+    }
   }
 }
