@@ -7,6 +7,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.Step;
 import java.util.List;
 import java.util.Optional;
 
@@ -155,9 +156,13 @@ record Reports(
   }
 
   NodeReport build() {
+    return build(1, Optional.empty(), Optional.empty());
+  }
+
+  NodeReport build(long sequence, Optional<NodeReport.Copying> copying, Optional<Step> step) {
     return new NodeReport(
         session,
-        1,
+        sequence,
         Samples.REVISION,
         paused,
         postgres(),
@@ -177,13 +182,13 @@ record Reports(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
+        copying,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.of(true),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        step);
   }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -21,6 +22,12 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
   public interface Cluster {
     /** Returns the primary, if the cluster is redundant. */
     Optional<NodeId> redundantPrimary();
+
+    /**
+     * Begins a wait. The result tells from the time waited whether to give up, which it does not
+     * while a long step such as a recovery advances.
+     */
+    Predicate<Duration> giveUpAfter(Duration limit);
 
     /** Returns when the switchover has ended. Without a target, Regent chooses one. */
     void switchOver(Optional<NodeId> target) throws DrillFailed;
@@ -80,9 +87,10 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
     await(failure, () -> Optional.of(client.log()).filter(CommitLog::hasRecovered));
   }
 
-  private static <T> T await(String failure, Supplier<Optional<T>> attempt) throws DrillFailed {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (System.nanoTime() - end < 0) {
+  private <T> T await(String failure, Supplier<Optional<T>> attempt) throws DrillFailed {
+    long start = System.nanoTime();
+    Predicate<Duration> isOver = cluster.giveUpAfter(LIMIT);
+    while (!isOver.test(Duration.ofNanos(System.nanoTime() - start))) {
       Optional<T> result = attempt.get();
       if (result.isPresent()) {
         return result.get();

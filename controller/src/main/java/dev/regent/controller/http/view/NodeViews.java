@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.controller.http.health.ProgressView;
 import dev.regent.controller.http.view.StatusView.CopyView;
 import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.ProblemView;
@@ -18,6 +19,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +89,20 @@ public final class NodeViews {
         tagsOf(node).follows().map(NodeId::name),
         tagsOf(node).delay().map(Duration::toMillis),
         task(node),
-        report.copying().filter(_ -> !RestoreView.isRestoring(voter, node)).map(NodeViews::copy));
+        report.copying().filter(_ -> !RestoreView.isRestoring(voter, node)).map(NodeViews::copy),
+        progress(node));
+  }
+
+  /** A delayed standby is behind on purpose, and a restore is not about the node's own server. */
+  private Optional<ProgressView> progress(NodeId node) {
+    Observations heard = voter.observations();
+    return heard
+        .steps()
+        .of(node)
+        .filter(_ -> heard.hasReported(node, voter.setup().lease().patience(), now))
+        .filter(pace -> !pace.step().is(Step.Kind.CATCH_UP) || tagsOf(node).delay().isEmpty())
+        .filter(pace -> !pace.step().is(Step.Kind.COPY) || !RestoreView.isRestoring(voter, node))
+        .map(pace -> ProgressView.of(pace, now));
   }
 
   private static List<WarningView> warnings(NodeReport report) {
@@ -130,6 +145,7 @@ public final class NodeViews {
         tagsOf(node).follows().map(NodeId::name),
         tagsOf(node).delay().map(Duration::toMillis),
         task(node),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.health.AlertView;
 import dev.regent.controller.http.health.HealthView;
+import dev.regent.controller.http.health.ProgressView;
 import dev.regent.controller.http.health.WitnessWalView;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +143,7 @@ public record StatusView(
    *     primary
    * @param delayMs its apply delay; null if it has none
    * @param task the pending task, such as restart, copy or reload
+   * @param progress the long step that the node is in; null unless the report is fresh
    */
   public record NodeView(
       String node,
@@ -176,7 +178,8 @@ public record StatusView(
       Optional<String> follows,
       Optional<Long> delayMs,
       Optional<String> task,
-      Optional<CopyView> copy) {}
+      Optional<CopyView> copy,
+      Optional<ProgressView> progress) {}
 
   /** A copy of the database that is being made on a node; the total is an estimate. */
   public record CopyView(long doneBytes, long totalBytes, int percent, Optional<Long> leftMs) {}

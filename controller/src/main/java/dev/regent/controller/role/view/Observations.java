@@ -26,6 +26,7 @@ import java.util.TreeMap;
  *     stopped server reports no position.
  * @param upkeep information on which no decision depends
  * @param membership what Akka Cluster has reported
+ * @param steps the long steps of the data nodes, on which no decision depends either
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,
@@ -33,7 +34,8 @@ public record Observations(
     SortedMap<NodeId, Heard<Message.Hello>> hellos,
     SortedMap<NodeId, WalPosition> positions,
     VoterStatus upkeep,
-    Membership membership) {
+    Membership membership,
+    LongSteps steps) {
 
   /** The observations of a voter that has received nothing yet. */
   public static final Observations EMPTY =
@@ -43,7 +45,8 @@ public record Observations(
           Collections.emptySortedMap(),
           Collections.emptySortedMap(),
           VoterStatus.NONE,
-          Membership.NONE);
+          Membership.NONE,
+          LongSteps.NONE);
 
   /** A received value and the time at which it arrived. */
   public record Heard<T>(T what, MonotonicTime at) {
@@ -89,26 +92,39 @@ public record Observations(
         hellos,
         knows ? put(positions, node, rank) : positions,
         upkeep,
-        membership);
+        membership,
+        steps.with(report, reports.values(), now));
   }
 
   public Observations with(ToldSlot slot, MonotonicTime now) {
     NodeId node = slot.voter().node();
     return new Observations(
-        reports, put(slots, node, new Heard<>(slot, now)), hellos, positions, upkeep, membership);
+        reports,
+        put(slots, node, new Heard<>(slot, now)),
+        hellos,
+        positions,
+        upkeep,
+        membership,
+        steps);
   }
 
   public Observations with(NodeId node, Message.Hello hello, MonotonicTime now) {
     return new Observations(
-        reports, slots, put(hellos, node, new Heard<>(hello, now)), positions, upkeep, membership);
+        reports,
+        slots,
+        put(hellos, node, new Heard<>(hello, now)),
+        positions,
+        upkeep,
+        membership,
+        steps);
   }
 
   public Observations with(VoterStatus next) {
-    return new Observations(reports, slots, hellos, positions, next, membership);
+    return new Observations(reports, slots, hellos, positions, next, membership, steps);
   }
 
   public Observations with(Membership next) {
-    return new Observations(reports, slots, hellos, positions, upkeep, next);
+    return new Observations(reports, slots, hellos, positions, upkeep, next, steps);
   }
 
   /**
@@ -117,7 +133,7 @@ public record Observations(
    */
   public Observations withoutSlots() {
     return new Observations(
-        reports, Collections.emptySortedMap(), hellos, positions, upkeep, membership);
+        reports, Collections.emptySortedMap(), hellos, positions, upkeep, membership, steps);
   }
 
   public Optional<Heard<NodeReport>> report(NodeId node) {

@@ -40,11 +40,11 @@ function role(status, node) {
   if (!node.reportFresh) return node.reportAgeMs === null ? 'never seen' : 'not responding';
   if (node.node === status.primary) return 'primary';
   if (node.node === status.target) return 'being promoted';
-  return node.postgres === 'standby' ? 'standby' : `standby, PostgreSQL is ${node.postgres}`;
+  return node.postgres === 'standby' || node.progress ? 'standby' : `standby, PostgreSQL is ${node.postgres}`;
 }
 
 function facts(status, node, lease) {
-  const rows = [];
+  const rows = node.progress ? [['progress', progress(node.progress), true]] : [];
   if (node.node === status.primary) {
     const left = node.reportFresh ? leaseLeft(status) : null;
     const accepted = node.writable && node.open && !hindrance(status);
@@ -54,7 +54,7 @@ function facts(status, node, lease) {
     else if (node.reportFresh && !status.paused) rows.push(['lease', node.leaseToken ? 'held' : 'not held', !node.leaseToken]);
   } else {
     const behind = node.lagBytes;
-    if (node.copy && node.reportFresh) rows.push(['copied', `${node.copy.percent} %${node.copy.leftMs ? `, ${span(node.copy.leftMs)} left` : ''}`, true]);
+    if (node.copy && !node.progress && node.reportFresh) rows.push(['copied', `${node.copy.percent} %${node.copy.leftMs ? `, ${span(node.copy.leftMs)} left` : ''}`, true]);
     rows.push(['synchronous', node.syncMember ? 'yes' : 'no', false]);
     rows.push(['lag', behind === null ? 'unknown' : bytes(behind), false]);
     if (node.streaming && node.streamsFrom !== status.primary) rows.push(['streams from', node.streamsFrom, false]);
@@ -65,6 +65,11 @@ function facts(status, node, lease) {
   if (node.node === status.readersAt) rows.push(['read-only address', host(status.readersVip), false]);
   if (node.endpoint) rows.push(['PostgreSQL', node.endpoint, false]);
   return rows.map(([name, value, odd]) => [el('dt', {}, name), el('dd', { class: odd ? 'odd' : null }, value)]);
+}
+
+/** A long step, with a scale in tenths if its size is known. */
+function progress({ text, percent }) {
+  return [text, percent === null ? null : el('span', { class: 'gauge' }, el('span', { class: 'scale', style: `--left: ${percent / 100}; --marks: 10` }))];
 }
 
 /** A scale with a mark each second, which empties when nobody renews. */

@@ -23,7 +23,8 @@ public final class RewindProgress {
     return server.copying().as(Step.Kind.REWIND).of(() -> count(tail(server, output)));
   }
 
-  static CopyProgress.Count count(String output) {
+  /** Returns the last count in the output of pg_rewind. */
+  public static CopyProgress.Count count(String output) {
     CopyProgress.Count last = new CopyProgress.Count(0, 0);
     for (Matcher line = ToolRunner.PROGRESS.matcher(output); line.find(); ) {
       last =

@@ -3,6 +3,7 @@ package dev.regent.simulation.search.ledger;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.view.LeaderMemory;
+import dev.regent.controller.role.view.LongSteps;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.VoterStatus;
@@ -115,7 +116,8 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         observations.hellos(),
         Collections.emptySortedMap(),
         VoterStatus.NONE,
-        Membership.NONE);
+        Membership.NONE,
+        LongSteps.NONE);
   }
 
   /** Treats the wait of L7 as over, because it protects leases and not the ledger. */

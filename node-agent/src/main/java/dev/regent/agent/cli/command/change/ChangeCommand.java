@@ -25,11 +25,18 @@ public final class ChangeCommand extends DatabaseCommand {
 
   private final ChangeDefinition change;
   private final Confirmation consent;
+  private final Duration usualLimit;
 
   public ChangeCommand(ChangeDefinition change, Confirmation consent) {
+    this(change, consent, TIMEOUT);
+  }
+
+  /** Creates a command with another default for {@code --timeout}. */
+  public ChangeCommand(ChangeDefinition change, Confirmation consent, Duration usualLimit) {
     super(change.syntax(), change.summary());
     this.change = change;
     this.consent = consent;
+    this.usualLimit = usualLimit;
   }
 
   @Override
@@ -100,11 +107,11 @@ public final class ChangeCommand extends DatabaseCommand {
             .noneMatch(option -> arguments.has(option.name()));
   }
 
-  private static Duration timeout(Arguments arguments) {
+  private Duration timeout(Arguments arguments) {
     return arguments
         .value(ChangeDefinition.TIMEOUT.name())
         .flatMap(Units::duration)
-        .orElse(TIMEOUT);
+        .orElse(usualLimit);
   }
 
   /** Shows the plan to an interactive user, and returns whether the user declines it. */
@@ -146,7 +153,8 @@ public final class ChangeCommand extends DatabaseCommand {
       return outcome.end(End.ACCEPTED, "accepted at revision " + revision);
     }
     Optional<String> target = change.target(arguments);
-    return new CompletionWaiter(outcome, database.path(), timeout(arguments))
+    return new CompletionWaiter(
+            outcome, database.path(), Patience.of(arguments, usualLimit).about(target))
         .until(revision, now -> change.goalOf(arguments).judge(before, target, now));
   }
 }

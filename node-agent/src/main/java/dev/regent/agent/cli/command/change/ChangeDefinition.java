@@ -31,8 +31,8 @@ public record ChangeDefinition(
       Option.value(
           "--timeout",
           "TIME",
-          "Stop waiting after this time, such as 30s, 5min or 1h. The change itself continues. The"
-              + " default is 60s.");
+          "Stop waiting after this time, such as 30s, 5min or 1h. The change itself continues. By"
+              + " default, the wait ends after 60s in which no copy, rewind or replay advances.");
 
   public static final Option DRY_RUN =
       Option.flag(

@@ -46,7 +46,7 @@ public record ChangeSteps(OutcomeReporter outcome, String path) {
             path + "/" + verb,
             body.text("by", outcome.request().terminal().person()).end())
         .give(revision ->
-            new CompletionWaiter(outcome, path, TIMEOUT.plus(outcome.elapsed()))
+            new CompletionWaiter(outcome, path, Patience.of(TIMEOUT).from(outcome.elapsed()))
                 .until(revision, judgement, _ -> then.getAsInt()));
   }
 }

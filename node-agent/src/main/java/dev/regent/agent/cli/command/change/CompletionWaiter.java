@@ -8,6 +8,8 @@ import dev.regent.agent.cli.command.status.StatusText;
 import dev.regent.agent.cli.terminal.Units;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -20,22 +22,25 @@ public final class CompletionWaiter {
   /** Only a phase that lasts this long is explained. In an ordinary change, all are shorter. */
   private static final Duration LONG = Duration.ofSeconds(2);
 
+  /** The pause between two lines about a step is this fraction of the time waited. */
+  private static final int LINES = 30;
+
   private final OutcomeReporter outcome;
   private final String path;
-  private final Duration timeout;
+  private final Patience patience;
   private String phase = "";
   private Duration phaseSince = Duration.ZERO;
   private String told = "";
   private Optional<String> staged = Optional.empty();
-  private Duration copiesToldAt = Duration.ZERO;
+  private Duration stepsToldAt = Duration.ZERO;
 
   /** The problem that needs an operator's decision, in the nodes' words, or an empty string. */
   private String choice = "";
 
-  CompletionWaiter(OutcomeReporter outcome, String path, Duration timeout) {
+  CompletionWaiter(OutcomeReporter outcome, String path, Patience patience) {
     this.outcome = outcome;
     this.path = path;
-    this.timeout = timeout;
+    this.patience = patience;
   }
 
   /** Reports the stages of a restore or an upgrade, which is this field of the status. */
@@ -44,7 +49,7 @@ public final class CompletionWaiter {
     return this;
   }
 
-  /** Polls until the change has ended or the timeout expires, and returns the exit code. */
+  /** Polls until the change has ended or the patience is over, and returns the exit code. */
   int until(ApiRevision accepted, Function<JsonObject, CompletionCondition.Progress> judgement) {
     return until(accepted, judgement, text -> outcome.end(OutcomeReporter.End.DONE, text));
   }
@@ -59,14 +64,15 @@ public final class CompletionWaiter {
       Function<JsonObject, CompletionCondition.Progress> judgement,
       ToIntFunction<String> reached) {
     boolean answered = false;
-    while (outcome.elapsed().compareTo(timeout) < 0) {
+    while (!patience.isOver(outcome.elapsed())) {
       Optional<ClusterClient.Read> read = outcome.request().nodes().read(path);
       answered = read.isPresent();
       Optional<JsonObject> now =
           read.map(ClusterClient.Read::json)
               .filter(status -> ApiRevision.of(status).isAtLeast(accepted));
       now.ifPresent(this::tell);
-      now.ifPresent(this::tellCopies);
+      now.ifPresent(this::tellSteps);
+      now.ifPresent(status -> patience.saw(status, outcome.elapsed()));
       // A node without a majority may show an entry that is never committed.
       Optional<Integer> code =
           now.filter(_ -> read.orElseThrow().quorum())
@@ -86,7 +92,8 @@ public final class CompletionWaiter {
         ? outcome.end(
             OutcomeReporter.End.TIMEOUT,
             "not finished within %s, but the change continues; see regent status%s"
-                .formatted(Units.time(timeout.toMillis()), choice.isEmpty() ? "" : "; " + choice))
+                .formatted(
+                    Units.time(patience.end().toMillis()), choice.isEmpty() ? "" : "; " + choice))
         : outcome.end(
             OutcomeReporter.End.UNKNOWN,
             "the command was accepted, but the nodes have stopped answering: "
@@ -186,16 +193,17 @@ public final class CompletionWaiter {
     }
   }
 
-  private void tellCopies(JsonObject status) {
-    if (outcome.elapsed().minus(copiesToldAt).compareTo(LONG) < 0) {
+  /** Prints the long steps of the nodes, less often the longer the command has waited. */
+  private void tellSteps(JsonObject status) {
+    Duration pause = Collections.max(List.of(LONG, stepsToldAt.dividedBy(LINES)));
+    if (outcome.elapsed().minus(stepsToldAt).compareTo(pause) < 0) {
       return;
     }
-    copiesToldAt = outcome.elapsed();
+    stepsToldAt = outcome.elapsed();
     for (JsonObject node : status.objects("nodes")) {
-      node.object("copy")
-          .filter(_ -> node.is("reportFresh"))
-          .map(copy -> node.shown("node") + " is " + StatusText.copying(copy))
-          .ifPresent(text -> outcome.step(status.shown("phase"), text));
+      StatusText.progress(node)
+          .ifPresent(
+              text -> outcome.step(status.shown("phase"), node.shown("node") + " is " + text));
     }
   }
 

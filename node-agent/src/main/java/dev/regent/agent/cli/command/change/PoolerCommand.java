@@ -114,7 +114,7 @@ public final class PoolerCommand extends DatabaseCommand {
         .give(revision ->
             arguments.has(ChangeDefinition.NO_WAIT.name())
                 ? outcome.end(OutcomeReporter.End.ACCEPTED, "accepted at revision " + revision)
-                : new CompletionWaiter(outcome, database.path(), TIMEOUT)
+                : new CompletionWaiter(outcome, database.path(), Patience.of(TIMEOUT))
                     .until(revision, enables ? PoolerCommand::progress : PoolerCommand::stopped));
   }
 

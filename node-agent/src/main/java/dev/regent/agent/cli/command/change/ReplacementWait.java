@@ -47,7 +47,8 @@ public final class ReplacementWait {
                 .command(
                     path + "/reload",
                     new JsonBuilder().text("node", primary).text("by", "regent invite").end()));
-    return new CompletionWaiter(outcome, path, LIMIT).until(ApiRevision.of(before), this::judge);
+    return new CompletionWaiter(outcome, path, Patience.of(LIMIT))
+        .until(ApiRevision.of(before), this::judge);
   }
 
   private boolean confirm(boolean dryRun) {

@@ -34,7 +34,8 @@ public final class RestartCommand extends DatabaseCommand {
       Option.value(
           "--timeout",
           "TIME",
-          "Wait at most this long for each step, such as 30s or 1h. The default is 5min.");
+          "Wait at most this long for each step, such as 30s or 1h. By default, the wait ends after"
+              + " 5min in which no recovery advances.");
   private static final Option NODE =
       Option.value("--node", "NODE", "Restart only this node. The default is all data nodes.");
   private static final Option PENDING =
@@ -232,6 +233,11 @@ public final class RestartCommand extends DatabaseCommand {
       return Collections.min(List.of(READY_LIMIT, timeout()));
     }
 
+    /** Each step of the plan has the whole limit. */
+    private Patience patience() {
+      return Patience.of(outcome.request().arguments(), TIMEOUT).from(outcome.elapsed());
+    }
+
     private Duration timeout() {
       return outcome
           .request()
@@ -243,7 +249,7 @@ public final class RestartCommand extends DatabaseCommand {
 
     private int await(ApiRevision revision, RestartPlan plan) {
       RestartPlan rest = plan.rest();
-      return new CompletionWaiter(outcome, path, timeout().plus(outcome.elapsed()))
+      return new CompletionWaiter(outcome, path, patience())
           .until(
               revision,
               plan::progress,

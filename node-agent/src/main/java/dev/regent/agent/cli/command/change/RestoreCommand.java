@@ -15,7 +15,6 @@ import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.syntax.TimeValue;
-import dev.regent.agent.cli.terminal.Units;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -236,12 +235,12 @@ public final class RestoreCommand extends DatabaseCommand {
   private record Call(OutcomeReporter outcome, String path) {
     int give(String verb, JsonBuilder body, BiFunction<ApiRevision, JsonObject, Progress> judge) {
       Arguments arguments = outcome.request().arguments();
-      Duration timeout = arguments.value(LIMIT.name()).flatMap(Units::duration).orElse(TIMEOUT);
+      Patience patience = Patience.of(arguments, TIMEOUT);
       return new CommandCall(outcome, path + "/" + verb, body.end())
           .give(revision ->
               arguments.has(ChangeDefinition.NO_WAIT.name())
                   ? outcome.end(End.ACCEPTED, "accepted at revision " + revision)
-                  : new CompletionWaiter(outcome, path, timeout)
+                  : new CompletionWaiter(outcome, path, patience)
                       .withStagesOf("restore")
                       .until(revision, status -> judge.apply(revision, status)));
     }

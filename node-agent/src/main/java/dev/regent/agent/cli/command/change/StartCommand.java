@@ -7,6 +7,7 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
+import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import java.util.Optional;
 
@@ -15,6 +16,13 @@ import java.util.Optional;
  * primary (H6), and the standbys follow it.
  */
 public final class StartCommand extends DatabaseCommand {
+  private static final Option LIMIT =
+      Option.value(
+          "--timeout",
+          "TIME",
+          "Wait at most this long, such as 30s or 1h. By default, the wait ends after 10min in"
+              + " which no recovery advances.");
+
   public StartCommand() {
     super(
         new Syntax(
@@ -23,7 +31,7 @@ public final class StartCommand extends DatabaseCommand {
                 Start PostgreSQL on every data node after regent stop, and wait until the primary
                 accepts writes. The daemons must be running.
                 """,
-                CommonOptions.with(StopCommand.LIMIT))
+                CommonOptions.with(LIMIT))
             .withExamples("regent start"),
         "Start PostgreSQL on all nodes after regent stop");
   }
@@ -41,7 +49,8 @@ public final class StartCommand extends DatabaseCommand {
   private int start(Request request, DatabaseSelection.Made.One database, JsonObject before) {
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
     CompletionWaiter wait =
-        new CompletionWaiter(outcome, database.path(), StopCommand.timeout(request.arguments()));
+        new CompletionWaiter(
+            outcome, database.path(), Patience.of(request.arguments(), StopCommand.TIMEOUT));
     if (!before.is("paused")) {
       return awaitPrimary(wait, ApiRevision.of(before), before);
     }

@@ -30,7 +30,7 @@ public final class StopCommand extends DatabaseCommand {
   static final Option LIMIT =
       Option.value(
           "--timeout", "TIME", "Wait at most this long, such as 30s or 1h. The default is 10min.");
-  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final List<String> DOWN = List.of("stopped", "absent");
 
   private final Confirmation consent;

@@ -9,7 +9,6 @@ import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.change.CompletionCondition.Progress;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Option;
-import dev.regent.agent.cli.terminal.Units;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
@@ -73,13 +72,7 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
     if (has(ChangeDefinition.NO_WAIT)) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + accepted);
     }
-    Duration timeout =
-        request()
-            .arguments()
-            .value(UpgradePostgresCommand.LIMIT.name())
-            .flatMap(Units::duration)
-            .orElse(TIMEOUT);
-    return new CompletionWaiter(outcome, path, timeout)
+    return new CompletionWaiter(outcome, path, Patience.of(request().arguments(), TIMEOUT))
         .withStagesOf("upgrade")
         .until(
             accepted,

@@ -104,7 +104,7 @@ public final class WitnessWalCommand extends DatabaseCommand {
         new JsonBuilder()
             .flag("dryRun", request.arguments().has(ChangeDefinition.DRY_RUN.name()))
             .text("by", request.terminal().person());
-    CompletionWaiter waiter = new CompletionWaiter(outcome, database.path(), TIMEOUT);
+    CompletionWaiter waiter = new CompletionWaiter(outcome, database.path(), Patience.of(TIMEOUT));
     if (!enables) {
       return new CommandCall(outcome, database.path() + "/disable-witness-wal", body.end())
           .give(revision -> waiter.until(revision, WitnessWalCommand::stopped));

@@ -12,6 +12,7 @@ import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.LocalServers;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
+import dev.regent.agent.cli.command.change.Patience;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
@@ -31,10 +32,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** {@code regent drill}: measures a switchover and two failovers on an installed cluster. */
 public final class DrillCommand extends DatabaseCommand {
@@ -219,6 +222,18 @@ public final class DrillCommand extends DatabaseCommand {
           .filter(status -> status.is("redundant") && !status.is("paused"))
           .flatMap(status -> status.text("primary"))
           .map(NodeId::new);
+    }
+
+    @Override
+    public Predicate<Duration> giveUpAfter(Duration limit) {
+      Patience patience = Patience.of(limit);
+      return waited -> {
+        // The first part of a wait is the outage that is measured, and requests would disturb it.
+        if (waited.compareTo(limit.dividedBy(2)) > 0) {
+          status().ifPresent(status -> patience.saw(status, waited));
+        }
+        return patience.isOver(waited);
+      };
     }
 
     @Override

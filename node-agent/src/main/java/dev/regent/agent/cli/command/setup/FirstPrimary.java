@@ -5,6 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.command.change.Patience;
 import dev.regent.protocol.text.DurationFormat;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,9 @@ import java.util.stream.Stream;
 /** Waits for a primary, or for its standby, after a command has started this machine's daemon. */
 final class FirstPrimary {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** Only a start that takes longer than this is checked for a long step. */
+  private static final Duration USUAL = Duration.ofSeconds(30);
 
   private FirstPrimary() {}
 
@@ -56,7 +60,7 @@ final class FirstPrimary {
       terminal
           .out()
           .printf(
-              "The standby is not ready after %s; regent status shows its progress.%n",
+              "The standby is not ready, and has made no progress for %s; see regent status.%n",
               DurationFormat.of(PATIENCE));
     }
     return isRedundant;
@@ -69,16 +73,28 @@ final class FirstPrimary {
     if (addresses instanceof NodeAddresses.Found.Good found) {
       ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
       long start = terminal.nanoTime().getAsLong();
-      while (terminal.nanoTime().getAsLong() - start < PATIENCE.toNanos()) {
+      Patience patience = Patience.of(PATIENCE);
+      for (Duration waited = Duration.ZERO;
+          !patience.isOver(waited);
+          waited = Duration.ofNanos(terminal.nanoTime().getAsLong() - start)) {
         Optional<T> answer = question.apply(nodes);
         if (answer.isPresent()) {
           return answer;
+        }
+        if (waited.compareTo(USUAL) > 0) {
+          watchSteps(nodes, patience, waited);
         }
         // Each request costs the daemons a TLS handshake while they are busy starting.
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       }
     }
     return Optional.empty();
+  }
+
+  private static void watchSteps(ClusterClient nodes, Patience patience, Duration waited) {
+    databases(nodes)
+        .flatMap(one -> status(nodes, one).stream())
+        .forEach(status -> patience.saw(status, waited));
   }
 
   private static Optional<String> primary(ClusterClient nodes) {

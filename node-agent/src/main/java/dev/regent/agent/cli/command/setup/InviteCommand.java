@@ -1,7 +1,6 @@
 package dev.regent.agent.cli.command.setup;
 
 import dev.regent.agent.cli.ExitCodes;
-import dev.regent.agent.cli.SubCommands;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
@@ -12,6 +11,8 @@ import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.change.ChangeCommand;
+import dev.regent.agent.cli.command.change.ChangeCommands;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.command.change.ReplacementWait;
 import dev.regent.agent.cli.command.node.NodeCommand;
@@ -309,12 +310,7 @@ public final class InviteCommand extends DatabaseCommand {
   private static int add(Request request, DatabaseName database, Admitted node) {
     List<String> words =
         new ArrayList<>(
-            List.of(
-                "--node",
-                node.name().name(),
-                CommonOptions.DATABASE.name(),
-                database.name(),
-                "--timeout=60m"));
+            List.of("--node", node.name().name(), CommonOptions.DATABASE.name(), database.name()));
     if (request.arguments().has(VOTE.name())) {
       words.add(VOTE.name());
     }
@@ -323,6 +319,7 @@ public final class InviteCommand extends DatabaseCommand {
         .arguments()
         .value(CommonOptions.CONFIG.name())
         .ifPresent(file -> words.addAll(List.of(CommonOptions.CONFIG.name(), file)));
-    return SubCommands.all().find("add-node").orElseThrow().run(words, request.terminal());
+    return new ChangeCommand(ChangeCommands.ADD_NODE, Confirmation.GIVEN, Duration.ofHours(1))
+        .run(words, request.terminal());
   }
 }

@@ -204,13 +204,27 @@ public final class StatusText {
             copy.number("leftMs").map(Units::time).map(" (%s left)"::formatted).orElse(""));
   }
 
+  /** Describes the long step that a node is in. Release 0.4.0 shows only a {@code copy}. */
+  public static Optional<String> progress(JsonObject node) {
+    return node.object("progress")
+        .map(step -> step.shown("text"))
+        .or(() -> node.object("copy").map(StatusText::copying))
+        .filter(_ -> node.is("reportFresh"));
+  }
+
+  /** The table shows such a standby's source and backlog, so its step gets a line below. */
+  private static boolean isCatchingUpByStream(JsonObject node) {
+    return node.is("streaming")
+        && node.object("progress").filter(it -> it.shown("step").equals("catch-up")).isPresent();
+  }
+
   static Styled postgres(JsonObject node) {
     if (!node.is("reportFresh")) {
       return new Styled("not reporting (was %s)".formatted(node.shown("postgres")), Colour.BAD);
     }
-    Optional<JsonObject> copy = node.object("copy");
-    if (copy.isPresent()) {
-      return new Styled(copying(copy.get()), Colour.WARN);
+    Optional<String> step = progress(node).filter(_ -> !isCatchingUpByStream(node));
+    if (step.isPresent()) {
+      return new Styled(step.get(), Colour.WARN);
     }
     return switch (node.shown("postgres")) {
       case "primary" ->
@@ -242,7 +256,7 @@ public final class StatusText {
                     .formatted(
                         ByteFormat.of(bytes),
                         node.number("backlogMs").map(Units::time).orElse("time unknown")));
-    boolean isWell = (streams || isDelayed) && backlog.isEmpty();
+    boolean isWell = (streams || isDelayed) && backlog.isEmpty() && progress(node).isEmpty();
     return new Styled(text + backlog.orElse(""), isWell ? Colour.GOOD : Colour.WARN);
   }
 
@@ -315,9 +329,15 @@ public final class StatusText {
 
   /** Returns the activities that neither the headline nor a line of their own shows. */
   private List<String> otherActivities() {
-    return status.objects("activities").stream()
-        .filter(one -> !one.shown("kind").matches("role-change|following|pause|restore|upgrade"))
-        .map(one -> one.shown("text"))
+    return Stream.concat(
+            status.objects("activities").stream()
+                .filter(one ->
+                    !one.shown("kind").matches("role-change|following|pause|restore|upgrade"))
+                .map(one -> one.shown("text")),
+            status.objects("nodes").stream()
+                .filter(StatusText::isCatchingUpByStream)
+                .flatMap(
+                    node -> progress(node).map(it -> node.shown("node") + " is " + it).stream()))
         .toList();
   }
 
