@@ -5,6 +5,7 @@ import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.contender.Replicated;
 import dev.regent.simulation.harness.hosts.LabHosts;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -32,7 +33,16 @@ public record LoadedPlan(int scale, int seconds, int runs, List<LoadedFault> fau
     SortedMap<String, String> settings = LabHosts.serverSettings();
     settings.put("shared_buffers", "2GB");
     settings.put("max_wal_size", "8GB");
+    if (product == Product.PATRONI) {
+      // With Patroni's 128 MB, the WAL that a rewound server must recover from is often gone.
+      settings.put("wal_keep_size", "4GB");
+    }
     return new ComparedSystem(product, Level.DEFAULT, Replicated.SYNC, settings);
+  }
+
+  /** Returns how long a system may need to become redundant, even beside another series. */
+  public Duration redundancyLimit() {
+    return Duration.ofMinutes(3).plusSeconds(2L * scale);
   }
 
   /** Returns an estimate of the disk space that one system needs. */

@@ -44,9 +44,6 @@ public final class BenchRound {
   /** A session that was just killed may still deliver a response within this time. */
   private static final Duration SETTLED = Duration.ofSeconds(1);
 
-  /** Under full load, a rewound standby must also replay faster than the primary writes. */
-  private static final Duration LOADED_REDUNDANCY_LIMIT = Duration.ofMinutes(20);
-
   private static final int NOT_CHECKED = -1;
 
   private final RolesBeforeFault situation;
@@ -96,15 +93,13 @@ public final class BenchRound {
   }
 
   /**
-   * Runs a round while the caller keeps the system under load.
+   * Runs a round at once, while the caller keeps the system under load.
    *
    * @param promised the rows of earlier rounds, to which this round adds its own
    */
   static Result runUnderLoad(
-      LabHosts stage, Contender contender, Plan plan, AcknowledgedRows promised) {
-    awaitCalm(contender);
-    return new BenchRound(RolesBeforeFault.of(stage, contender), plan, promised)
-        .run(plan.number(), LOADED_REDUNDANCY_LIMIT);
+      RolesBeforeFault roles, Plan plan, AcknowledgedRows promised, Duration redundancyLimit) {
+    return new BenchRound(roles, plan, promised).run(plan.number(), redundancyLimit);
   }
 
   /** Injects one fault into a system with its default timings. */
@@ -114,7 +109,8 @@ public final class BenchRound {
         stage, contender, new Plan(BenchFaults.named(strike.fault()), load, Level.DEFAULT, number));
   }
 
-  private static void awaitCalm(Contender contender) {
+  /** Waits until PostgreSQL is redundant and the system reports that it is ready. */
+  static void awaitCalm(Contender contender) {
     try (RedundancyWatch watch =
         RedundancyWatch.start(new PairRedundancy(contender, () -> false))) {
       if (watch.await(CALM_LIMIT).isEmpty()) {

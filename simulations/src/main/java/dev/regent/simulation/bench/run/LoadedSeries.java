@@ -20,6 +20,7 @@ import dev.regent.simulation.harness.os.ProbeClock;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.probes.AcknowledgedRows;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -67,14 +68,22 @@ public final class LoadedSeries {
         hosts -> {
           LoadedSeries series = new LoadedSeries(hosts, product, plan);
           series.requireSpace();
-          hosts.endFirst(series.system::close);
+          hosts.endFirst(() -> series.close(site));
           try (Load.Running _ = series.start(site.say())) {
             series.injectAll(results);
-          } finally {
-            site.say().accept("logs: " + site.keepLogs(hosts.place().root(), product.id()));
           }
           return series;
         });
+  }
+
+  /** Also runs after Ctrl-C, when the logs show why a round did not end. */
+  private void close(LabSetup site) {
+    system.close();
+    try {
+      site.say().accept("logs: " + site.keepLogs(hosts.place().root(), product.id()));
+    } catch (UncheckedIOException failed) {
+      site.say().accept(String.valueOf(failed.getMessage()));
+    }
   }
 
   private void requireSpace() {
@@ -126,11 +135,14 @@ public final class LoadedSeries {
   private Optional<LoadedRound.Figures> inject(LoadedFault fault, List<String> problems)
       throws SQLException, IOException {
     awaitPeriodSince(redundantSince);
-    Server former = RolesBeforeFault.of(hosts, system).primary();
+    BenchRound.awaitCalm(system);
+    RolesBeforeFault roles = RolesBeforeFault.of(hosts, system);
+    Server former = roles.primary();
     String label = backupLabel(former);
     BenchRound.Plan round =
         new BenchRound.Plan(trouble(fault), Load.none(), Level.DEFAULT, ++rounds);
-    BenchRound.Result result = BenchRound.runUnderLoad(hosts, system, round, promised);
+    BenchRound.Result result =
+        BenchRound.runUnderLoad(roles, round, promised, plan.redundancyLimit());
     RunOutcome.Measured measured = result.measured();
     problems.addAll(result.problems());
     problems.addAll(violations(measured));
