@@ -30,7 +30,7 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>a new backend has it;
- *   <li>the flag is known to be set, if necessary because a CHECKPOINT has completed;
+ *   <li>the commit library shows that the flag is set, or else a CHECKPOINT has completed;
  *   <li>every streaming WAL sender has sent WAL that was written after that. A WAL sender reads its
  *       settings before it looks at replies. The position x is read then.
  * </ol>
@@ -44,6 +44,7 @@ import java.util.Optional;
 public final class SyncControl {
 
   private static final Duration STEP = Duration.ofMillis(2);
+  private static final Duration BUSY_STEP = Duration.ofMillis(20);
   private static final Duration SELF_LIMIT = Duration.ofMillis(500);
 
   /** A new attempt would start another checkpoint, and a new rule cancels the job anyway. */
@@ -62,6 +63,13 @@ public final class SyncControl {
   private static final String CHECKPOINTER_WAITS =
       "SELECT count(*) = 1 FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'"
           + " AND wait_event_type IN ('Activity', 'Timeout', 'IO')";
+
+  /** The checkpointer reads its settings before it sleeps. Version 13 does not show every sleep. */
+  private static final String CHECKPOINTER_IS_BUSY =
+      "SELECT current_setting('regent.commits_wait', true) = 'off'"
+          + " AND current_setting('server_version_num')::int >= 140000"
+          + " AND NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL)"
+          + " WHERE backend_type = 'checkpointer' AND wait_event_type IN ('Activity', 'Timeout'))";
 
   private final ServerContext server;
   private final CommitRelease release;
@@ -108,7 +116,6 @@ public final class SyncControl {
       release.stopAndAwaitEnd();
     }
     ConfigFiles config = server.config();
-    boolean wasSynchronous = !config.dynamic().syncNames().isEmpty();
     config.writeDynamic(config.dynamic().withSync(ConfigFiles.standbyNames(rule)));
     config.writeStandbySlots(Versions.of(server.layout()), awaitedByConsumers(rule));
     if (job.opens()) {
@@ -118,7 +125,7 @@ public final class SyncControl {
       server.reload();
       relax(rule);
     } else {
-      tighten(rule, wasSynchronous);
+      tighten(rule);
     }
     flagIsSet = rule.required() > 0;
     proven = Optional.of(rule);
@@ -157,14 +164,14 @@ public final class SyncControl {
     }
   }
 
-  private void tighten(SyncRule rule, boolean wasSynchronous) throws JobFailed, IOException {
+  private void tighten(SyncRule rule) throws JobFailed, IOException {
     server.reloadProven();
     try (SqlSession fresh = server.sessions().fresh()) {
       if (!isSet(fresh, rule)) {
         removeOverride(rule);
       }
     }
-    if (flagIsSet || (wasSynchronous && staysSet())) {
+    if (flagIsSet || (becomesSet() && staysSet())) {
       server.sql().run(TOUCH);
     } else {
       server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
@@ -173,8 +180,20 @@ public final class SyncControl {
   }
 
   /**
-   * Returns whether the flag is set and will stay set. A restarted daemon does not know that, and a
-   * CHECKPOINT after a promotion would keep clients out until it ends.
+   * Waits for the checkpointer to set the flag after the reload. A CHECKPOINT would make a busy
+   * checkpointer no faster, and would write every dirty buffer at the clients' expense.
+   */
+  private boolean becomesSet() throws JobFailed, IOException {
+    SqlSession session = server.sql();
+    return !session.value("SELECT current_setting('regent.commits_wait', true)").isEmpty()
+        && server
+            .waits()
+            .until(() -> !session.isTrue(CHECKPOINTER_IS_BUSY), BUSY_STEP, CHECKPOINT_LIMIT)
+        && server.waits().until(() -> session.isTrue(FLAG_IS_SET), STEP, SELF_LIMIT);
+  }
+
+  /**
+   * Returns whether the flag will stay set.
    *
    * <p>The file names a standby by now, so only a checkpointer that has read an empty value and not
    * yet applied it could clear the flag. One that waits for work or for the disk is not in that
@@ -182,8 +201,7 @@ public final class SyncControl {
    */
   private boolean staysSet() throws JobFailed, IOException {
     SqlSession session = server.sql();
-    return session.isTrue(FLAG_IS_SET)
-        && server.waits().until(() -> session.isTrue(CHECKPOINTER_WAITS), STEP, SELF_LIMIT)
+    return server.waits().until(() -> session.isTrue(CHECKPOINTER_WAITS), STEP, SELF_LIMIT)
         && session.isTrue(FLAG_IS_SET);
   }
 

@@ -59,6 +59,7 @@ class S8ReleaseTest {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();
       Nodes.execute(a, "CREATE ROLE plain");
+      aFirstStandbyNeedsNoCheckpoint(a);
       aRuleWithoutStandbysReleasesCommits(a);
       aRestartedDaemonReleasesCommits(a);
       aLateCheckpointerIsCorrected(a);
@@ -68,6 +69,20 @@ class S8ReleaseTest {
       aPromotedServerAcceptsWrites(a);
       aRestartedDaemonNeedsNoCheckpoint(a);
     }
+  }
+
+  private static void aFirstStandbyNeedsNoCheckpoint(TestNode a) throws Exception {
+    String last = "SELECT checkpoint_lsn FROM pg_control_checkpoint()";
+    a.sync(SyncRule.NONE);
+    Nodes.execute(a, "CHECKPOINT");
+    String before = a.query(last);
+
+    a.sync(ABSENT_STANDBY);
+
+    assertThat(a.query(last)).isEqualTo(before);
+    Future<?> commit = startWaiting(a);
+    a.sync(SyncRule.NONE);
+    await(commit);
   }
 
   private static void aRuleWithoutStandbysReleasesCommits(TestNode a) throws Exception {
