@@ -36,7 +36,7 @@ record DivergedWalBackup(ServerContext server) {
   Optional<String> obstacle(WalFiles wal, WalPosition fork, WalPosition end) throws IOException {
     Path kept = directory(end);
     long bytes = 0;
-    for (Path segment : wal.segmentsFrom(server.files(), end.timeline(), fork.lsn())) {
+    for (Path segment : segments(wal, fork, end)) {
       bytes += server.files().size(segment);
     }
     // An earlier attempt may have saved a part.
@@ -51,7 +51,7 @@ record DivergedWalBackup(ServerContext server) {
     Path kept = directory(end);
     server.files().makeDirectory(kept);
     List<String> names = new ArrayList<>();
-    for (Path segment : wal.segmentsFrom(server.files(), end.timeline(), fork.lsn())) {
+    for (Path segment : segments(wal, fork, end)) {
       Path copy = kept.resolve(segment.getFileName());
       server.files().copy(segment, copy);
       names.add(segment.getFileName().toString());
@@ -60,10 +60,20 @@ record DivergedWalBackup(ServerContext server) {
     String heading =
         "WAL from %s to %s was destroyed here by a rewind.\nSegments: %s\n\n"
             .formatted(fork, end, names);
-    server.files().write(list, heading + dumpTransactions(wal, fork, end));
+    // In pg_wal, pg_waldump may fail to read the segment size from a segment that is still empty.
+    WalFiles copies = new WalFiles(kept, wal.segmentBytes());
+    server.files().write(list, heading + dumpTransactions(copies, fork, end));
     moveDumpInto(list);
     new CanceledWaits(server).noteIfDiscarded(list);
     removeOldest();
+  }
+
+  /** The files past the end are recycled segments, of which there can be gigabytes. */
+  private List<Path> segments(WalFiles wal, WalPosition fork, WalPosition end) throws IOException {
+    String last = wal.segmentName(end.timeline(), end.lsn());
+    return wal.segmentsFrom(server.files(), end.timeline(), fork.lsn()).stream()
+        .filter(file -> String.valueOf(file.getFileName()).compareTo(last) <= 0)
+        .toList();
   }
 
   private Path directory(WalPosition end) throws IOException {
