@@ -141,8 +141,17 @@ public sealed interface Job {
   /** Refuses new clients and disconnects existing ones. The agent's own sessions stay. */
   record Close() implements Job {}
 
-  /** Runs a CHECKPOINT, so that a later stop or another node's rewind is quick. */
-  record Checkpoint() implements Job {}
+  /**
+   * Runs a CHECKPOINT, so that a later stop or a rewind is quick.
+   *
+   * @param afterPromotion whether the checkpoint is only for a rewind, and is left out if no rewind
+   *     would need it
+   */
+  record Checkpoint(boolean afterPromotion) implements Job {
+    public Checkpoint() {
+      this(false);
+    }
+  }
 
   /**
    * Stops the primary for a switchover (R3), and returns {@link JobResult.Stopped}. It runs a

@@ -205,15 +205,12 @@ final class Plan {
         : Optional.empty();
   }
 
-  /**
-   * Runs one checkpoint after a promotion. Other nodes rewind by the control file, which shows the
-   * new timeline only after a checkpoint.
-   */
+  /** Orders the checkpoint that a rewind needs, while the former primary is still recovering. */
   private static Optional<Job> checkpointOnce(AgentTurn turn, Token token) {
     boolean pending =
         turn.facts().promoted().filter(done -> done.token().equals(token)).isPresent()
             && turn.checkpointed().filter(token::equals).isEmpty();
-    return pending ? Optional.of(new Job.Checkpoint()) : Optional.empty();
+    return pending ? Optional.of(new Job.Checkpoint(true)) : Optional.empty();
   }
 
   private static Optional<Job> handOff(AgentTurn turn, Desired.HandOff handOff) {

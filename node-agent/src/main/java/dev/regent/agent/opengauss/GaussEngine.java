@@ -105,7 +105,7 @@ public final class GaussEngine implements ManagedEngine {
       }
       case Job.Open() -> done(() -> config.admit(true));
       case Job.Close() -> done(() -> config.admit(false));
-      case Job.Checkpoint() -> done(primary::checkpoint);
+      case Job.Checkpoint _ -> done(primary::checkpoint);
       case Job.StopForSwitchover stop -> primary.stop(stop);
       case Job.Restart _ -> done(this::stop);
       case Job.RestoreStep _ -> done(recovery::kill);

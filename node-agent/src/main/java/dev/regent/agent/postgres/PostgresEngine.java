@@ -22,6 +22,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.PostgresSettings;
 import dev.regent.agent.postgres.primary.Bootstrap;
+import dev.regent.agent.postgres.primary.CheckpointJob;
 import dev.regent.agent.postgres.primary.PgBouncers;
 import dev.regent.agent.postgres.primary.PromotionJob;
 import dev.regent.agent.postgres.primary.Switchover;
@@ -69,8 +70,6 @@ import java.util.function.LongSupplier;
 
 /** The {@link Engine} for PostgreSQL 13 to 19. It dispatches each job to the class for it. */
 public final class PostgresEngine implements ManagedEngine {
-  private static final Duration CHECKPOINT_LIMIT = Duration.ofDays(1);
-
   /** Roughly the duration of a promotion. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
@@ -316,7 +315,7 @@ public final class PostgresEngine implements ManagedEngine {
       }
       case Job.Open() -> done(new ClientAccess(server)::open);
       case Job.Close() -> done(server::close);
-      case Job.Checkpoint() -> done(() -> server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT"));
+      case Job.Checkpoint checkpoint -> done(() -> new CheckpointJob(server).run(checkpoint));
       case Job.StopForSwitchover stop -> {
         hasSuccessor &= !stop.drainsCopy();
         yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);

@@ -207,7 +207,7 @@ class H1PlanTest {
     node.told(12, Node.serve(Node.T1)).after(Duration.ofMillis(1)).sees(PostgresStatus.PRIMARY);
     node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
     node.after(Duration.ofMillis(1)).looks(open(true));
-    assertThat(node.started()).containsExactly(new Job.Checkpoint());
+    assertThat(node.started()).containsExactly(new Job.Checkpoint(true));
     node.ends(new JobResult.Done());
     assertThat(node.started()).isEmpty();
     assertThat(Node.serving().looks(open(true)).started()).as("not promoted here").isEmpty();

@@ -8,11 +8,10 @@ import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.TimelineHistory;
-import dev.regent.protocol.Lsn;
+import dev.regent.agent.postgres.wal.TimelineStart;
 import dev.regent.protocol.SyncRule;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -27,10 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SubscriptionGaps implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionGaps.class);
-  private static final Duration LIMIT = Duration.ofSeconds(10);
-
-  /** A checkpoint record and a page header fit into this many bytes. */
-  private static final long LAST_RECORD_BYTES = 160;
 
   /** The marker's content after a promotion without a synchronous standby. */
   private static final String ASYNCHRONOUS = "asynchronous";
@@ -97,35 +92,13 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
       return;
     }
     TimelineHistory history = TimelineHistory.ofPrimary(session);
-    if (!beginsAfterShutdown(history, FlushPosition.segmentBytes(session))) {
+    TimelineStart start = new TimelineStart(server, Tool.other("last-record"));
+    if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))) {
       PossibleLoss.SUBSCRIBED_ROWS.add(
           server,
           ("The failover to timeline %s may have lost rows of these subscriptions: %s. Compare"
                   + " their tables with the publisher's, or copy them again.")
               .formatted(history.timeline(), String.join(", ", exposed)));
-    }
-  }
-
-  /** A timeline's first segment starts with a copy of its parent's last records. */
-  private boolean beginsAfterShutdown(TimelineHistory history, long segmentBytes)
-      throws IOException {
-    Lsn begin = history.begin().orElse(Lsn.ZERO);
-    long back = Math.min(LAST_RECORD_BYTES, begin.value() % segmentBytes);
-    List<String> command =
-        List.of(
-            server.settings().program("pg_waldump"),
-            "--path=" + server.layout().wal(),
-            "--timeline=" + history.timeline(),
-            "--start=" + new Lsn(begin.value() - back),
-            "--end=" + begin);
-    try {
-      return server
-          .helpers()
-          .runBeside(Tool.other("last-record"), command, "", LIMIT)
-          .contains("desc: CHECKPOINT_SHUTDOWN");
-    } catch (JobFailed unknown) {
-      LOG.info("Found no shutdown checkpoint before {}: {}", begin, unknown.getMessage());
-      return false;
     }
   }
 }

@@ -155,6 +155,15 @@ public final class ConfigFiles {
     needsReload |= files.replaceIfDifferent(layout.dynamic(), dynamic.text());
   }
 
+  /**
+   * Turns {@code wal_recycle} off, or leaves it to the other files again, as {@link #writeDynamic}
+   * also does. Returns whether a reload is needed for that.
+   */
+  public boolean allowRecycling(boolean isAllowed) throws IOException {
+    return files.replaceIfDifferent(
+        layout.dynamic(), dynamic().text() + (isAllowed ? "" : "wal_recycle = off\n"));
+  }
+
   public void writeHba(boolean open) throws IOException {
     needsReload |= open ? access.open() : access.close();
   }

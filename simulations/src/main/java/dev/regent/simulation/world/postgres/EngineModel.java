@@ -65,7 +65,7 @@ public final class EngineModel {
       case Job.ApplySync apply -> apply(apply, run);
       case Job.Open() -> setOpen(run, true);
       case Job.Close() -> setOpen(run, false);
-      case Job.Checkpoint() -> run.through(LongStep.CHECKPOINT, steps(), () -> checkpoint(run));
+      case Job.Checkpoint _ -> run.through(LongStep.CHECKPOINT, steps(), () -> checkpoint(run));
       case Job.StopForSwitchover stop -> switchover.run(stop, run);
       case Job.Kill() -> kill(run, run::done);
       case Job.Restart _ -> stop(run);
@@ -295,7 +295,7 @@ public final class EngineModel {
           postgres.directory().ifPresent(directory -> directory.names = rule);
           postgres.directory().ifPresent(directory -> directory.open |= job.opens());
           boolean tightens = rule.required() > 0;
-          // Only the checkpointer can tell the backends that there is a rule at all.
+          // Only the checkpointer can make commits wait at all, and at worst it is busy.
           boolean needsCheckpoint = tightens && server.commits().isAsynchronous();
           Runnable prove =
               needsCheckpoint

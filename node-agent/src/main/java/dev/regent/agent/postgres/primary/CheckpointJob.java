@@ -1,0 +1,70 @@
+package dev.regent.agent.postgres.primary;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.postgres.job.JobFailed;
+import dev.regent.agent.postgres.job.Waits;
+import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.postgres.process.Tool;
+import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.postgres.wal.FlushPosition;
+import dev.regent.agent.postgres.wal.TimelineHistory;
+import dev.regent.agent.postgres.wal.TimelineStart;
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * Runs a checkpoint. After a promotion, PostgreSQL spreads one over minutes by itself, and this job
+ * hurries it only for the sake of a rewind (docs/internals/postgres.md).
+ */
+public record CheckpointJob(ServerContext server) {
+  private static final Duration LIMIT = Duration.ofDays(1);
+
+  /** Earlier versions of pg_rewind take a server's timeline from its last checkpoint. */
+  private static final int FIRST_REWOUND_WITHOUT_CHECKPOINT = 16;
+
+  /** The checkpointer reads no settings once it is hurried, and does not show when it has. */
+  private static final Duration RELOAD_TIME = Duration.ofMillis(200);
+
+  private static final String HAS_SPARE_WAL =
+      "SELECT sum(size) > pg_size_bytes(current_setting('wal_keep_size', true))"
+          + " FROM pg_ls_waldir()";
+
+  public void run(Job.Checkpoint job) throws JobFailed, IOException {
+    if (job.afterPromotion()) {
+      prepareForRewind();
+      // If the job ends early, the next synchronous rule, start or attempt restores the setting.
+      if (server.config().allowRecycling(true)) {
+        server.reload();
+      }
+    } else {
+      checkpoint();
+    }
+  }
+
+  private void prepareForRewind() throws JobFailed, IOException {
+    SqlSession session = server.sql();
+    TimelineHistory history = TimelineHistory.ofPrimary(session);
+    if (session
+        .value("SELECT timeline_id FROM pg_control_checkpoint()")
+        .equals(history.timeline().toString())) {
+      return;
+    }
+    TimelineStart start = new TimelineStart(server, Tool.other("timeline-start"));
+    if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))) {
+      // pg_rewind copies every file in this server's pg_wal, even the recycled ones.
+      if (session.isTrue(HAS_SPARE_WAL) && server.config().allowRecycling(false)) {
+        server.reload();
+        Waits.pause(RELOAD_TIME);
+      }
+      checkpoint();
+    } else if (Versions.of(server.layout()) < FIRST_REWOUND_WITHOUT_CHECKPOINT) {
+      // No node has diverged, but this one could not be rewound if it failed before a checkpoint.
+      checkpoint();
+    }
+  }
+
+  private void checkpoint() throws JobFailed {
+    server.sql().runWithin(LIMIT, "CHECKPOINT");
+  }
+}
