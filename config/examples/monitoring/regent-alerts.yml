@@ -200,3 +200,13 @@ groups:
           summary: "{{ $labels.database }} is running out of transaction IDs"
           description: "PostgreSQL will refuse writes. `regent status` names what holds VACUUM back."
           runbook: docs/monitoring.md#regentwraparound
+
+      - alert: RegentZoneAtRisk
+        expr: min by (database, member_zone) (regent_zone_at_risk) == 1
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "{{ $labels.database }} would not survive the loss of zone {{ $labels.member_zone }}"
+          description: "`regent status` names the cause, and the command that corrects it."
+          runbook: docs/monitoring.md#regentzoneatrisk

@@ -242,3 +242,23 @@ tests:
               summary: "orders is running out of transaction IDs"
               description: "PostgreSQL will refuse writes. `regent status` names what holds VACUUM back."
               runbook: docs/monitoring.md#regentwraparound
+
+  # A node without a majority says that every zone is at risk, which alone raises no alert.
+  - name: zone at risk
+    interval: 1m
+    input_series:
+      - series: 'regent_zone_at_risk{database="orders",node="a",member_zone="east"}'
+        values: 1x12
+      - series: 'regent_zone_at_risk{database="orders",node="a",member_zone="west"}'
+        values: 0x12
+      - series: 'regent_zone_at_risk{database="orders",node="b",member_zone="west"}'
+        values: 1x12
+    alert_rule_test:
+      - alertname: RegentZoneAtRisk
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {severity: ticket, database: orders, member_zone: east}
+            exp_annotations:
+              summary: "orders would not survive the loss of zone east"
+              description: "`regent status` names the cause, and the command that corrects it."
+              runbook: docs/monitoring.md#regentzoneatrisk

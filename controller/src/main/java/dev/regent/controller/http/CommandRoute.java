@@ -3,6 +3,7 @@ package dev.regent.controller.http;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.controller.http.request.BodyFields;
 import dev.regent.controller.http.request.Caller;
@@ -12,12 +13,14 @@ import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.http.view.history.HistoryViews;
 import dev.regent.controller.http.view.text.Words;
+import dev.regent.controller.role.outlook.ZoneForecast;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.report.WarningCode;
 import java.nio.charset.StandardCharsets;
@@ -53,8 +56,16 @@ final class CommandRoute {
   record AcceptedView(
       boolean accepted, String revision, String status, String history, String operation) {}
 
-  /** The body of a 200 for a dry run, with the text that the history would show. */
-  record PossibleView(boolean possible, String event, String details) {}
+  /**
+   * The body of a 200 for a dry run, with the text that the history would show.
+   *
+   * @param zoneEffect what a change of the members does to the zones that may fail
+   */
+  record PossibleView(
+      boolean possible,
+      String event,
+      String details,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> zoneEffect) {}
 
   CompletionStage<HttpResponse> answer(
       HttpRequest request, DatabaseName database, CommandBody.Verb verb) {
@@ -205,15 +216,18 @@ final class CommandRoute {
   private HttpResponse possible(DatabaseName database, LedgerEvent event) {
     return access
         .view(database)
-        .flatMap(voter ->
-            voter
-                .replica()
-                .accepted()
-                .map(now -> HistoryViews.planned(now, event))
-                .map(text ->
-                    new PossibleView(true, text.event(), text.details() + risks(voter, event))))
+        .flatMap(voter -> voter.replica().accepted().map(now -> possible(voter, now, event)))
         .map(view -> Reply.json(200, view))
         .orElseGet(() -> DatabaseRoutes.down(access, database));
+  }
+
+  private PossibleView possible(VoterState voter, Entry now, LedgerEvent event) {
+    var text = HistoryViews.planned(now, event);
+    return new PossibleView(
+        true,
+        text.event(),
+        text.details() + risks(voter, event),
+        ZoneForecast.of(now.state(), voter.setup().database().confirmations(), event));
   }
 
   /** Returns the warnings that an operator should read before this role change. */

@@ -84,7 +84,7 @@ class MonitoringExamplesTest {
     assertThat(named).hasSizeGreaterThan(10);
     assertThat(metrics(Files.readString(Path.of("../docs/http-api.md")))).containsAll(named);
     try (RunningServer server = new RunningServer()) {
-      server.access.become(Samples.primary(), Reports.primary(), 100);
+      server.access.become(ZoneStatusTest.inZones("east", "west", "north"), Reports.primary(), 100);
       assertThat(metrics(server.get("/metrics").body())).containsAll(named);
     }
   }
@@ -92,7 +92,7 @@ class MonitoringExamplesTest {
   @Test
   void everyMetricIsDocumented() throws IOException {
     try (RunningServer server = new RunningServer()) {
-      server.access.become(Samples.primary(), Reports.primary(), 100);
+      server.access.become(ZoneStatusTest.inZones("east", "west", "north"), Reports.primary(), 100);
 
       assertThat(Files.readString(Path.of("../docs/http-api.md")))
           .contains(found("# TYPE (\\w+)", server.get("/metrics").body()));

@@ -195,6 +195,18 @@ class OpenApiTest {
   }
 
   @Test
+  void theStatusOfZonesAnswersAsDescribed() {
+    try (RunningServer other = new RunningServer()) {
+      other.access.become(ZoneStatusTest.inZones("east", "west", "east"));
+
+      JsonNode status = other.get("/api/v1/databases/orders").json();
+
+      assertThat(status.at("/zoneOutlook/zones")).hasSize(2);
+      assertThat(problems(schema("Status"), status)).isEmpty();
+    }
+  }
+
+  @Test
   void itIsServed() {
     assertThat(server.get("/api/v1/openapi.json").json()).isEqualTo(API);
   }

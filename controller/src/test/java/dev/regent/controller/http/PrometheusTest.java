@@ -19,7 +19,7 @@ class PrometheusTest {
   void readsAndApprovesOfTheMetrics() throws IOException, InterruptedException {
     assumeTrue(Files.isExecutable(PROMTOOL), "Debian's package prometheus is needed");
     try (RunningServer server = new RunningServer()) {
-      server.access.become(Samples.primary(), Reports.primary(), 100);
+      server.access.become(ZoneStatusTest.inZones("east", "west", "north"), Reports.primary(), 100);
       Answer metrics = server.get("/metrics");
       Process check =
           new ProcessBuilder(PROMTOOL.toString(), "check", "metrics")

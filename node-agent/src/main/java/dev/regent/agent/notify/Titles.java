@@ -31,7 +31,8 @@ final class Titles {
           entry(PlannedWork.NOT_REDUNDANT, "The cluster is not redundant"),
           entry("paused", "Automatic failover is paused"),
           entry("possible-data-loss", "A failover could lose commits"),
-          entry("restore-test-failed", "The restore test failed"));
+          entry("restore-test-failed", "The restore test failed"),
+          entry("zone-at-risk", "The loss of a zone would stop the cluster"));
 
   private static final Map<String, String> OF_A_NODE =
       Map.ofEntries(

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * I14: while the cluster is not redundant, the coordinator accepts every command that its status or
  * one of its refusals advises. The commands are dry runs on a copy of its state, so they do not
  * change the simulation. To limit the cost, the check runs once for each revision and then at
- * intervals.
+ * intervals. The advice about zones is also checked while the cluster is redundant.
  */
 public final class AdviceCheck implements Inspector {
   private static final long INTERVAL = 2 * Nanos.SECOND;
@@ -101,14 +101,18 @@ public final class AdviceCheck implements Inspector {
 
   private void check(Coordinator coordinator) {
     StatusView status = StatusViews.of(coordinator.state(), coordinator.now());
-    if (status.redundant() || !status.quorum()) {
+    if (!status.quorum() || (status.redundant() && status.monitoring().zoneOutlook().isEmpty())) {
       return;
     }
     RoleView view = coordinator.view();
     Map<String, String> sources = new TreeMap<>();
     AdvisedCommands.in(status.toString()).forEach(advised -> sources.put(advised, "the status"));
     // The role rules give all refusals that contain advice, and cost less than a voter's step.
-    for (String attempt : attempts.computeIfAbsent(view.dataNodes(), AdvisedCommands::attempts)) {
+    List<String> tried =
+        status.redundant()
+            ? List.of()
+            : attempts.computeIfAbsent(view.dataNodes(), AdvisedCommands::attempts);
+    for (String attempt : tried) {
       if (CommandRules.decide(view, command(view, attempt).orElseThrow())
           instanceof CommandRules.Verdict.Refuse(var refusal)) {
         AdvisedCommands.in(refusal.message())

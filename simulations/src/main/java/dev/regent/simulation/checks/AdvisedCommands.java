@@ -32,7 +32,7 @@ public final class AdvisedCommands {
 
   /** These need a machine, a repository or a value from the operator, or a scan of all pages. */
   private static final Pattern NEEDS_INPUT =
-      Pattern.compile("add-node|backup setup.*|restore --to TIME|settings set|repair");
+      Pattern.compile("add-node|invite.*|backup setup.*|restore --to TIME|settings set|repair");
 
   private AdvisedCommands() {}
 

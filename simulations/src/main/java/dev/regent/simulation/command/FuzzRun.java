@@ -45,6 +45,7 @@ final class FuzzRun {
   private long events;
   private long virtual;
   private int failures;
+  private long zoneClaims;
   private final SortedSet<String> reached = new TreeSet<>();
 
   private FuzzRun(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
@@ -86,7 +87,11 @@ final class FuzzRun {
       return ExitCodes.FAILED;
     }
     bar.clear();
-    double real = (terminal.nanoTime().getAsLong() - start) / 1e9;
+    summarize((terminal.nanoTime().getAsLong() - start) / 1e9);
+    return failures == 0 ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private void summarize(double real) {
     terminal
         .out()
         .printf(
@@ -102,7 +107,11 @@ final class FuzzRun {
     terminal
         .out()
         .printf("%d pairs of a protocol step and a fault right after it%n", reached.size());
-    return failures == 0 ? ExitCodes.OK : ExitCodes.FAILED;
+    if (zones) {
+      terminal
+          .out()
+          .printf("%d claims that a zone may fail were tested by taking it away%n", zoneClaims);
+    }
   }
 
   private LongStream seeds() {
@@ -136,6 +145,7 @@ final class FuzzRun {
       Trial.Outcome outcome = done.outcome();
       events += outcome.events();
       virtual += outcome.virtualNanos();
+      zoneClaims += outcome.zoneClaims();
       reached.addAll(outcome.reached());
       failures += outcome.failure().isPresent() ? 1 : 0;
       outcome.failure().ifPresent(text -> report(done, text));

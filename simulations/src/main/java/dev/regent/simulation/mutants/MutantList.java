@@ -12,6 +12,7 @@ public final class MutantList {
   private static final List<String> LAYERS =
       List.of(
           "ledger",
+          "outlook",
           "voters",
           "lease",
           "holder",

@@ -30,10 +30,12 @@ public final class Cluster {
 
   private final World world;
   private final WorldChecks checks;
+  private final ZoneClaims zoneClaims;
 
   private Cluster(World world) {
     this.world = world;
     this.checks = WorldChecks.over(world);
+    this.zoneClaims = new ZoneClaims(world, checks.rows());
   }
 
   /** Returns a cluster that has just been powered on. */
@@ -54,6 +56,10 @@ public final class Cluster {
 
   public World world() {
     return world;
+  }
+
+  public ZoneClaims zoneClaims() {
+    return zoneClaims;
   }
 
   /** Returns the committed ledger. */

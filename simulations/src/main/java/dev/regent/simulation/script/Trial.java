@@ -7,6 +7,7 @@ import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
 import dev.regent.simulation.world.base.WorldProbe;
+import dev.regent.simulation.world.node.Node;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,11 +22,13 @@ public final class Trial {
   private final World world;
   private final WorldChecks checks;
   private final Chaos chaos;
+  private final ZoneClaims claims;
   private Optional<StepFaults> ambush = Optional.empty();
 
   private Trial(WorldSettings settings, List<FaultKind> kinds) {
     this.world = new World(settings);
     this.checks = WorldChecks.over(world);
+    this.claims = new ZoneClaims(world, checks.rows());
     SplitMix random = new SplitMix(settings.seed() ^ 0x5DEECE66DL);
     this.chaos = kinds.isEmpty() ? new Chaos(world, random) : new Chaos(world, random, kinds);
   }
@@ -37,6 +40,7 @@ public final class Trial {
    * @param steps the faults, so that they can be replayed
    * @param converged the virtual nanoseconds from the end of the faults until convergence
    * @param reached which fault struck at which step of the protocol, in a guided run
+   * @param zoneClaims how many zones were taken away because the status said that they may fail
    */
   public record Outcome(
       Optional<String> failure,
@@ -45,7 +49,8 @@ public final class Trial {
       long virtualNanos,
       long converged,
       int writes,
-      SortedSet<String> reached) {}
+      SortedSet<String> reached,
+      int zoneClaims) {}
 
   /** Runs one seed with faults for the given virtual time. */
   public static Outcome run(WorldSettings settings, long trouble, boolean loud) {
@@ -126,8 +131,14 @@ public final class Trial {
       world.start();
       chaos.begin();
       world.run(trouble);
+      List<Node> off = world.nodes().stream().filter(node -> !node.isPowered()).toList();
       chaos.end();
-      return outcome(converge(), world.now() - trouble);
+      if (!world.settings().zones().isEmpty()) {
+        claims.testWithout(off);
+        claims.testEachZone();
+      }
+      long faultsEnded = world.now();
+      return outcome(converge(), world.now() - faultsEnded);
     } catch (RuntimeException broken) {
       return outcome(Optional.of(text(broken)), 0);
     }
@@ -172,6 +183,7 @@ public final class Trial {
         world.now(),
         converged,
         world.acknowledged(),
-        ambush.map(StepFaults::reached).orElseGet(Collections::emptySortedSet));
+        ambush.map(StepFaults::reached).orElseGet(Collections::emptySortedSet),
+        claims.tested());
   }
 }

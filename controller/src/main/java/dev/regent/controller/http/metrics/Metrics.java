@@ -181,6 +181,7 @@ public final class Metrics {
     LeaseMetrics.write(metrics.text, statuses);
     HealthMetrics.write(metrics.text, statuses);
     new WitnessMetrics(metrics.text, statuses).write();
+    ZoneMetrics.write(metrics.text, statuses);
     PoolerMetrics.write(metrics.text, statuses);
     ChangeMetrics.write(
         metrics.text, samples.stream().map(sample -> changes(sample, memory, measures)).toList());

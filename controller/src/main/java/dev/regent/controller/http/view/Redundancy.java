@@ -102,7 +102,7 @@ final class Redundancy {
             one.node().equals(node.name()) && !one.role().equals("witness") && !one.reportFresh());
   }
 
-  private static Optional<String> ofPrimary(NodeView node) {
+  static Optional<String> ofPrimary(NodeView node) {
     if (!node.reportFresh()) {
       return Optional.of("the primary %s is silent".formatted(node.node()));
     }
@@ -114,7 +114,7 @@ final class Redundancy {
         : Optional.of("the primary %s does not serve writes yet".formatted(node.node()));
   }
 
-  private static Optional<String> ofStandby(NodeView node, String primary, DatabaseState state) {
+  static Optional<String> ofStandby(NodeView node, String primary, DatabaseState state) {
     if (!node.reportFresh()) {
       return Optional.of("standby %s is silent".formatted(node.node()));
     }

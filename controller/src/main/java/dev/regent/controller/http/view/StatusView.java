@@ -1,5 +1,6 @@
 package dev.regent.controller.http.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.regent.controller.http.backup.BackupsView;
 import dev.regent.controller.http.health.AlertView;
@@ -70,12 +71,17 @@ public record StatusView(
    */
   public record Daemons(List<MemberView> membership, List<String> plannedChangesWaitFor) {}
 
-  /** What notifications and monitoring systems read. */
+  /**
+   * What notifications and monitoring systems read.
+   *
+   * @param zoneOutlook left out unless a node has a zone
+   */
   public record Monitoring(
       List<HealthView> health,
       List<AlertView> alerts,
       List<WebhookView> webhooks,
-      Optional<WitnessWalView> witnessWal) {}
+      Optional<WitnessWalView> witnessWal,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ZoneOutlookView> zoneOutlook) {}
 
   /** A webhook without its address. */
   public record WebhookView(String name, String format) {}

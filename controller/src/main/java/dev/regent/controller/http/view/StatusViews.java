@@ -10,6 +10,7 @@ import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
 import dev.regent.controller.http.view.text.Words;
 import dev.regent.controller.role.Reason;
+import dev.regent.controller.role.outlook.ZoneOutlook;
 import dev.regent.controller.voter.VoterHealthReport;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
@@ -37,6 +38,7 @@ public final class StatusViews {
   private final List<String> missing;
   private final Optional<WitnessWalView> witness;
   private final List<AlertView> problems;
+  private final Optional<ZoneOutlook> zones;
 
   private StatusViews(VoterState voter, MonotonicTime now) {
     this.voter = voter;
@@ -47,6 +49,7 @@ public final class StatusViews {
     this.nodes = NodeViews.of(voter, now);
     this.problems = problems(voter, nodes, now);
     this.witness = WitnessWalView.of(voter, now);
+    this.zones = new ZoneEvidence(voter, quorum, nodes, now).outlook();
     this.missing =
         Stream.concat(
                 Redundancy.missing(voter, quorum, nodes, VoterHealthReport.of(voter, now)).stream(),
@@ -68,7 +71,9 @@ public final class StatusViews {
   }
 
   private List<AlertView> alerts() {
-    return new Alerts(voter, quorum, nodes, missing).with(problems);
+    return new Alerts(voter, quorum, nodes, missing)
+        .with(
+            Stream.concat(problems.stream(), zones.flatMap(ZoneEvidence::alert).stream()).toList());
   }
 
   private Optional<String> leader() {
@@ -134,7 +139,8 @@ public final class StatusViews {
         state.map(DatabaseState::webhooks).orElse(List.of()).stream()
             .map(one -> new StatusView.WebhookView(one.name(), Words.of(one.kind())))
             .toList(),
-        witness);
+        witness,
+        zones.map(ZoneOutlookView::of));
   }
 
   private StatusView.Work work() {

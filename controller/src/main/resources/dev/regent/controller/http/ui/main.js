@@ -14,6 +14,7 @@ import { readParameters, settingsTable } from './settings.js';
 import { sight, heardOf } from './sight.js';
 import { changes, course, duration, History, told } from './story.js';
 import { dayOf, sentence, time } from './words.js';
+import { zoneAnswer, zoneReasons } from './zones.js';
 
 const HISTORY_FIRST = 200;
 
@@ -33,6 +34,9 @@ function draw() {
     command: (node) => (status.phase === 'primary' && status.quorum && node.reportFresh ? commands.button('switchover', named`Make ${node.node} the primary…`, node.node, true) : null),
     heard: (node) => heardOf(state.views, node),
   }));
+  const reasons = zoneReasons(status);
+  byId('zones').hidden = reasons.length === 0;
+  show(byId('zones-list'), reasons);
   byId('todo').hidden = status.problems.length === 0;
   show(byId('todo-list'), status.problems.map((problem) => el('li', {}, sentence(problem))));
   show(byId('reboot'), reboot(status).map(({ node, safe, why }) => [
@@ -77,7 +81,7 @@ function answer(status) {
     const steps = last.kind === 'first' ? null : course(last);
     lines.push(el('p', {}, `Since ${time(at)} ${dayOf(at)}. `, told(last), steps ? ` ${duration(last, steps)}` : ''));
   }
-  if (status.quorum) lines.push(el('p', { class: status.redundant ? 'quiet' : 'odd' }, safety(status)));
+  if (status.quorum) lines.push(el('p', { class: status.redundant ? 'quiet' : 'odd' }, safety(status)), zoneAnswer(status));
   return lines;
 }
 

@@ -3,6 +3,7 @@
 import { hindrance, leaseLeft, witnessHolds, witnessLabel } from './advice.js';
 import { el } from './dom.js';
 import { bytes, host, span } from './words.js';
+import { byZone } from './zones.js';
 
 /** The bays in their places: a node never moves, the switches and arrows do. */
 export function picture(status, { lease, command, heard }) {
@@ -13,8 +14,8 @@ export function picture(status, { lease, command, heard }) {
   return [
     el('div', { class: `lines ${serves ? 'fed' : ''} ${streams ? 'copied' : ''}`, style: `--bays: ${data.length}` },
       el('p', { class: 'address' }, el('b', {}, status.vip ? host(status.vip) : 'clients'), status.vip ? ' is the virtual IP of the primary' : ' find the primary themselves'),
-      el('ul', { class: 'bays' }, data.map((node) => bay(status, node, { lease, command })))),
-    el('ul', { class: 'witnesses' }, witnesses.map((node) => witness(status, node, heard))),
+      el('ul', { class: 'bays' }, byZone(status, data, (node) => bay(status, node, { lease, command })))),
+    el('ul', { class: 'witnesses' }, byZone(status, witnesses, (node) => witness(status, node, heard))),
   ];
 }
 

@@ -71,9 +71,18 @@ public final class ChangeCommand extends DatabaseCommand {
       risks(request.arguments(), before).forEach(outcome::warn);
       warningsOfDrain(request, database).forEach(outcome::warn);
     }
-    String body = change.body(request.arguments(), request.terminal().person(), dryRun);
-    return new CommandCall(outcome, database.path() + "/" + change.name(), body)
+    if (ZoneEffect.isPossible(change.name(), before)) {
+      ZoneEffect.report(call(outcome, database, true));
+    }
+    return call(outcome, database, dryRun)
         .give(revision -> accepted(outcome, database, revision, before));
+  }
+
+  private CommandCall call(
+      OutcomeReporter outcome, DatabaseSelection.Made.One database, boolean dryRun) {
+    Request request = outcome.request();
+    String body = change.body(request.arguments(), request.terminal().person(), dryRun);
+    return new CommandCall(outcome, database.path() + "/" + change.name(), body);
   }
 
   /** Returns the warnings that an operator should read before this role change. */

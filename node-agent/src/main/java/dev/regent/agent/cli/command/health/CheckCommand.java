@@ -51,9 +51,10 @@ public final class CheckCommand extends DatabaseCommand {
     State state = alerts.isEmpty() ? State.OK : State.WARNING;
     String text =
         alerts.stream()
-            .map(one -> one.shown("message"))
-            .reduce((one, other) -> one + "; " + other)
-            .orElse(status.shown("phaseText") + ", redundant");
+                .map(one -> one.shown("message"))
+                .reduce((one, other) -> one + "; " + other)
+                .orElse(status.shown("phaseText") + ", redundant")
+            + status.object("zoneOutlook").map(one -> "; " + one.shown("text")).orElse("");
     if (!status.fields().containsKey("alerts")) {
       state = State.UNKNOWN;
       text = "upgrade Regent on " + status.shown("answeredBy");

@@ -43,6 +43,7 @@ public final class StatusText {
         .add(nodes.lines())
         .blankLine()
         .add(voters().lines())
+        .add(ZoneTable.of(status).table())
         .add(HealthTable.summary(status))
         .add(status.object("pooler").map(PoolerTable::of).orElseGet(Text::new))
         .add(remarks());
@@ -63,7 +64,8 @@ public final class StatusText {
             Styled.plain(": %s%s, ".formatted(status.shown("phaseText"), trouble())),
             status.is("redundant")
                 ? new Styled("redundant", Colour.GOOD)
-                : new Styled("not redundant", Colour.WARN));
+                : new Styled("not redundant", Colour.WARN),
+            ZoneTable.of(status).answer());
   }
 
   /** The ledger names a primary even if its clients cannot work, or its node has just failed. */
@@ -320,6 +322,7 @@ public final class StatusText {
             .toList());
     lines(text, "under way", otherActivities());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
+    lines(text, "zones", ZoneTable.of(status).remarks());
     lines(
         text,
         "problem",

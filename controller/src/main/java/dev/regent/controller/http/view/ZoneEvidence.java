@@ -1,0 +1,126 @@
+package dev.regent.controller.http.view;
+
+import dev.regent.controller.http.health.AlertView;
+import dev.regent.controller.http.health.WitnessWalView;
+import dev.regent.controller.http.view.StatusView.NodeView;
+import dev.regent.controller.role.outlook.NodeTroubles;
+import dev.regent.controller.role.outlook.ZoneOutlook;
+import dev.regent.controller.voter.VoterHealthReport;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.message.VoterHealth;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Collects what one voter knows about the nodes, and derives from it which zones may fail. */
+record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, MonotonicTime now) {
+
+  /** Returns nothing if no node has a zone. */
+  Optional<ZoneOutlook> outlook() {
+    return voter
+        .replica()
+        .accepted()
+        .filter(entry -> !entry.state().zones().isEmpty())
+        .flatMap(entry ->
+            ZoneOutlook.of(
+                PossibleDataLoss.view(voter, entry, now), troubles(entry.state()), doubt(entry)));
+  }
+
+  /**
+   * Warns of zones that must not fail only because of their votes or of missing zones. A fault of a
+   * node raises not-redundant instead, and a limit of the machines is the operator's choice.
+   */
+  static Optional<AlertView> alert(ZoneOutlook outlook) {
+    List<ZoneOutlook.Verdict> zones =
+        outlook.zones().stream().filter(one -> one.misplaced() && !one.mayFail()).toList();
+    return zones.stream()
+        .findFirst()
+        .map(first ->
+            AlertView.of(
+                "zone-at-risk",
+                "zone %s must not fail: %s%s"
+                    .formatted(
+                        zones.stream()
+                            .map(one -> one.zone().name())
+                            .collect(Collectors.joining(" or ")),
+                        first.reason().orElseThrow(),
+                        first.advice().map("; "::concat).orElse(""))));
+  }
+
+  /** Returns why this voter cannot promise anything now. */
+  private Optional<String> doubt(Entry entry) {
+    if (!quorum.held()) {
+      return Optional.of(voter.setup().self() + " cannot reach a majority");
+    }
+    if (!(entry.state().phase() instanceof Phase.Primary)) {
+      return Optional.empty();
+    }
+    boolean isBehind = voter.observations().upkeep().committed().isAbove(entry.revision());
+    if (isBehind || (voter.committedState().isEmpty() && mayMatter(entry.event()))) {
+      return Optional.of("a change of the cluster is being committed");
+    }
+    return nodes.stream()
+        .filter(node -> node.role().equals("primary"))
+        .findFirst()
+        .flatMap(Redundancy::ofPrimary);
+  }
+
+  /** An entry that is not known to be committed may be lost with the zone. */
+  private static boolean mayMatter(LedgerEvent event) {
+    return !(event instanceof LedgerEvent.OfBackups
+        || event instanceof LedgerEvent.OfSchedule
+        || event instanceof LedgerEvent.OfSettings
+        || event instanceof LedgerEvent.HookRan
+        || event instanceof LedgerEvent.NotifyChanged);
+  }
+
+  private NodeTroubles troubles(DatabaseState state) {
+    SortedMap<NodeId, String> voters = new TreeMap<>();
+    for (VoterHealth health : VoterHealthReport.of(voter, now)) {
+      health
+          .unable()
+          .ifPresent(
+              why -> voters.put(health.voter(), "voter %s %s".formatted(health.voter(), why)));
+    }
+    SortedMap<NodeId, String> standbys = new TreeMap<>();
+    if (state.phase() instanceof Phase.Primary primary) {
+      for (NodeView node : nodes) {
+        NodeId id = new NodeId(node.node());
+        Optional<String> trouble =
+            node.role().equals("witness")
+                ? Optional.ofNullable(voters.get(id)).or(() -> ofWitness(id))
+                : ofStandby(node, primary, state);
+        trouble.ifPresent(why -> standbys.put(id, why));
+      }
+    }
+    return new NodeTroubles(voters, standbys);
+  }
+
+  private Optional<String> ofWitness(NodeId witness) {
+    return WitnessWalView.of(voter, now).filter(WitnessWalView::receiving).isPresent()
+        ? Optional.empty()
+        : Optional.of("the witness %s is not receiving WAL".formatted(witness));
+  }
+
+  /** A standby for which the primary has no WAL sender is about to leave S, whatever it reports. */
+  private Optional<String> ofStandby(NodeView node, Phase.Primary primary, DatabaseState state) {
+    NodeId holder = primary.holder().node();
+    boolean isSentWal =
+        voter.observations().report(holder).stream()
+            .flatMap(heard -> heard.what().postgres().walSenders().stream())
+            .anyMatch(sender ->
+                sender.node().name().equals(node.node()) && sender.state().equals("streaming"));
+    return Redundancy.ofStandby(node, holder.name(), state)
+        .or(() ->
+            Optional.of("%s sends no WAL to %s".formatted(holder, node.node()))
+                .filter(_ -> !isSentWal));
+  }
+}

@@ -1,0 +1,67 @@
+package dev.regent.controller.role.outlook;
+
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.Zone;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.SyncPlan;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the cluster could rely on if it lost a zone. A change that is under way may or may not
+ * complete after that loss, so each list has every outcome, and all of them must be good enough.
+ *
+ * @param voterSets the sets of voters whose majority may be needed
+ * @param syncSets the values of (S, k) that a failover may have to satisfy
+ * @param modes the replication modes that may be in force
+ */
+record Readiness(
+    List<List<NodeId>> voterSets,
+    List<SyncSet> syncSets,
+    List<ProtectionMode> modes,
+    NodeTroubles troubles) {
+
+  /** Returns what the ledger and the nodes' reports say now. */
+  static Readiness of(DatabaseState state, NodeTroubles troubles) {
+    List<NodeId> current = state.voters().nodes();
+    List<NodeId> ordered =
+        state.members().orElseThrow().stream().filter(Member::votes).map(Member::node).toList();
+    // An ordered removal can be committed although the addition before it is stuck.
+    List<NodeId> staying = current.stream().filter(ordered::contains).toList();
+    List<NodeId> former =
+        state.voters().former().map(set -> set.stream().map(Voter::node).toList()).orElse(current);
+    return new Readiness(
+        Stream.of(current, former, ordered, staying.size() < VotePlan.FEWEST ? current : staying)
+            .distinct()
+            .toList(),
+        Stream.concat(Stream.of(state.sync()), state.plan().map(SyncPlan::target).stream())
+            .toList(),
+        List.of(state.mode(), state.wantedMode()),
+        troubles);
+  }
+
+  /** Returns what a placement comes to once all nodes are healthy and all changes are complete. */
+  static Readiness healthy(Placement placement) {
+    List<NodeId> standbys =
+        placement.ids(
+            node -> node.kind() == Placement.Kind.DATA && !node.id().equals(placement.primary()));
+    Optional<Zone> home = placement.zoneOf(placement.primary());
+    int near =
+        (int)
+            standbys.stream()
+                .filter(node -> home.filter(zone -> placement.survives(node, zone)).isEmpty())
+                .count();
+    // Z2 raises k above the number of standbys in the primary's zone.
+    int wanted = Math.max(placement.confirmations(), near + 1);
+    return new Readiness(
+        List.of(placement.ids(Placement.Node::votes)),
+        List.of(new SyncSet(standbys, Math.min(wanted, standbys.size()))),
+        List.of(placement.mode()),
+        NodeTroubles.NONE);
+  }
+}

@@ -1,0 +1,69 @@
+package dev.regent.agent.cli.command.status;
+
+import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.terminal.Colour;
+import dev.regent.agent.cli.terminal.Styled;
+import dev.regent.agent.cli.terminal.Table;
+import dev.regent.agent.cli.terminal.Text;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Shows which zones may fail. Every part is empty for a cluster without zones. */
+record ZoneTable(Optional<JsonObject> outlook) {
+
+  static ZoneTable of(JsonObject status) {
+    return new ZoneTable(status.object("zoneOutlook"));
+  }
+
+  /** Returns the answer as the end of the headline. */
+  Styled answer() {
+    boolean isWell = zones().stream().allMatch(zone -> zone.is("mayFail"));
+    return new Styled(
+        outlook.map(one -> "; " + one.shown("text")).orElse(""),
+        outlook.isEmpty() ? Colour.PLAIN : isWell ? Colour.GOOD : Colour.WARN);
+  }
+
+  Text table() {
+    if (outlook.isEmpty()) {
+      return new Text();
+    }
+    Table table = Table.withHeader("ZONE", "NODES", "MAY FAIL");
+    for (JsonObject zone : zones()) {
+      table.row(
+          List.of(
+              Styled.plain(zone.shown("name")),
+              Styled.plain(String.join(", ", zone.texts("nodes"))),
+              zone.is("mayFail") ? new Styled("yes", Colour.GOOD) : new Styled("no", Colour.WARN)));
+    }
+    List<String> others = outlook.get().texts("nodesWithoutZone");
+    if (!others.isEmpty()) {
+      table.row("(none)", String.join(", ", others), "-");
+    }
+    return new Text().blankLine().add(table.lines());
+  }
+
+  /** Says why zones must not fail, with one sentence for all zones that have the same reason. */
+  List<String> remarks() {
+    Map<String, List<String>> byReason = new LinkedHashMap<>();
+    for (JsonObject zone : zones()) {
+      zone.text("reason")
+          .map(reason -> reason + zone.text("advice").map("; "::concat).orElse(""))
+          .ifPresent(text ->
+              byReason.computeIfAbsent(text, _ -> new ArrayList<>()).add(zone.shown("name")));
+    }
+    List<String> lines = new ArrayList<>();
+    if (outlook.filter(one -> !one.is("commitsInTwoZones")).isPresent()) {
+      lines.add("a commit can be acknowledged while it is in one zone only");
+    }
+    byReason.forEach((text, names) ->
+        lines.add("%s must not fail: %s".formatted(String.join(" or ", names), text)));
+    return lines;
+  }
+
+  private List<JsonObject> zones() {
+    return outlook.map(one -> one.objects("zones")).orElse(List.of());
+  }
+}

@@ -1,0 +1,42 @@
+package dev.regent.simulation.mutants.scene.outlook;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.script.Cluster;
+import dev.regent.simulation.script.ZoneLayout;
+import dev.regent.simulation.script.ZoneSteps;
+import dev.regent.simulation.world.WorldSettings;
+import dev.regent.simulation.world.base.Nanos;
+import java.time.Duration;
+import java.util.TreeMap;
+
+/** Z4: a standby has just moved into the primary's zone, and k has not risen yet. */
+public final class ZonesJustGiven implements Directed {
+  @Override
+  public void play() {
+    WorldSettings zoned = ZoneLayout.TWO_PAIRS_AND_WITNESS.of(WorldSettings.usual(73));
+    Cluster cluster = Cluster.settled(zoned.inZones(new TreeMap<>()));
+    NodeId primary = cluster.primary();
+    Zone home = zoned.zones().getOrDefault(primary, ZoneLayout.EAST);
+    // While its partner seems to be elsewhere, the zone of the primary needs no more than k = 1.
+    NodeId partner =
+        zoned.nodesIn(home).stream()
+            .filter(node -> !node.equals(primary))
+            .findFirst()
+            .orElseThrow();
+    zoned
+        .zones()
+        .forEach((node, zone) ->
+            cluster.ask(ZoneSteps.put(node, node.equals(partner) ? "other" : zone.name())));
+    cluster.runFor(Duration.ofSeconds(5)).settle();
+    cluster.ask(ZoneSteps.put(partner, home.name()));
+    long until = cluster.world().now() + Nanos.SECOND;
+    boolean isTested = false;
+    while (!isTested && cluster.world().step(until)) {
+      isTested =
+          cluster.state().zone(partner).filter(home::equals).isPresent()
+              && cluster.zoneClaims().test(cluster.node(cluster.leader()), home);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package dev.regent.simulation.script;
+
+import dev.regent.controller.http.view.StatusViews;
+import dev.regent.controller.http.view.ZoneOutlookView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Zone;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.simulation.checks.NothingLost;
+import dev.regent.simulation.world.World;
+import dev.regent.simulation.world.base.Nanos;
+import dev.regent.simulation.world.base.SplitMix;
+import dev.regent.simulation.world.base.WorldProbe.Violation;
+import dev.regent.simulation.world.node.Node;
+import dev.regent.simulation.world.node.VoterHost;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Tests the status's claim that a zone may fail (Z4) by taking that zone away. The other nodes must
+ * then accept commits again by themselves, and have every commit that was acknowledged.
+ */
+public final class ZoneClaims {
+  private static final long RECOVERY_BOUND = 90 * Nanos.SECOND;
+  private static final long LONGEST_WAIT = 30 * Nanos.SECOND;
+  private static final long STEP = 100 * Nanos.MILLI;
+
+  private final World world;
+  private final NothingLost rows;
+  private final SplitMix random;
+  private int tested;
+
+  ZoneClaims(World world, NothingLost rows) {
+    this.world = world;
+    this.rows = rows;
+    this.random = new SplitMix(world.settings().seed() ^ 0x20E5L);
+  }
+
+  /** Returns how many claims were tested. */
+  public int tested() {
+    return tested;
+  }
+
+  /** Returns the outlook in a node's status, if its daemon runs and knows of zones. */
+  public static Optional<ZoneOutlookView> outlook(Node node) {
+    return node.voter()
+        .flatMap(VoterHost::state)
+        .flatMap(state -> StatusViews.of(state, node.clock().now()).monitoring().zoneOutlook());
+  }
+
+  /** Tests one claim while these machines are off, once the cluster has had time to notice that. */
+  public void testWithout(List<Node> off) {
+    off.forEach(Node::powerOff);
+    world.run(2 * ttl() + 5 * Nanos.SECOND);
+    Node asked = random.oneOf(world.nodes());
+    List<Zone> claimed =
+        world.settings().zoneNames().stream()
+            .filter(zone -> claimed(asked, zone).isPresent())
+            .toList();
+    if (!claimed.isEmpty()) {
+      test(asked, random.oneOf(claimed));
+    }
+    repair();
+  }
+
+  /**
+   * Tests each zone as soon as a node says that it may fail. The cluster is then still recovering
+   * from the previous test, which is when a claim may come too early.
+   */
+  public void testEachZone() {
+    for (Zone zone : world.settings().zoneNames()) {
+      long until = world.now() + LONGEST_WAIT;
+      while (world.now() < until && !test(random.oneOf(world.nodes()), zone)) {
+        world.run(random.between(Nanos.MILLI, STEP));
+        if (Convergence.missing(world).isEmpty()) {
+          // A voter that has just started counts only after its wait of V3.
+          until = Math.min(until, world.now() + 2 * ttl());
+        }
+      }
+    }
+  }
+
+  /** Tests the claim if this node's status makes it now, and returns whether it does. */
+  public boolean test(Node asked, Zone zone) {
+    Optional<List<NodeId>> lost = claimed(asked, zone);
+    if (lost.isEmpty()) {
+      return false;
+    }
+    tested++;
+    world.sim().trace().news("claims", "take zone " + zone, lost.get());
+    int lostRows = rows.lost();
+    takeAway(lost.get());
+    String claim = "Z4: %s said that zone %s may fail, but ".formatted(asked.id(), zone);
+    if (!recoversWithout(lost.get())) {
+      throw new Violation(claim + "no commits are accepted without " + lost.get());
+    }
+    rows.atTheEnd();
+    if (rows.lost() > lostRows) {
+      throw new Violation(claim + "acknowledged commits were lost");
+    }
+    repair();
+    return true;
+  }
+
+  /** Returns the nodes whose loss the claim covers, which includes all that have no zone. */
+  private static Optional<List<NodeId>> claimed(Node asked, Zone zone) {
+    return outlook(asked)
+        .flatMap(outlook ->
+            outlook.zones().stream()
+                .filter(one -> one.name().equals(zone.name()) && one.mayFail())
+                .findFirst()
+                .map(
+                    one -> Stream.concat(one.nodes().stream(), outlook.nodesWithoutZone().stream()))
+                .map(names -> names.map(NodeId::new).toList()));
+  }
+
+  private void takeAway(List<NodeId> lost) {
+    if (random.percent(50)) {
+      lost.forEach(node -> world.node(node).powerOff());
+      return;
+    }
+    for (Node other : world.nodes()) {
+      for (NodeId node : lost.contains(other.id()) ? List.<NodeId>of() : lost) {
+        world.sim().network().link(node, other.id()).cut(true);
+        world.sim().network().link(other.id(), node).cut(true);
+      }
+    }
+  }
+
+  /** Commits count only after the old lease has ended, because they need no majority until then. */
+  private boolean recoversWithout(List<NodeId> lost) {
+    world.run(ttl() + Nanos.SECOND);
+    long until = world.now() + RECOVERY_BOUND;
+    while (world.now() < until) {
+      int before = world.acknowledged();
+      world.run(5 * STEP);
+      if (world.acknowledged() > before
+          && world.servers().stream()
+              .anyMatch(server -> server.isOpenPrimary() && !lost.contains(server.node()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private long ttl() {
+    return Nanos.of(
+        world
+            .database()
+            .flatMap(DatabaseState::ttl)
+            .orElse(world.settings().profile().lease().ttl()));
+  }
+
+  private void repair() {
+    world.sim().network().heal();
+    world.nodes().stream().filter(node -> !node.isPowered()).forEach(Node::start);
+  }
+}
