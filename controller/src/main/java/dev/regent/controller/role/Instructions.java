@@ -179,7 +179,24 @@ public final class Instructions {
         state.systemId().orElseThrow(),
         remedy(state, node),
         true,
-        Cascade.through(state, holder.node(), node));
+        Cascade.through(state, holder.node(), node),
+        nearby(state, holder.node(), node));
+  }
+
+  /** Returns the standbys in the node's zone that may serve a copy, unless the primary is there. */
+  private static Optional<List<NodeId>> nearby(DatabaseState state, NodeId primary, NodeId node) {
+    if (state.zone(node).isEmpty() || state.isSameZone(node, primary)) {
+      return Optional.empty();
+    }
+    List<NodeId> standbys =
+        state.members().orElseThrow().stream()
+            .filter(
+                member -> member.copy().isPresent() && !member.leaving() && member.task().isEmpty())
+            .map(Member::node)
+            .filter(other -> !other.equals(node) && state.isSameZone(node, other))
+            .filter(other -> !state.isDrained(other) && !state.tags(other).maintenance())
+            .toList();
+    return Optional.of(standbys).filter(all -> !all.isEmpty());
   }
 
   /**

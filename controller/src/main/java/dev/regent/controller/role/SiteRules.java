@@ -234,7 +234,12 @@ final class SiteRules {
                 primary.promotedAt().lsn()))
         .<Desired>map(primary ->
             new Desired.Follow(
-                primary, state.systemId().orElseThrow(), Remedy.COPY, true, Optional.empty()))
+                primary,
+                state.systemId().orElseThrow(),
+                Remedy.COPY,
+                true,
+                Optional.empty(),
+                Optional.empty()))
         .or(() ->
             standby
                 .token()

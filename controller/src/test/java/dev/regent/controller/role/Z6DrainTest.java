@@ -17,6 +17,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.DrainCommand;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.StateChange;
@@ -69,6 +70,15 @@ class Z6DrainTest {
     b = b.with(DRAINED);
     assertThat(SwitchoverRules.fittest(serving().report(stopping).build(), A)).contains(C);
     assertThat(SwitchoverRules.fittest(serving().build(), A)).isEmpty();
+  }
+
+  @Test
+  void aCopyIsOfferedTheStandbysOfItsZoneUnlessThePrimaryIsThere() {
+    assertThat(nearby(C)).isEmpty();
+    c = member(C, "west");
+    assertThat(nearby(C)).contains(List.of(B));
+    b = b.with(DRAINED);
+    assertThat(nearby(C)).isEmpty();
   }
 
   @Test
@@ -132,6 +142,11 @@ class Z6DrainTest {
         .report(ReportBuilder.primary(A))
         .report(ReportBuilder.standby(B))
         .report(ReportBuilder.standby(C));
+  }
+
+  private Optional<List<NodeId>> nearby(NodeId node) {
+    Desired desired = Instructions.desired(serving().state(), Given.session(node), Given.REVISION);
+    return ((Desired.Follow) desired).nearby();
   }
 
   private static Member member(NodeId node, String zone) {

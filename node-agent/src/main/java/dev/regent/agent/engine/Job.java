@@ -67,15 +67,18 @@ public sealed interface Job {
    *
    * @param readers whether the standby accepts clients
    * @param through a standby of that primary to stream from whenever that is useful. Comparisons,
-   *     rewinds and copies still use the primary.
+   *     rewinds and copies do not use it.
    * @param toOtherSite whether the primary belongs to the other site's cluster
+   * @param nearby the standbys that a new copy prefers to the primary (Z5). A change of them is no
+   *     reason to end a copy.
    */
   record Follow(
       Upstream upstream,
       Remedy remedy,
       boolean readers,
       Optional<Upstream> through,
-      boolean toOtherSite)
+      boolean toOtherSite,
+      List<Upstream> nearby)
       implements Job {
 
     /** Returns whether the other job differs at most in its remedy. */
@@ -92,7 +95,7 @@ public sealed interface Job {
 
     /** Follows a primary of this site. */
     public Follow(Upstream upstream, Remedy remedy, boolean readers, Optional<Upstream> through) {
-      this(upstream, remedy, readers, through, false);
+      this(upstream, remedy, readers, through, false, List.of());
     }
 
     /** Follows a primary of this site directly, without cascading. */

@@ -12,6 +12,7 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.Promotion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -353,6 +354,9 @@ final class Plan {
         follow.remedy(),
         follow.readers(),
         follow.through().flatMap(node -> standby(turn, node, upstream)),
-        turn.setup().database().dataNode(primary.node()).isEmpty());
+        turn.setup().database().dataNode(primary.node()).isEmpty(),
+        follow.nearby().orElse(List.of()).stream()
+            .flatMap(node -> standby(turn, node, upstream).stream())
+            .toList());
   }
 }

@@ -100,7 +100,8 @@ final class Planner {
               .filter(d ->
                   d instanceof Desired.Follow f
                       && Plan.isKnown(turn, f)
-                      && Plan.follow(turn, f).equals(follow))
+                      && f.remedy() == follow.remedy()
+                      && Plan.follow(turn, f).hasSameGoalAs(follow))
               .isPresent();
       case Job.Replay replay -> desired.filter(Desired.Lead.class::isInstance).isPresent();
       case Job.Promote promote ->

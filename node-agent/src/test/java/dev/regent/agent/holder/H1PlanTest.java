@@ -301,7 +301,12 @@ class H1PlanTest {
   private static Desired.Follow follow(
       Promotion primary, boolean readers, Optional<NodeId> through) {
     return new Desired.Follow(
-        primary, new SystemId("7300000000000000001"), Remedy.REWIND, readers, through);
+        primary,
+        new SystemId("7300000000000000001"),
+        Remedy.REWIND,
+        readers,
+        through,
+        Optional.empty());
   }
 
   @Test

@@ -141,6 +141,7 @@ final class Node {
         new SystemId("7300000000000000001"),
         remedy,
         true,
+        Optional.empty(),
         Optional.empty());
   }
 

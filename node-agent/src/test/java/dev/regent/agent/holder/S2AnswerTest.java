@@ -199,7 +199,12 @@ class S2AnswerTest {
     assertCancelled(
         following,
         new Desired.Follow(
-            later, new SystemId("7300000000000000001"), Remedy.REWIND, true, Optional.empty()),
+            later,
+            new SystemId("7300000000000000001"),
+            Remedy.REWIND,
+            true,
+            Optional.empty(),
+            Optional.empty()),
         true);
   }
 

@@ -12,6 +12,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.state.Promotion;
+import java.util.List;
 import java.util.Optional;
 
 /** The state that an {@link Instruction} tells a node to reach. */
@@ -103,13 +104,16 @@ public sealed interface Desired {
    * @param readers whether the primary is confirmed, so that this node may admit readers
    * @param through the standby to stream from for as long as that works; if empty, the node streams
    *     from the primary
+   * @param nearby the standbys that a new copy prefers to the primary, which is not in their zone
+   *     (Z5); absent if there are none
    */
   record Follow(
       Promotion primary,
       SystemId systemId,
       Remedy remedy,
       boolean readers,
-      Optional<NodeId> through)
+      Optional<NodeId> through,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<NodeId>> nearby)
       implements Desired {}
 
   /** Change nothing, and disarm the guard (H6). */

@@ -139,6 +139,22 @@ class PoolerAddressTest extends OrderedSteps {
 
   @Test
   @Order(6)
+  void theAddressAndTheReadersLeaveADrainedNode() throws SQLException {
+    NodeId holder = holder();
+
+    assertThat(hosts.run(A, "regent drain --node " + holder))
+        .contains("warning: no standby remains", holder + " is drained");
+
+    assertThat(holders()).containsExactly(Site.other(holder));
+    try (Sql reader = connect(6434)) {
+      assertThat(reader.value("SELECT pg_is_in_recovery()::text")).isEqualTo("false");
+    }
+    hosts.run(A, "regent undrain --node " + holder);
+    installation.awaitRedundant();
+  }
+
+  @Test
+  @Order(7)
   void theAddressIsChangedAndRemoved() throws SQLException {
     String old = address;
     address = old.replaceFirst("1$", "2");
@@ -199,7 +215,11 @@ class PoolerAddressTest extends OrderedSteps {
   }
 
   private Sql connect() {
-    var pooler = new Server(new NodeId("pooler"), new Endpoint(address, 6432), Path.of(""));
+    return connect(6432);
+  }
+
+  private Sql connect(int port) {
+    var pooler = new Server(new NodeId("pooler"), new Endpoint(address, port), Path.of(""));
     Login login = new Login("observer", site.password, "app");
     return installation.cluster().onClient(() -> Sql.at(pooler, login, Sql.Patience.LONG));
   }

@@ -83,7 +83,9 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   void take(UpstreamServer upstream) throws JobFailed, IOException {
     String slot = PostgresSettings.slotOf(server.settings().node());
     upstream.ensureSlot(slot);
-    take(upstream, List.of("--slot=" + slot), !isUnprovenBackup());
+    if (!new NearbyCopy(this, upstream).isTaken()) {
+      take(upstream, List.of("--slot=" + slot), !isUnprovenBackup());
+    }
   }
 
   /**

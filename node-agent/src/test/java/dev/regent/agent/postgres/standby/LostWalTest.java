@@ -16,6 +16,7 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Remedy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +81,7 @@ public class LostWalTest {
       a.becomeFirstPrimary();
       b.follow(a, Remedy.NONE);
       loseSecondRow(a, b);
-      b.must(new Job.Follow(a.upstream(), Remedy.COPY, true, Optional.empty(), true));
+      b.must(new Job.Follow(a.upstream(), Remedy.COPY, true, Optional.empty(), true, List.of()));
       assertThat(rows(b)).isEqualTo("1,3");
       assertThat(b.root.resolve("data.regent_kept/PG_VERSION")).exists();
     }

@@ -92,7 +92,11 @@ public final class ChangeCommands {
           "Put a data node or a witness into this zone. The value none removes the zone. Give no"
               + " other option with it.");
   private static final Field FROM =
-      optional("--from", "NODE", "from", "Copy from this node. The default is the primary.");
+      optional(
+          "--from",
+          "NODE",
+          "from",
+          "Copy from this node. The default is the primary, or a standby in the same zone.");
   private static final Field IN_PLACE =
       flag(
           "--in-place",
