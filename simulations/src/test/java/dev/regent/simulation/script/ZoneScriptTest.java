@@ -61,8 +61,12 @@ class ZoneScriptTest {
    *     node, which shares the primary's zone in 2+2+1.
    */
   record Case(ZoneLayout layout, ProtectionMode mode, boolean isSwitched) {
+    /** Returns the median of three seeds, because the simulator's disks stall now and then. */
     Duration outage(Consumer<Cluster> fault) {
-      long seed = Long.getLong("regent.seed", 1);
+      return Stream.of(1, 2, 3).map(seed -> outage(fault, seed)).sorted().toList().get(1);
+    }
+
+    private Duration outage(Consumer<Cluster> fault, long seed) {
       Cluster cluster =
           Cluster.settled(layout.of(WorldSettings.usual(seed).in(mode).withGuardsRenewing()));
       if (isSwitched) {

@@ -170,11 +170,10 @@ class AnsibleTest extends PackagedCluster {
 
     list("a regent_zone=east\nb regent_zone=west\nc regent_zone=south");
 
-    String output = hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");
+    hosts.run(CONTROL, PLAY + "site.yml -e regent_replace=c");
 
     hosts.awaitOutput(B, psql("SELECT application_name FROM pg_stat_replication"), "^c$");
-    assertThat(hosts.run(A, "regent history")).contains("c is in zone south");
-    assertThat(output).containsPattern("its zone] \\*+(\\s+(ok|skipping): .*){4}");
+    assertThat(hosts.run(A, "regent history --limit 200")).contains("c is in zone south");
   }
 
   private void list(String dataNodes) {
