@@ -60,6 +60,10 @@ public final class InviteCommand extends DatabaseCommand {
       Option.flag(
           "--yes", "With --replace, confirm that the old machine is off and will stay off.");
 
+  private static final Option DRY_RUN =
+      Option.flag(
+          "--dry-run", "Invite no machine, and show how it would change which zones may fail.");
+
   private final Confirmation confirmation;
 
   public InviteCommand(Confirmation confirmation) {
@@ -82,6 +86,7 @@ public final class InviteCommand extends DatabaseCommand {
                     ZoneOption.OPTION,
                     REPLACE,
                     YES,
+                    DRY_RUN,
                     ApplicationMachines.POOLER,
                     ApplicationMachines.NAME,
                     ApplicationMachines.ROLES))
@@ -97,6 +102,10 @@ public final class InviteCommand extends DatabaseCommand {
   protected String problem(Arguments arguments) {
     if (!ZoneOption.problem(arguments).isEmpty()) {
       return ZoneOption.problem(arguments);
+    }
+    if (arguments.has(DRY_RUN.name())
+        && (arguments.has(REPLACE.name()) || arguments.has(ApplicationMachines.POOLER.name()))) {
+      return "--dry-run is only for an additional node; omit it, or --replace and --pooler";
     }
     boolean isNode = arguments.has(WITNESS.name()) || arguments.has(VOTE.name());
     if (arguments.has(REPLACE.name())
@@ -248,6 +257,16 @@ public final class InviteCommand extends DatabaseCommand {
     try {
       Vacancies vacancies = new Vacancies(machine.settings(), machine.database(), status);
       vacancies.requireInviter();
+      Arguments given = request.arguments();
+      if (given.has(DRY_RUN.name())) {
+        var forecast = new InvitationForecast(status);
+        terminal
+            .out()
+            .println(
+                forecast.text(
+                    given.has(WITNESS.name()), given.has(VOTE.name()), ZoneOption.of(given)));
+        return ExitCodes.OK;
+      }
       return request.arguments().has(REPLACE.name())
           ? replace(request, machine, vacancies)
           : extend(request, machine, vacancies);
