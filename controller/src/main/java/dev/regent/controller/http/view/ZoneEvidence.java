@@ -110,8 +110,11 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
         : Optional.of("the witness %s is not receiving WAL".formatted(witness));
   }
 
-  /** A standby for which the primary has no WAL sender is about to leave S, whatever it reports. */
+  /** A standby that is drained or has no WAL sender is about to leave S, whatever it reports. */
   private Optional<String> ofStandby(NodeView node, Phase.Primary primary, DatabaseState state) {
+    if (state.isDrained(new NodeId(node.node()))) {
+      return Optional.of(node.node() + " is drained");
+    }
     NodeId holder = primary.holder().node();
     boolean isSentWal =
         voter.observations().report(holder).stream()
