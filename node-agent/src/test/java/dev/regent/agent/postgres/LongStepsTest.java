@@ -12,7 +12,6 @@ import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.ProcessStat;
 import dev.regent.agent.process.Processes;
 import dev.regent.protocol.Lsn;
-import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.Step;
 import java.nio.file.Files;
@@ -84,9 +83,7 @@ class LongStepsTest {
       b.cut();
       a.insert(1);
       a.must(new Job.Kill());
-      b.promote(3);
-      b.sync(SyncRule.NONE);
-      b.must(new Job.Open());
+      MajorVersionsTest.lead(b, 3);
 
       var rejoin =
           CompletableFuture.runAsync(() -> a.follow(b, Remedy.REWIND), Thread.ofPlatform()::start);

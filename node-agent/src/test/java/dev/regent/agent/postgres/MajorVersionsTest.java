@@ -76,7 +76,7 @@ public class MajorVersionsTest {
     from.follow(to, Remedy.NONE);
   }
 
-  private static void lead(TestNode node, int timeline) {
+  static void lead(TestNode node, int timeline) {
     if (!Versions.reloadsUpstream(Layout.of(node.settings))) {
       // This version has been stopped to end its replication, and the agent starts it again.
       node.must(new Job.Start());
