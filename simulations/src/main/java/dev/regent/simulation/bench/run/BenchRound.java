@@ -221,7 +221,7 @@ public final class BenchRound {
   private Result result(
       Probes probes, Span span, Optional<MonotonicTime> redundant, Duration standstill) {
     List<Commit> all = probes.acknowledged();
-    List<Server> primaries = RolesBeforeFault.primaries(situation.contender());
+    List<Server> primaries = RolesBeforeFault.awaitPrimaries(situation.contender());
     if (primaries.size() != 1) {
       problems.add("%d servers are primaries at the end".formatted(primaries.size()));
     }

@@ -4,12 +4,14 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.load.Load;
+import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Login;
 import dev.regent.simulation.harness.postgres.Server;
 import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +19,13 @@ import java.util.Optional;
 /** The roles of the servers before a fault, according to PostgreSQL. */
 public record RolesBeforeFault(
     LabHosts stage, Contender contender, Server primary, Server standby) {
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(30);
   private static final Sql.Patience PATIENCE =
       new Sql.Patience(Duration.ofSeconds(1), Duration.ofSeconds(2));
 
   /** Determines the roles in a system that must have exactly one primary. */
   static RolesBeforeFault of(LabHosts stage, Contender contender) {
-    List<Server> primaries = primaries(contender);
+    List<Server> primaries = awaitPrimaries(contender);
     if (primaries.size() != 1) {
       throw new DrillFailed("there are %d primaries before the fault".formatted(primaries.size()));
     }
@@ -51,6 +54,13 @@ public record RolesBeforeFault(
         contender.superuser(),
         stage.programs(),
         stage.clientThreads());
+  }
+
+  /** Asks again while no primary answers, because a login can time out under full load. */
+  static List<Server> awaitPrimaries(Contender contender) {
+    List<Server> found = new ArrayList<>();
+    var _ = Await.holds(ANSWER_LIMIT, () -> found.addAll(primaries(contender)));
+    return found;
   }
 
   /** Returns the servers that are not in recovery, beginning with the newest timeline. */
