@@ -39,7 +39,7 @@ class PublishedFiguresTest {
   @Test
   void theReadmeQuotesTheApplicationsOnThePoolersAddress() throws IOException {
     String[] row =
-        Files.readAllLines(Path.of("../docs/clients.md")).stream()
+        Files.readAllLines(PAGE.resolveSibling("features.md")).stream()
             .filter(line -> line.startsWith("| The pooler's address |"))
             .findFirst()
             .orElseThrow()
