@@ -4,10 +4,12 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
+import dev.regent.simulation.script.ZoneClaims;
 import dev.regent.simulation.script.ZoneLayout;
 import dev.regent.simulation.script.ZoneSteps;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
+import dev.regent.simulation.world.node.Node;
 import java.time.Duration;
 import java.util.TreeMap;
 
@@ -34,9 +36,9 @@ public final class ZonesJustGiven implements Directed {
     long until = cluster.world().now() + Nanos.SECOND;
     boolean isTested = false;
     while (!isTested && cluster.world().step(until)) {
-      isTested =
-          cluster.state().zone(partner).filter(home::equals).isPresent()
-              && cluster.zoneClaims().test(cluster.node(cluster.leader()), home);
+      Node leader = cluster.node(cluster.leader());
+      boolean showsMove = ZoneClaims.outlook(leader).orElseThrow().zones().size() == 3;
+      isTested = showsMove && cluster.zoneClaims().test(leader, home);
     }
   }
 }
