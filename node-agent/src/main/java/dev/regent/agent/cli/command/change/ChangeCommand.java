@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 /** Sends a command to the cluster and, by default, waits until the change is complete. */
 public final class ChangeCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final List<String> OF_MEMBERS =
+      List.of("add-node", "remove-node", "give-vote", "take-vote", "set-node");
 
   private final ChangeDefinition change;
   private final Confirmation consent;
@@ -71,8 +73,8 @@ public final class ChangeCommand extends DatabaseCommand {
       risks(request.arguments(), before).forEach(outcome::warn);
       warningsOfDrain(request, database).forEach(outcome::warn);
     }
-    if (ZoneEffect.isPossible(change.name(), before)) {
-      ZoneEffect.report(call(outcome, database, true));
+    if (OF_MEMBERS.contains(change.name()) && before.object("zoneOutlook").isPresent()) {
+      call(outcome, database, true).reportZoneEffect();
     }
     return call(outcome, database, dryRun)
         .give(revision -> accepted(outcome, database, revision, before));

@@ -41,6 +41,13 @@ public record CommandCall(OutcomeReporter outcome, String path, String body) {
     };
   }
 
+  /** Sends this dry run, and reports only what it changes about the zones that may fail. */
+  void reportZoneEffect() {
+    if (outcome.request().nodes().command(path, body) instanceof NodeReply.Answered answer) {
+      json(answer).text("zoneEffect").ifPresent(text -> outcome.step("zones", text));
+    }
+  }
+
   private static JsonObject json(NodeReply.Answered answered) {
     return JsonObject.parse(answered.body()).orElseGet(() -> new JsonObject(Map.of()));
   }
