@@ -6,10 +6,10 @@ import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.server.TimelineStart;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.postgres.wal.FlushPosition;
 import dev.regent.agent.postgres.wal.TimelineHistory;
-import dev.regent.agent.postgres.wal.TimelineStart;
 import java.io.IOException;
 import java.time.Duration;
 

@@ -1,8 +1,9 @@
-package dev.regent.agent.postgres.wal;
+package dev.regent.agent.postgres.server;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.process.Tool;
-import dev.regent.agent.postgres.server.ServerContext;
+import dev.regent.agent.postgres.wal.TimelineHistory;
+import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import java.io.IOException;
 import java.time.Duration;
