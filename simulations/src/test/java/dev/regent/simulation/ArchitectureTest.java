@@ -50,13 +50,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The promises of docs/internals/architecture.md that the compiler cannot keep: what is pure, and
- * who may see whom.
+ * Checks the rules of docs/internals/architecture.md that the compiler cannot: which packages are
+ * pure, and which may depend on which.
  */
 class ArchitectureTest {
 
   /**
-   * The packages that decide. They are functions of their inputs, so a simulation can replay them.
+   * The packages that make decisions. They depend only on their inputs, so a simulation can replay
+   * them.
    */
   private static final String[] PURE = {
     "dev.regent.protocol..",
@@ -75,7 +76,7 @@ class ArchitectureTest {
     "dev.regent.agent.postgres.health.core..",
   };
 
-  /** What they may see beside themselves. */
+  /** The other packages that the pure ones may use. */
   private static final String[] VISIBLE_TO_PURE = {
     "java.lang",
     "java.lang.annotation",
@@ -95,14 +96,15 @@ class ArchitectureTest {
   };
 
   /**
-   * Who decides on what was seen: the others only hand the wall time on, or compare clocks (V5).
+   * These packages must not see the wall clock. The others only pass it on or compare clocks (V5).
    */
   private static final String[] DECIDING_ON_TIME = {
     "dev.regent.controller.lease..", "dev.regent.controller.role..",
   };
 
   /**
-   * Types of those packages that bring in the machine, the clock, chance or an order of their own.
+   * Types in the permitted packages that depend on the machine, the clock, randomness or an
+   * unstable order.
    */
   private static final List<Class<?>> IMPURE_TYPES =
       List.of(
@@ -125,7 +127,7 @@ class ArchitectureTest {
           IdentityHashMap.class,
           WeakHashMap.class);
 
-  /** Methods that answer differently from run to run, or whose result has no order that lasts. */
+  /** Methods whose result, or its order, can differ between runs. */
   private static final List<Impure> IMPURE_METHODS =
       List.of(
           new Impure(System.class, "nanoTime"),
@@ -335,7 +337,9 @@ class ArchitectureTest {
     }
   }
 
-  /** A slice is a module's own package, or one below it with all that is under that one. */
+  /**
+   * A slice is a module's root package, or one of its direct subpackages with everything below it.
+   */
   private static final class TopPackages implements SliceAssignment {
     private static final int DEPTH = 4;
 

@@ -48,7 +48,7 @@ class ConfigLoaderTest {
             "30 regent.node.watchdog.mod");
   }
 
-  /** As one gives it who stands in the folder. */
+  /** An operator who is in the file's directory names it this way. */
   @Test
   void findsAnIncludedFileBesideOneThatIsGivenByItsBareName() throws IOException {
     Path file = Files.createTempFile(Path.of(""), "node", ".conf");

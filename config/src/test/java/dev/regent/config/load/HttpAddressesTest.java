@@ -22,7 +22,7 @@ class HttpAddressesTest {
         .contains(file.loaded().cell().nodes().stream().map(NodeSettings::httpEndpoint).toList());
   }
 
-  /** Who only asks another node needs no configuration that a node could start with. */
+  /** A command that only asks another node does not need a complete, valid configuration. */
   @Test
   void whatIsWrongElsewhereDoesNotMatter() throws IOException {
     assertThat(HttpAddresses.read(written(NodeFile.good(directory).with("self = a", "self = x"))))

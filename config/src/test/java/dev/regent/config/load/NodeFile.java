@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A node's configuration file in a directory of its own, and what comes of loading it. */
+/** A node's configuration file in its own directory, and the result of loading it. */
 record NodeFile(Path directory, String text) {
   /** Node a of three; everything that a test changes is on a line of its own. */
   static final String GOOD =
@@ -75,7 +75,7 @@ record NodeFile(Path directory, String text) {
     };
   }
 
-  /** As a person sees them, but for the directory. */
+  /** Returns the problems as an operator sees them, without the directory. */
   List<String> problems() {
     return switch (load()) {
       case LoadResult.Loaded loaded -> throw new AssertionError("no problem in " + loaded);

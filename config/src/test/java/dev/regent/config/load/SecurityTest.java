@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cell is secured or open, and never open because something in the section is wrong. */
+/** A mistake in the security section never leaves a cluster unsecured. */
 class SecurityTest {
   private static final String A = "0a".repeat(32);
   private static final String B = "1e9".repeat(21) + "b";

@@ -19,7 +19,10 @@ class SettingsHashTest {
     return hash(NodeFile.good(directory));
   }
 
-  /** A change of the canonical text must be a decision, since nodes of two releases then differ. */
+  /**
+   * The canonical text must not change by accident, because nodes of two releases would then
+   * differ.
+   */
   @Test
   void staysTheSameFromReleaseToRelease() {
     assertThat(goodHash())

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class TimingRulesTest {
-  /** Each relation on both sides of its border, under the default clockworks. */
+  /** Tests each rule on both sides of its limit, with the default lease timings. */
   static Stream<Arguments> borders() {
     return Stream.of(
         Arguments.of(timings(5000, 400, 30_000, 250), List.of()),

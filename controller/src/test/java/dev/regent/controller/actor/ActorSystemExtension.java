@@ -5,7 +5,7 @@ import com.typesafe.config.Config;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** An ActorSystem for each test; Akka brings only one for JUnit 4. */
+/** Provides an ActorSystem for each test. Akka's own extension supports only JUnit 4. */
 public final class ActorSystemExtension implements AfterEachCallback {
   private final ActorTestKit kit;
 

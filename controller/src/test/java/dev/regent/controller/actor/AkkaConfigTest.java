@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class AkkaConfigTest {
   private static final String COMPRESSION = "akka.remote.artery.advanced.compression.";
 
-  /** A restarted peer drops what comes compressed by a table of its former life. */
+  /** A restarted peer drops messages that are compressed with a table from before its restart. */
   @Test
   void nothingIsCompressedByATableThatARestartedPeerLacks() {
     NodeSettings self = Cells.three().nodes().getFirst();

@@ -17,7 +17,7 @@ import dev.regent.protocol.ProtectionMode;
 import java.util.List;
 import java.util.Optional;
 
-/** A cell of two data nodes and a witness, on loopback addresses of their own. */
+/** A cluster of two data nodes and a witness, each on its own loopback address. */
 public final class Cells {
   public static final DatabaseName ORDERS = new DatabaseName("orders");
   public static final NodeId A = new NodeId("a");
@@ -26,7 +26,7 @@ public final class Cells {
 
   private Cells() {}
 
-  /** An open cell. */
+  /** Returns a cluster that is not secured. */
   static ClusterSettings three() {
     return three(Optional.empty());
   }
@@ -73,7 +73,7 @@ public final class Cells {
         Optional.empty());
   }
 
-  /** A clock for tests: nanoTime does for one machine that is not suspended. */
+  /** A clock for tests. System.nanoTime is enough on one machine that is never suspended. */
   public static MonotonicTime now() {
     return new MonotonicTime(System.nanoTime());
   }

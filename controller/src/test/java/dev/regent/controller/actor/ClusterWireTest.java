@@ -14,7 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Two played nodes in one JVM, over real sockets. */
+/** Connects two simulated nodes in one JVM over real sockets. */
 class ClusterWireTest {
   private static final long PATIENCE_SECONDS = 60;
   private static final long AGAIN_MILLIS = 200;
@@ -37,7 +37,7 @@ class ClusterWireTest {
     }
   }
 
-  /** What is sent before the two have met is lost, as on any network. */
+  /** Resends the message, because anything sent before the nodes are connected is lost. */
   private Optional<Envelope> exchanged(ClusterWire from, Envelope envelope)
       throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);

@@ -4,7 +4,7 @@ import dev.regent.controller.journal.HighWaterMarkStore;
 import dev.regent.protocol.journal.HighWaterMark;
 import java.util.Optional;
 
-/** A second place in memory. */
+/** A high-water mark store in memory. */
 public final class KeptMark implements HighWaterMarkStore {
   private volatile Optional<HighWaterMark> mark = Optional.empty();
 

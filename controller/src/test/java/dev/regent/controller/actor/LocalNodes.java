@@ -25,9 +25,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Nodes of one cell in this JVM, over real sockets and real journals. */
+/** The nodes of one cluster in this JVM, with real sockets and real journals. */
 final class LocalNodes implements AutoCloseable {
-  /** A membership that lost its majority while it was being made begins again, which takes 20 s. */
+  /** If the membership loses its majority while it forms, it starts again, which takes 20 s. */
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final Path directory;
@@ -42,7 +42,7 @@ final class LocalNodes implements AutoCloseable {
     this(directory, cell, () -> cell, tls);
   }
 
-  /** Of nodes that look at their files again while they run. */
+  /** Creates nodes that reread their settings from {@code latest} while they run. */
   LocalNodes(
       Path directory,
       ClusterSettings cell,
@@ -89,7 +89,7 @@ final class LocalNodes implements AutoCloseable {
     ended.journal.close();
   }
 
-  /** One that runs. */
+  /** Returns any running node. */
   NodeId any() {
     return running.keySet().iterator().next();
   }

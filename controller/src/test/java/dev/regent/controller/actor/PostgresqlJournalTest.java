@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** A real PostgreSQL server as the journal, by configuration alone. */
+/** Uses a real PostgreSQL server as the journal, which needs only configuration. */
 @Tag("process")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PostgresqlJournalTest {

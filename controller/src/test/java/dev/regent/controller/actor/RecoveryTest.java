@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A voter that comes back is what its journal says, and is back soon. */
+/** A restarted voter recovers the state in its journal, and does so quickly. */
 @Tag("process")
 class RecoveryTest {
   private static final int EVENTS = 10_000;
@@ -42,7 +42,7 @@ class RecoveryTest {
   void tenThousandEventsAreRecoveredWithinASecond() {
     try (Journal journal = open()) {
       Replica stored = fill(journal);
-      // Twice: the first time the JVM is cold, as it is in a daemon that starts.
+      // Recover twice. The first time, the JVM is cold, as in a daemon that has just started.
       Duration first = recover(journal, stored);
       Duration second = recover(journal, stored);
       System.out.printf(
@@ -144,8 +144,8 @@ class RecoveryTest {
   }
 
   /**
-   * As after a disk that was full. Akka hears what waited one within the other, and the daemon's
-   * threads have half a megabyte for that: 3,300 calls were too many.
+   * Messages pile up while a disk is full. Akka then processes them recursively, and 3,300 nested
+   * calls overflowed the 512 KB stack of the daemon's threads.
    */
   @Test
   void whatWaitedForTheJournalIsHeardOnAShallowStack() {

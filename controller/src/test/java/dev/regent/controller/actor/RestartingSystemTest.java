@@ -25,7 +25,7 @@ class RestartingSystemTest {
 
             @Override
             public void down(String name) {
-              // The next one is waited for.
+              // The test waits for the next ActorSystem.
             }
           });
       ActorSystem<?> first = up.take();

@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** A core whose answers a test writes; it remembers its inputs and how many lives it had. */
+/** A core whose answers a test supplies. It records its inputs and counts its starts. */
 public final class Script implements VoterLogic {
   public final List<VoterInput> inputs = new CopyOnWriteArrayList<>();
   public final AtomicInteger lives = new AtomicInteger();
@@ -27,7 +27,7 @@ public final class Script implements VoterLogic {
     this.answers = answers;
   }
 
-  /** What to store, and what to do before and after. */
+  /** The events to store, and the effects to run before and after the write. */
   public record Answer(List<JournalEvent> persist, List<Effect> early, List<Effect> effects) {
     public static final Answer NOTHING = new Answer(List.of(), List.of(), List.of());
   }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes that speak TLS, and whoever else comes to their ports. */
+/** Tests three nodes that use TLS, and other clients of their ports. */
 @Tag("process")
 class SecuredCellTest {
   private static final int PATIENCE_MILLIS = 20_000;
@@ -87,7 +87,7 @@ class SecuredCellTest {
 
   private MemberTls tls(NodeId node) {
     try {
-      // Each knows itself, whatever the others know of it.
+      // Each node knows its own key, even if the others do not list it yet.
       Supplier<ClusterSecurity> security =
           () -> (node.equals(Cells.W) ? cell : latest.get()).security().orElseThrow();
       MemberTls tls = MemberTls.of(node, key(node), security, (who, shown) -> refused.add(shown));
@@ -233,7 +233,7 @@ class SecuredCellTest {
         .isInstanceOf(IOException.class);
   }
 
-  /** As another cell would know it. */
+  /** Returns sockets with a key that only another cluster would list for this node. */
   private SSLSocketFactory foreign(NodeId node) throws IOException {
     MemberKey key = make(node);
     TreeMap<NodeId, KeyDigest> known = new TreeMap<>(cell.security().orElseThrow().keys());
@@ -242,7 +242,7 @@ class SecuredCellTest {
     return MemberTls.of(node, key, () -> another, new RefusedKeyLog()).socketsTo(Cells.A);
   }
 
-  /** From a member's address: others do not get as far. */
+  /** Connects from a member's address, because other addresses are filtered earlier. */
   private static Socket connect(Endpoint door) throws IOException {
     Socket socket = new Socket(door.host(), door.port(), InetAddress.getByName("127.0.77.2"), 0);
     socket.setSoTimeout(PATIENCE_MILLIS);
@@ -257,7 +257,7 @@ class SecuredCellTest {
     }
   }
 
-  /** With TLS 1.3 a client hears only afterwards that its key is refused. */
+  /** With TLS 1.3, a client learns only after the handshake that its key was refused. */
   private static void shake(Endpoint door, SSLSocketFactory keyed, int millis) throws IOException {
     try (Socket socket = keyed.createSocket(connect(door), door.host(), door.port(), true)) {
       socket.getOutputStream().write(1);
@@ -266,11 +266,11 @@ class SecuredCellTest {
         throw new EOFException();
       }
     } catch (SocketTimeoutException taken) {
-      // It waits for more.
+      // The server keeps the connection open and waits for more.
     }
   }
 
-  /** Whether the other side hangs up, with a TLS alert before it or without. */
+  /** Returns whether the server closes the connection, with or without a TLS alert. */
   private static boolean isEnded(Socket socket) throws IOException {
     try {
       return socket.getInputStream().readAllBytes().length < 100;

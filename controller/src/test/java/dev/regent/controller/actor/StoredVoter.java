@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** A voter over a real journal, in an ActorSystem of its own, that stores what it is told to. */
+/**
+ * A voter with a real journal and its own ActorSystem, which stores the events that a test
+ * supplies.
+ */
 final class StoredVoter implements AutoCloseable {
   private static final int STORES_AT_ONCE = 50;
 
@@ -74,7 +77,10 @@ final class StoredVoter implements AutoCloseable {
     return stores ? new Answer(toStore.removeFirst(), List.of(), List.of()) : Answer.NOTHING;
   }
 
-  /** Stores them in one write. Waits now and then, so that the voter's stash does not run over. */
+  /**
+   * Stores the events in one write. It waits periodically, so that the voter's stash does not
+   * overflow.
+   */
   void store(List<JournalEvent> events) {
     stores++;
     if (stores % STORES_AT_ONCE == 0) {
@@ -86,14 +92,14 @@ final class StoredVoter implements AutoCloseable {
     hear();
   }
 
-  /** Any message at all. */
+  /** Sends the voter an arbitrary message. */
   void hear() {
     Message any = new Message.HandOver(dev.regent.protocol.Term.ZERO);
     Envelope envelope = new Envelope(Cells.ORDERS, Optional.empty(), Cells.B, Cells.A, any);
     voter.tell(new DatabaseCommand.Input(new VoterInput.Received(envelope)));
   }
 
-  /** The state once everything told before is stored. */
+  /** Returns the state after all earlier events have been stored. */
   VoterState state() {
     voter.tell(new DatabaseCommand.GetState(reader.ref()));
     var snapshot = reader.receiveMessage(Duration.ofSeconds(60));
@@ -103,7 +109,7 @@ final class StoredVoter implements AutoCloseable {
     throw new AssertionError(snapshot.toString());
   }
 
-  /** Returns when it answers; what it was told before may have been dropped. */
+  /** Waits until the voter answers. Earlier messages may have been dropped. */
   void awaitAnswer() {
     reader.awaitAssert(
         Duration.ofSeconds(30),
@@ -114,7 +120,7 @@ final class StoredVoter implements AutoCloseable {
         });
   }
 
-  /** How many calls there were within each other, at most, when it decided. */
+  /** Returns the greatest stack depth at which the voter made a decision. */
   synchronized long deepest() {
     return deepest;
   }

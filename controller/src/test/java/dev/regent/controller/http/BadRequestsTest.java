@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every described operation with odd values in each field and parameter: none makes the node fail,
- * and none that is called malformed reaches the ledger.
+ * Sends odd values in each field and parameter of every described operation. None may make the node
+ * fail, and no request that is refused as malformed may reach the ledger.
  */
 @Tag("process")
 class BadRequestsTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What check_patroni 2.2 asks, and how it judges the answers. */
+/** Makes the requests of check_patroni 2.2, and judges the responses as it does. */
 class CheckPatroniTest {
   private static final NodeId C = new NodeId("c");
   private static RunningServer server;
@@ -33,7 +33,7 @@ class CheckPatroniTest {
     server.close();
   }
 
-  /** It takes the version apart, and knows from 3.0.4 on that a standby may be "streaming". */
+  /** check_patroni parses the version, and accepts the state "streaming" from 3.0.4 on. */
   @Test
   void readsTheVersion() {
     bePrimary();
@@ -64,7 +64,7 @@ class CheckPatroniTest {
     assertThat(cluster.has("scheduled_switchover")).isFalse();
   }
 
-  /** With more standbys than a write waits for, one alone may lack it. */
+  /** If there are more standbys than a commit waits for, any single one may lack the commit. */
   @Test
   void tellsAQuorumStandbyFromASynchronousOne() {
     server.access.become(
@@ -91,7 +91,9 @@ class CheckPatroniTest {
     assertThat(members(cluster(), "replica")).hasSize(1);
   }
 
-  /** It looks at lag and timeline of every member, and at the state's exact word. */
+  /**
+   * check_patroni reads the lag and the timeline of every member, and compares its state literally.
+   */
   @Test
   void understandsMembersThatAreDownOrWereNeverHeard() {
     server.access.become(
@@ -137,7 +139,7 @@ class CheckPatroniTest {
     assertThat(server.get("/config").json().get("pause").asBoolean()).isTrue();
   }
 
-  /** It keeps a hash of the whole answer. */
+  /** check_patroni stores a hash of the whole response. */
   @Test
   void seesThatTheConfigurationChanged() {
     bePrimary();

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Server-sent events, as a browser reads them. The clock stands still: what comes is news. */
+/**
+ * Reads server-sent events as a browser does. The clock stands still, so only changes cause events.
+ */
 @Timeout(20)
 class EventFeedTest {
   private static final String PATH = "/api/v1/databases/orders/events";
@@ -115,7 +117,7 @@ class EventFeedTest {
     return answer.body().iterator();
   }
 
-  /** That many events: the name, and the id where there is one. */
+  /** Reads the next events, and returns the name of each with its ID, if it has one. */
   private static List<String> next(Iterator<String> lines, int count) {
     List<String> events = new ArrayList<>();
     String id = "";

@@ -35,7 +35,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** A node that says what a test tells it to. */
+/** A fake node whose answers a test sets. */
 final class FakeAccess implements DatabaseAccess {
   volatile Optional<VoterState> view = Optional.empty();
   volatile Optional<Observations.Heard<NodeReport>> local = Optional.empty();
@@ -49,7 +49,7 @@ final class FakeAccess implements DatabaseAccess {
 
   final AtomicInteger entriesRead = new AtomicInteger();
 
-  /** What a command changes before it is answered. */
+  /** Runs when a command arrives, before it is answered. */
   volatile Runnable whenAsked = () -> {};
 
   /** Views that are each returned once, before {@link #view}. */
@@ -177,7 +177,7 @@ final class FakeAccess implements DatabaseAccess {
     return Samples.NOW;
   }
 
-  /** This node is {@code view}'s and its agent said {@code report} some time ago. */
+  /** Sets the voter's state, and the latest report of the local agent with its age. */
   void become(VoterState next, Reports report, long millisAgo) {
     view = Optional.of(next);
     local = Optional.of(new Observations.Heard<>(report.build(), Samples.ago(millisAgo)));

@@ -162,7 +162,7 @@ class HealthPathsTest {
     assertThat(code("/replica?replication_state=streaming")).isEqualTo(503);
   }
 
-  /** After a resume the lease of before the pause has to run out first, which takes seconds. */
+  /** After a resume, the lease from before the pause must expire first, which takes seconds. */
   static Stream<Arguments> pauses() {
     List<String> inService = concat(PRIMARY, List.of("/liveness"));
     List<String> not = List.of("/health", "/liveness");

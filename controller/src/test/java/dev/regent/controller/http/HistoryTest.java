@@ -206,7 +206,7 @@ class HistoryTest {
     assertThat(answer.json().get("message").asText()).contains("1 to 1000").contains(limit);
   }
 
-  /** So that whoever asks can go on at another node, with exactly the entry that is missing. */
+  /** A client can then ask another node for exactly the missing entry. */
   @Test
   void aGapSaysWhichEntryIsMissing() {
     server.access.store(line(3));

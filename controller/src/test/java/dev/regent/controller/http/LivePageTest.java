@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The page as a browser is given it. */
+/** Tests the page as it is served to a browser. */
 class LivePageTest {
   private static final Pattern FILE =
       Pattern.compile("[\"'/(]([a-z0-9-]+\\.(?:js|css|svg|woff2))\\b");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What load balancers and Patroni's tools see of what a person lets a node do. */
+/** Tests how a node's tags appear to load balancers and to Patroni's tools. */
 class NodeTagsTest {
   private static final Optional<Duration> NO_DELAY = Optional.empty();
 

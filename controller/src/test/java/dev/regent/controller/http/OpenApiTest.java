@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The description of the API says what the API does, both ways. */
+/** Checks that the OpenAPI description and the API agree in both directions. */
 class OpenApiTest {
   private static final Pattern KNOWN = Pattern.compile("known: ([A-Za-z, ]+)");
 
@@ -268,7 +268,7 @@ class OpenApiTest {
     return json.has("$ref") ? API.at(json.get("$ref").asText().substring(1)) : json;
   }
 
-  /** References lead into the description, so the schema is judged as a part of it. */
+  /** Validates against the schema together with the components to which it refers. */
   private static Set<String> problems(JsonNode schema, JsonNode json) {
     ObjectNode whole = new ObjectMapper().createObjectNode();
     whole.set("components", API.get("components"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who may give commands: programs, under every name of the node; web pages of others, never. */
+/** Programs may send commands under any name of the node. Pages of other sites may not. */
 class OriginCheckTest {
   private static RunningServer server;
   private static RawRequests requests;

@@ -27,11 +27,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** As scripts that were made for Patroni give its commands. */
+/** Sends commands as scripts for Patroni do. */
 class PatroniCommandsTest {
   private static final String BY = "a tool, by Patroni's API";
 
-  /** What curl says of a body of which nobody told it the type. */
+  /** The content type that curl sends by default. */
   private static final String FORM = "application/x-www-form-urlencoded";
 
   private static RunningServer server;

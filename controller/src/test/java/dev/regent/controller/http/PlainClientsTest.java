@@ -61,7 +61,7 @@ class PlainClientsTest {
   void aProbeThatClosesEarlyHarmsNobody() throws IOException {
     for (int i = 0; i < 50; i++) {
       try (Socket socket = new Socket(server.address.host(), server.address.port())) {
-        // Half of them say nothing at all, the others do not wait for the answer.
+        // Half of the clients send nothing, and the others do not wait for the response.
         socket.setSoLinger(true, 0);
         if (i % 2 == 0) {
           socket

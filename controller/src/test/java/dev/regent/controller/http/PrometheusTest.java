@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Prometheus' own parser and its rules of style, where they are installed. */
+/** Checks the metrics with Prometheus's own parser and linter, if they are installed. */
 class PrometheusTest {
   static final Path PROMTOOL = Path.of("/usr/bin/promtool");
 

@@ -6,11 +6,11 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Requests to the byte, as programs send them that no HTTP library stands behind. */
+/** Sends exact bytes, like a program that uses no HTTP library. */
 record RawRequests(Endpoint server) {
   private static final int PATIENCE_MILLIS = 5_000;
 
-  /** The whole answer; each line is ended as HTTP wants it. */
+  /** Sends the lines with CRLF endings, and returns the whole response. */
   String send(String... lines) {
     try (Socket socket = new Socket(server.host(), server.port())) {
       socket.setSoTimeout(PATIENCE_MILLIS);
@@ -23,7 +23,7 @@ record RawRequests(Endpoint server) {
     }
   }
 
-  /** The answer's code. */
+  /** Returns the status code, or 0 if the response is not HTTP. */
   int code(String... lines) {
     String answer = send(lines);
     return answer.startsWith("HTTP/1.") ? Integer.parseInt(answer.substring(9, 12)) : 0;

@@ -11,7 +11,7 @@ import dev.regent.protocol.report.Step;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds reports: one field at a time away from a healthy one. */
+/** Builds reports by changing single fields of a healthy one. */
 record Reports(
     Session session,
     PostgresStatus status,
@@ -129,7 +129,7 @@ record Reports(
         List.of(new NodeReport.Warning(code, message)));
   }
 
-  /** As a later life of the node. */
+  /** Makes this a report of a later session of the node. */
   Reports inSession(long start) {
     return of(new Session(session.node(), start, 7));
   }

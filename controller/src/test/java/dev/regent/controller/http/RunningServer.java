@@ -52,7 +52,7 @@ final class RunningServer implements AutoCloseable {
     }
   }
 
-  /** Of an open cell. */
+  /** Starts the server of a cluster that is not secured. */
   RunningServer() {
     this(new HttpAuthenticator.Open());
   }

@@ -45,7 +45,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A cell of data nodes a and b and witness w, with a as the primary of "orders". */
+/**
+ * Sample states of a cluster with data nodes a and b and witness w. The primary of "orders" is a.
+ */
 final class Samples {
   static final NodeId A = new NodeId("a");
   static final NodeId B = new NodeId("b");
@@ -66,7 +68,7 @@ final class Samples {
   static final Phase PRIMARY_ON_A = new Phase.Primary(TOKEN, SESSION_A, TIMELINE);
   static final List<Voter> VOTERS = List.of(voter(A), voter(B), voter(W));
 
-  /** The machine's own resolver knows one name more. */
+  /** The last argument stands for the machine's resolver, which knows one further name. */
   static final ServedNames NAMES =
       new ServedNames(
           Map.of(
@@ -146,17 +148,15 @@ final class Samples {
         Optional.empty());
   }
 
-  /** The same database, formed when a's file still said this. */
+  /** Returns node a of a database that was formed with this mode and TTL. */
   static VoterState formedWith(ProtectionMode mode, Duration ttl) {
     return formedWith(mode, ttl, healthyBoard());
   }
 
-  /** The same, with what the agents say now. */
   static VoterState formedWith(ProtectionMode mode, Duration ttl, Observations observations) {
     return formedWith(VOTERS, mode, ttl, observations);
   }
 
-  /** The same, with these voters. */
   static VoterState formedWith(
       List<Voter> voters, ProtectionMode mode, Duration ttl, Observations observations) {
     DatabaseState now = state(PRIMARY_ON_A);
@@ -188,7 +188,7 @@ final class Samples {
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
 
-  /** A voter of a database whose writes wait, or waited, for those standbys. */
+  /** Returns a voter of a database with this synchronous set. */
   static VoterState waitingFor(SyncSet sync, NodeId self, Phase phase, Observations observations) {
     DatabaseState now = state(phase);
     DatabaseState then =
@@ -219,7 +219,7 @@ final class Samples {
     return voter(self, following(Optional.of(W), 100), then, observations);
   }
 
-  /** Node a, whose PostgreSQL is the primary, and nothing is wrong anywhere. */
+  /** Returns node a as the primary of a healthy cluster. */
   static VoterState primary() {
     return voter(A, following(Optional.of(W), 100), PRIMARY_ON_A, healthyBoard());
   }
@@ -230,7 +230,7 @@ final class Samples {
     return voter(self, leadership, state(phase), observations);
   }
 
-  /** The same, in which somebody said what b may do. */
+  /** Returns node a of a cluster in which b has these tags. */
   static VoterState tagged(NodeTags tags) {
     List<Member> members =
         List.of(A, B, W).stream()
@@ -255,13 +255,13 @@ final class Samples {
     return voter(B, following(Optional.of(W), 100), state, healthyBoard());
   }
 
-  /** a, when somebody has set that for PostgreSQL. */
+  /** Returns node a after an operator has set this PostgreSQL parameter. */
   static VoterState setting(String name, String value) {
     return after(
         new LedgerEvent.ParametersChanged(new TreeMap<>(Map.of(name, value)), List.of(), "ann"));
   }
 
-  /** a, after these events, the last of which became the entry {@link #REVISION}. */
+  /** Returns node a after these events. The last one is the entry {@link #REVISION}. */
   static VoterState after(LedgerEvent... events) {
     DatabaseState state = state(PRIMARY_ON_A);
     for (LedgerEvent event : events) {
@@ -271,7 +271,7 @@ final class Samples {
     return voter(A, following(Optional.of(W), 100), last, healthyBoard());
   }
 
-  /** a, when it has accepted that. */
+  /** Returns node a after it has accepted this revision. */
   static VoterState at(Revision revision) {
     return voter(
         A,
@@ -300,7 +300,7 @@ final class Samples {
     return voter(self, leadership, replica, observations);
   }
 
-  /** A voter that has met nobody yet. */
+  /** Returns a voter with an empty journal that has heard from no other node. */
   static VoterState unformed(NodeId self) {
     return voter(self, following(Optional.empty(), 0), Replica.blank(self), Observations.EMPTY);
   }
@@ -326,7 +326,7 @@ final class Samples {
         leader, new Term(3), ago(silentMillis), NOW, MonotonicTime.ZERO);
   }
 
-  /** Leads term 3; the voters named answered 100 ms ago. */
+  /** Returns the leadership of term 3. The given voters answered 100 ms ago. */
   static Leadership leading(Phase phase, NodeId... answering) {
     return new Leadership.Leading(
         new Term(3),
@@ -340,7 +340,7 @@ final class Samples {
             .toList());
   }
 
-  /** Everything is well: a is the primary, b streams from it. */
+  /** Returns the reports of a healthy cluster, in which b streams from the primary a. */
   static Observations healthyBoard() {
     return Observations.EMPTY
         .with(Reports.primary().build(), ago(100))

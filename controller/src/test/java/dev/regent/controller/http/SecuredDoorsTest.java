@@ -46,13 +46,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Every route of a secured cell, asked without a right, with none that counts, and with less. */
+/** Requests every route of a secured cluster with missing, invalid and insufficient credentials. */
 @Isolated("a health check must be answered in time, even while the JVM is cold")
 class SecuredDoorsTest {
   private static final String DATABASE = "/api/v1/databases/orders";
   private static final String SOMEBODY = "an HTTP client, with the ";
 
-  /** What load balancers and monitoring ask, who have no key. */
+  /** The paths that load balancers and monitoring request without credentials. */
   private static final List<String> EVERYBODYS =
       List.of("/", "/primary", "/replica?lag=1MB", "/health", "/liveness", "/patroni", "/metrics");
 
@@ -91,9 +91,9 @@ class SecuredDoorsTest {
   private static RunningServer plain;
   private static RunningServer keyed;
 
-  /** Somebody who asks by TLS. */
+  /** A client that uses TLS. */
   private record Asker(SSLSocketFactory sockets, String headers) {
-    /** The code of the answer. */
+    /** Returns the status code of the response. */
     int ask(String method, String path, String body) throws IOException {
       Endpoint at = keyed.address;
       try (Socket socket = sockets.createSocket(at.host(), at.port())) {
@@ -164,7 +164,7 @@ class SecuredDoorsTest {
     return Optional.ofNullable(KEYS.get(node)).orElseThrow();
   }
 
-  /** As a cell would have it in which that key is the node's. */
+  /** Returns the TLS setup of a cluster that lists this key for the node. */
   private static MemberTls tls(NodeId node, MemberKey key) throws IOException {
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
     keys.put(node, key.digest());
@@ -217,7 +217,7 @@ class SecuredDoorsTest {
     return asker(MemberTls.visiting(key(Samples.A).digest()));
   }
 
-  /** Of the API's description, so that a new route is tried without anybody thinking of it. */
+  /** Reads the routes from the OpenAPI description, so that a new route is tested automatically. */
   private static List<String> routes(String method) throws IOException {
     JsonNode paths =
         new ObjectMapper()

@@ -111,7 +111,7 @@ class StatusTest {
     assertThat(status.get("nodes").get(1).get("problem").isNull()).isTrue();
   }
 
-  /** Whoever upgrades node by node waits for this in between. */
+  /** A rolling upgrade waits for redundancy between two nodes. */
   @Test
   void aVoterThatCannotBeCountedOnIsNoRedundancy() {
     VoterHealth witness =
@@ -133,7 +133,7 @@ class StatusTest {
     assertThat(status.get("problems")).isEqualTo(RunningServer.json("[\"w: no room\"]"));
   }
 
-  /** In performance mode, where nobody waits for it. */
+  /** In performance mode, commits do not wait for the standby, so it can fall far behind. */
   @Test
   void aStandbyThatWouldNotBePromotedByItselfIsNoRedundancy() {
     Observations far =
@@ -150,7 +150,7 @@ class StatusTest {
             RunningServer.json("[\"standby b is 1048577 bytes behind, and max-lag is 1048576\"]"));
   }
 
-  /** The primary went on alone and died: what it acknowledged since is on no other disk. */
+  /** The primary ran without a standby and died, so its last commits are on no other disk. */
   @Test
   void whoIsLeftButMayLackWritesIsToldByEveryNodeWithWhatToDo() {
     Observations left = Observations.EMPTY.with(Reports.standby().build(), Samples.ago(100));
@@ -391,7 +391,7 @@ class StatusTest {
         .orElse("");
   }
 
-  /** A report that replaces b's. */
+  /** Returns a report of a later session, which replaces the report of b. */
   private static NodeReport later(Reports report) {
     return report.inSession(6).build();
   }

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes events into a journal's tables as the plug-in does, many at once. */
+/** Writes events directly into a journal's tables, in batches and in the plug-in's format. */
 public final class Ledgers {
   private static final String INSERT =
       "INSERT INTO event_journal (persistence_id, sequence_number, deleted, writer,"
@@ -22,7 +22,7 @@ public final class Ledgers {
 
   private Ledgers() {}
 
-  /** An entry at (term, index) after another. */
+  /** Returns an entry at (term, index) that follows {@code previous}. */
   public static Entry entry(long term, long index, Revision previous) {
     Entry like = Specimens.one(Entry.class);
     return new Entry(
@@ -35,7 +35,7 @@ public final class Ledgers {
         Optional.empty());
   }
 
-  /** How many entries the journal has on the line that ends with {@code newest}. */
+  /** Returns the length of the chain of entries that ends with {@code newest}. */
   public static int length(Journal journal, String id, Revision newest) {
     int length = 0;
     try (History history = new HistoryReader(journal, id)) {

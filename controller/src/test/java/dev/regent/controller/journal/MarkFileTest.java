@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The voter's mark outlives its daemon, and whatever else lies there is none. */
+/** The voter's mark survives a restart, and a file with other content does not count as a mark. */
 class MarkFileTest {
   private static final HighWaterMark MARK = mark(-7, 12, 345);
 

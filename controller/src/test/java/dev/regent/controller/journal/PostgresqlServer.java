@@ -27,7 +27,7 @@ public final class PostgresqlServer {
     this.port = port;
   }
 
-  /** Initialises and starts it. */
+  /** Initializes and starts a server. */
   public static PostgresqlServer start() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("regent-pg");
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
@@ -68,14 +68,14 @@ public final class PostgresqlServer {
             "start"));
   }
 
-  /** Stops it at once, as a power failure would. */
+  /** Stops the server with an immediate shutdown. */
   public void crash() throws IOException, InterruptedException {
     execute(
         List.of(
             binaries.resolve("pg_ctl").toString(), "-D", data(), "-m", "immediate", "-w", "stop"));
   }
 
-  /** How Regent's journal would be configured to use it. */
+  /** Returns the settings for a journal on this server. */
   public JournalSettings settings() {
     return new JournalSettings.Postgresql(
         "jdbc:postgresql://127.0.0.1:" + port + "/postgres",

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an embedded journal is refused for, and that nothing is harmed by refusing. */
+/** Tests why an embedded journal is refused, and that a refusal damages nothing. */
 class SqliteJournalTest {
   @TempDir Path directory;
   private Path file;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SqliteLibraryTest {
   @TempDir private Path root;
 
-  /** In a process of its own, since a library is loaded once. */
+  /** Uses a separate process, because a JVM loads a native library only once. */
   @Test
   void aJournalNeedsNoTemporaryDirectory() throws Exception {
     Path journal = root.resolve("state/journal.sqlite");
@@ -43,7 +43,7 @@ class SqliteLibraryTest {
     return output;
   }
 
-  /** Opens the journal that it is told of. */
+  /** Opens the journal that its argument names. */
   static final class Opening {
     private Opening() {}
 

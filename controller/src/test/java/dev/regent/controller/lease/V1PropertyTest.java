@@ -65,7 +65,7 @@ class V1PropertyTest {
       return given;
     }
 
-    /** The holder releases what it gave up: it believes in it no more. */
+    /** The holder stops relying on a token and releases it. */
     private void release() {
       Token token = anyToken();
       believed.remove(token);

@@ -16,7 +16,7 @@ import dev.regent.protocol.state.VoterSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Replicas and entries for the ledger's tests; by default a voter that accepted 3.17. */
+/** Replicas and entries for the ledger's tests. By default, a voter has accepted 3.17. */
 final class Ledgers {
   private Ledgers() {}
 
@@ -70,7 +70,7 @@ final class Ledgers {
         true);
   }
 
-  /** The node with a new journal, which a state of these voters may name. */
+  /** Returns the node with a new journal, which these voters may or may not include. */
   static Replica learner(NodeId node, VoterSet voters) {
     return new Replica(
         node,

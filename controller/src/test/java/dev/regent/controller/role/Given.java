@@ -92,7 +92,7 @@ public final class Given {
     return new Voter(node, new Incarnation(1000 + node.name().charAt(0)), "machine of " + node);
   }
 
-  /** As its own file has it. */
+  /** Returns the member as the node's own file describes it. */
   public static Member member(NodeId node) {
     boolean isWitness = node.equals(W);
     return new Member(
@@ -148,7 +148,7 @@ public final class Given {
         Optional.empty());
   }
 
-  /** The same with another maximum TTL. */
+  /** Returns the state with another maximum TTL. */
   public static DatabaseState lasting(DatabaseState base, Optional<Duration> ttl) {
     return new DatabaseState(
         base.formation(),
@@ -208,7 +208,7 @@ public final class Given {
     return new Phase.Resuming(T1, ON_A);
   }
 
-  /** One of every phase. */
+  /** Returns one example of every phase. */
   public static List<Phase> phases() {
     return List.of(
         new Phase.Vacant(),
@@ -244,7 +244,7 @@ public final class Given {
         Optional.empty());
   }
 
-  /** The same, with a higher priority for the node. */
+  /** Returns the settings with a higher priority for the node. */
   public static DatabaseSettings preferring(DatabaseSettings equal, NodeId node) {
     return new DatabaseSettings(
         equal.name(),
@@ -275,12 +275,12 @@ public final class Given {
         "ann");
   }
 
-  /** An order that names whom the node is to follow. */
+  /** Returns a command that sets the node's upstream. */
   static Command follows(NodeId node, NodeId other) {
     return streaming(node, Optional.of(other), Optional.empty());
   }
 
-  /** An order that names how late the node is to apply WAL. */
+  /** Returns a command that sets the node's apply delay. */
   static Command delay(NodeId node, Duration delay) {
     return streaming(node, Optional.empty(), Optional.of(delay));
   }

@@ -8,7 +8,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.CommandResult;
 
-/** What role tests say of decisions. */
+/** Helpers for assertions about role decisions. */
 final class Outcome {
   private Outcome() {}
 

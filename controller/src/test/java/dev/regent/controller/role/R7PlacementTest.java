@@ -216,7 +216,7 @@ class R7PlacementTest {
     assertThat(LeaderPlacement.touched(view.phase(Given.revoked()).build(), hearing)).isEmpty();
   }
 
-  /** w leads, hears nothing of a; b sees a's renewals. */
+  /** The leader w hears nothing from a, but b receives a's renewals. */
   private static ViewBuilder partial() {
     return ViewBuilder.in(Given.primary())
         .contacts(Given.A, Given.B)

@@ -54,7 +54,7 @@ public final class ReportBuilder {
     this.session = session;
   }
 
-  /** A standby that answers the round under way: it is cut (S2). */
+  /** A standby that has stopped receiving WAL and answers the current round (S2). */
   static ReportBuilder answer(NodeId node) {
     return standby(node).cut(Given.REVISION, ViewBuilder.ROUND);
   }
@@ -63,7 +63,7 @@ public final class ReportBuilder {
     return new ReportBuilder(Given.session(node));
   }
 
-  /** A serving primary at TL2 500 under T1 that hears the leader, and everybody's acks. */
+  /** A serving primary at TL2 500 under T1, which hears from the leader and from every voter. */
   public static ReportBuilder primary(NodeId node) {
     ReportBuilder report = new ReportBuilder(Given.session(node));
     report.status = PostgresStatus.PRIMARY;
@@ -187,45 +187,44 @@ public final class ReportBuilder {
     return this;
   }
 
-  /** Has heard no leader yet. */
+  /** The node has not heard from any leader yet. */
   public ReportBuilder deaf() {
     leader = Optional.empty();
     return this;
   }
 
-  /** Only these acked its last rounds. */
+  /** Only these voters acknowledged the node's latest lease rounds. */
   public ReportBuilder answeredBy(NodeId... voters) {
     answered = List.of(voters);
     return this;
   }
 
-  /** Of this look; without it, of a release that does not number its looks. */
+  /** Sets the number of the probe. A report without one comes from an older release. */
   public ReportBuilder look(long number) {
     look = Optional.of(number);
     return this;
   }
 
-  /** Has this much left to replay, at this pace. */
+  /** Sets the replay backlog and the replay rate. */
   public ReportBuilder replaying(long leftBytes, long bytesPerSecond) {
     replayed = new Lsn(flushed.lsn().value() - leftBytes);
     recovery = Optional.of(new NodeReport.Recovery(bytesPerSecond, 0));
     return this;
   }
 
-  /** Somebody holds its replay up since then. */
+  /** The replay has made no progress for this long. */
   public ReportBuilder replayingNothingFor(Duration time) {
     recovery =
         recovery.map(known -> new NodeReport.Recovery(known.bytesPerSecond(), time.toMillis()));
     return this;
   }
 
-  /** Has not been writable for that long. */
   public ReportBuilder notWritable(Duration time) {
     notWritableMillis = Optional.of(time.toMillis());
     return this;
   }
 
-  /** Did what that entry ordered. */
+  /** The node has finished the task that this entry ordered. */
   public ReportBuilder taskDone(Revision ordered) {
     taskDone = Optional.of(ordered);
     return this;

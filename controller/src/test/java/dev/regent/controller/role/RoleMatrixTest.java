@@ -158,7 +158,7 @@ class RoleMatrixTest {
 
   private static ViewBuilder view(Phase phase, Kind kind) {
     if (phase instanceof Phase.Standby) {
-      // It has no S, so that dimension is whose turn it is.
+      // This phase has no synchronous set, so that dimension selects the active site instead.
       return ViewBuilder.vacant()
           .phase(phase)
           .mode(kind.mode())

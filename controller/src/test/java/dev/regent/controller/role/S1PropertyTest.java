@@ -31,7 +31,7 @@ class S1PropertyTest {
     }
   }
 
-  /** One primary's life: the ledger by its decisions, PostgreSQL behind it by one report. */
+  /** One primary's run. The ledger follows the decisions, and PostgreSQL lags one report behind. */
   private static final class Run {
     private final Random random;
     private final String name;

@@ -301,7 +301,7 @@ class S2ChoiceTest {
         .isEqualTo(Long.MAX_VALUE);
   }
 
-  /** a was promoted last and answered; b is far ahead and did not. */
+  /** Node a was promoted last and has answered. Node b is far ahead and has not. */
   private static RoleDecision lonely(ReportBuilder other) {
     return ViewBuilder.in(Given.revoked())
         .sync(SyncSet.ALONE)
@@ -321,12 +321,12 @@ class S2ChoiceTest {
     return Candidates.lag(view, ReportBuilder.answer(Given.B).at(Given.at(timeline, lsn)).build());
   }
 
-  /** b answered, c is known and did not. */
+  /** Node b has answered. Node c has reported earlier, but has not answered. */
   private static ViewBuilder waiting(Duration age) {
     return bAnswered(Given.revoked(), age).report(ReportBuilder.standby(Given.C));
   }
 
-  /** The same, and c was chosen; it reported that long ago. */
+  /** Like {@link #waiting}, but c is the preferred node and has been silent for this long. */
   private static ViewBuilder chosen(Duration age, Duration silence) {
     return bAnswered(preferring(Given.C, false), age)
         .reportAged(ReportBuilder.standby(Given.C), silence);
@@ -342,7 +342,7 @@ class S2ChoiceTest {
         .report(ReportBuilder.answer(Given.B));
   }
 
-  /** a was granted first of all and revoked before its promotion was committed. */
+  /** Node a got the very first grant, which was revoked before its promotion was committed. */
   private static ViewBuilder first() {
     return ViewBuilder.vacant().phase(Given.revoked()).asked(LATE);
   }

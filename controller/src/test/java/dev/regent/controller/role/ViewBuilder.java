@@ -37,13 +37,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A leader's view. By default: mode availability, data nodes a and b, S = {b}, k = 1, a was
- * promoted last (TL2, 300), w leads for 8 s, every voter is in touch, nobody reported.
+ * Builds a leader's view. By default, the mode is availability, the data nodes are a and b, S = {b}
+ * and k = 1. Node a was promoted last (TL2, 300), w has led for 8 s, every voter is in contact, and
+ * no node has reported.
  */
 final class ViewBuilder {
   static final long ROUND = 77;
 
-  /** Settings are checked by regular expressions: too slow for a matrix. */
+  /** A cache, because validating the settings is too slow to repeat for each row of a matrix. */
   private static final Map<String, DatabaseSettings> SETTINGS = new ConcurrentHashMap<>();
 
   private Optional<SiteState> site = Optional.empty();
@@ -78,7 +79,7 @@ final class ViewBuilder {
     return new ViewBuilder(phase);
   }
 
-  /** Nothing was ever granted. */
+  /** Returns a view in which no node has ever been granted the primary role. */
   static ViewBuilder vacant() {
     ViewBuilder view = new ViewBuilder(new Phase.Vacant());
     view.sync = SyncSet.ALONE;
@@ -195,7 +196,9 @@ final class ViewBuilder {
     return slotOf(Given.voter(voter), Given.REVISION, slot, age);
   }
 
-  /** The word of a voter that has accepted nothing newer. */
+  /**
+   * Adds a voter's report of its lease grant. The voter has accepted nothing after this revision.
+   */
   ViewBuilder slotAt(NodeId voter, Revision accepted, SlotReport slot) {
     return slotOf(Given.voter(voter), accepted, slot, Duration.ZERO);
   }
@@ -255,7 +258,7 @@ final class ViewBuilder {
     return this;
   }
 
-  /** The wait is over and the candidates were asked so long ago. */
+  /** The lease has expired, and the candidates were asked for reports this long ago. */
   ViewBuilder asked(Duration age) {
     leaderMemory =
         leaderMemory.asking(new LeaderMemory.ReportRound(ROUND, Given.REVISION, ago(age)));

@@ -132,7 +132,7 @@ class X2TakeOverTest {
         new Command.Switchover(Optional.of(target), false, "ann"));
   }
 
-  /** What is said of the operation after those states. */
+  /** Returns the operation's status after these states of the site. */
   private static String moveToD(SiteState... sites) {
     List<Entry> history = new ArrayList<>();
     for (SiteState site : sites) {

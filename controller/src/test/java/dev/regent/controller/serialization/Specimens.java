@@ -25,20 +25,20 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Makes a specimen of any record of the protocol, every component filled, and one for each case of
- * every sealed family met on the way; so a new shape has its specimen before anybody thinks of it.
+ * Creates a fully populated specimen of any record of the protocol, and one for each case of every
+ * sealed type that it contains. A new record is therefore tested automatically.
  */
 public final class Specimens {
   private long counter;
 
   private Specimens() {}
 
-  /** One specimen of a record, the first of its cases everywhere. */
+  /** Returns one specimen of a record, using the first case of each sealed type. */
   public static <T extends Record> T one(Class<T> type) {
     return type.cast(new Specimens().oneRecord(type));
   }
 
-  /** All specimens of {@code type}: a sealed family's cases, and within each its components'. */
+  /** Returns a specimen for each case of {@code type} and of the sealed types in its components. */
   static List<Object> of(Class<?> type) {
     return new Specimens().all(type);
   }
@@ -52,7 +52,7 @@ public final class Specimens {
     return type.isRecord() ? records(type) : List.of(one(type));
   }
 
-  /** Varies one component at a time: as many specimens as the richest component has cases. */
+  /** Varies one component at a time. */
   private List<Object> records(Class<?> type) {
     RecordComponent[] components = type.getRecordComponents();
     List<Object> first = new ArrayList<>();
@@ -71,7 +71,7 @@ public final class Specimens {
     return made;
   }
 
-  /** Beyond the first: only where a component leads to a sealed family. */
+  /** Returns the specimens after the first, which exist only if the type contains a sealed type. */
   private List<Object> others(Type type) {
     if (type instanceof ParameterizedType generic && raw(generic) == Optional.class) {
       Stream<Object> present =
@@ -88,7 +88,7 @@ public final class Specimens {
     return all.size() <= 1 ? List.of() : all.subList(1, all.size());
   }
 
-  /** A family, or a record of the protocol's own that may hold one. */
+  /** Returns whether the type is sealed, or is a record that may contain a sealed type. */
   private static boolean isFamily(Class<?> type) {
     return type.isSealed() || (type.isRecord() && special(type).isEmpty());
   }
@@ -137,7 +137,7 @@ public final class Specimens {
     };
   }
 
-  /** Those whose constructors check more than any value would meet. */
+  /** Returns a hand-written value for a type whose constructor would reject a generated one. */
   private static Optional<Object> special(Class<?> type) {
     if (type == NodeId.class) {
       return Optional.of(new NodeId("node_1"));
@@ -155,7 +155,8 @@ public final class Specimens {
       return Optional.of(new Endpoint("db1.example.org", 5432));
     }
     if (type == ServerSettings.class) {
-      // Complete ones: the abridged form is valid only beside the settings that it builds on.
+      // The settings are complete, because the abridged form is valid only beside its base
+      // settings.
       return Optional.of(
           new ServerSettings(
               new Revision(new Term(3), 9),

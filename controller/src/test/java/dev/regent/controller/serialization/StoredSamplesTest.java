@@ -26,10 +26,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * What was ever written must be read for ever: a sample of every shape is stored as a file.
+ * Checks that everything a release has stored stays readable. A file holds a sample of every shape.
  *
- * <p>A shape without a sample fails here. {@code -Dregent.samples.write=true} writes the missing
- * ones; an existing one is never rewritten, and is deleted only while no release wrote it.
+ * <p>A shape without a sample fails this test. {@code -Dregent.samples.write=true} writes the
+ * missing samples. An existing sample is never rewritten, and may be deleted only if no release has
+ * written that shape.
  */
 class StoredSamplesTest {
   private static final Path SAMPLES = Path.of("src/test/resources/samples");
@@ -56,7 +57,7 @@ class StoredSamplesTest {
     }
   }
 
-  /** New components may have come; none that was stored may have gone or changed. */
+  /** Components may have been added, but every stored one must be unchanged. */
   private static void assertContains(String where, JsonNode now, JsonNode then) {
     if (then.isArray() && now.size() == then.size()) {
       for (int i = 0; i < then.size(); i++) {
@@ -76,7 +77,9 @@ class StoredSamplesTest {
         });
   }
 
-  /** Of each shape, one sample for each case of a family that no sample before it shows. */
+  /**
+   * Returns one sample for each case of a sealed type that no earlier sample of the shape covers.
+   */
   private static Map<String, byte[]> wanted() throws IOException {
     Map<String, byte[]> wanted = new TreeMap<>();
     for (Shape shape : Shape.values()) {
@@ -109,7 +112,10 @@ class StoredSamplesTest {
     return new JournalEvent.EntryAccepted(Abridgement.abridge(entry, before.settings()));
   }
 
-  /** Of the first format that has a sample of the case; otherwise of the one that it needs now. */
+  /**
+   * Names the sample after the first format that has one, or else after the format that it needs
+   * now.
+   */
   private static String name(Shape shape, Object value, String shown) {
     return IntStream.rangeClosed(Format.FIRST, Format.NEWEST)
         .mapToObj(format -> name(shape.manifest(format), shown))

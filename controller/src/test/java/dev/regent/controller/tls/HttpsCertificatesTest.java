@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Judged as any client would: by the platform's own rules for authorities and names. */
+/** Verifies certificates as a client would, with the JDK's own rules for authorities and names. */
 @Tag("process")
 class HttpsCertificatesTest {
   private static final NodeId A = new NodeId("a");

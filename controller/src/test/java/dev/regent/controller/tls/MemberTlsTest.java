@@ -63,7 +63,7 @@ class MemberTlsTest {
     return MemberTls.of(self, key, () -> cell, (who, shown) -> REFUSED.add(who + " " + shown));
   }
 
-  /** As another cell would have it, in which that key is the node's. */
+  /** Returns the TLS setup of another cluster, which lists this key for the node. */
   private static MemberTls with(NodeId self, MemberKey key) throws IOException {
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
     keys.put(self, key.digest());
@@ -131,7 +131,10 @@ class MemberTlsTest {
     assertThat(tls(B, keyOfB, old).caller(server.getSession())).contains(A);
   }
 
-  /** For a machine that believes in a later year every certificate is such a one. */
+  /**
+   * Returns a key with an expired certificate. Every certificate looks so to a machine whose clock
+   * is far ahead.
+   */
   private static MemberKey ofTheYear2001() throws Exception {
     Path store = directory.resolve("2001");
     Process keytool =

@@ -42,7 +42,7 @@ final class Cell {
   private final Deque<Envelope> wire = new ArrayDeque<>();
   private Predicate<Envelope> cut = envelope -> false;
 
-  /** Three empty journals. */
+  /** Returns three voters with empty journals. */
   static Cell blank() {
     Cell cell = new Cell();
     for (NodeId node : ORDER) {
@@ -51,7 +51,7 @@ final class Cell {
     return cell;
   }
 
-  /** Formed, with w leading. */
+  /** Returns a formed cluster whose leader is w. */
   static Cell formed() {
     Cell cell = blank();
     cell.run(Duration.ofSeconds(20));
@@ -81,7 +81,7 @@ final class Cell {
     start(node, of(node).replica(), new Incarnation(1));
   }
 
-  /** Puts a voter where its inputs would not bring it in one step. */
+  /** Changes a voter directly, for a state that no single input would produce. */
   void change(NodeId node, Consumer<Turn> how) {
     Turn turn = new Turn(of(node), now, Given.WALL);
     how.accept(turn);

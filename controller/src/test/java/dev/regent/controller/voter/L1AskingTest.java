@@ -108,7 +108,7 @@ class L1AskingTest {
     assertThat(Cell.sent(again)).hasSize(2).allMatch(Message.PreVote.class::isInstance);
   }
 
-  /** It gives up just when its time is over, which this gives. */
+  /** Asserts that the voter gives up exactly at its deadline, and returns that deadline. */
   private static MonotonicTime endInVain(Cell cell) {
     Leadership before = cell.of(Given.A).leadership();
     MonotonicTime until = VoterRules.nextWake(cell.of(Given.A));
@@ -286,7 +286,7 @@ class L1AskingTest {
         .orElseThrow();
   }
 
-  /** a has heard no leader for an election timeout; nobody hears anybody. */
+  /** Node a has heard no leader for an election timeout, and all messages are lost. */
   private static Cell asking() {
     Cell cell = Cell.formed();
     cell.cut(envelope -> true);

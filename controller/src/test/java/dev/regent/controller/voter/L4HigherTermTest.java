@@ -96,7 +96,7 @@ class L4HigherTermTest {
     assertThat(cell.of(Given.A).leader()).isEmpty();
   }
 
-  /** w leads; one command waits and the event of another is under way. */
+  /** Node w leads. One command is queued, and another command's event is being committed. */
   private static Cell commanded() {
     Cell cell = Cell.formed();
     cell.cut(envelope -> true);

@@ -257,7 +257,8 @@ class L8ShieldTest {
   }
 
   /**
-   * w led, granted a, was out of touch with a's agent and handed over to its voter a moment ago.
+   * Node w granted a the primary role, lost contact with a's agent, and has just handed the lead to
+   * a's voter.
    */
   private static Cell handedOver() {
     Cell cell = Cell.formed();

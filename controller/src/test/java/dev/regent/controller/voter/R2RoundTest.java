@@ -249,7 +249,7 @@ class R2RoundTest {
         Optional.empty());
   }
 
-  /** a is the primary under the token of its grant, k = 0, and w hears it. */
+  /** Node a is the primary with k = 0, and the leader w receives its reports. */
   private Cell primary() {
     Cell cell = Cell.formed();
     report(cell, standby(Given.A));
@@ -268,7 +268,7 @@ class R2RoundTest {
     return cell;
   }
 
-  /** The primary a was given up by a person, and its slots are free. */
+  /** An operator has revoked the primary a, and its lease grants have expired. */
   private Cell revoked() {
     Cell cell = primary();
     giveUp(cell);
@@ -289,7 +289,7 @@ class R2RoundTest {
     return ReportBuilder.standby(node).hearing(new Term(1), 0).sequence(++sequence);
   }
 
-  /** a answers, though it is no candidate. */
+  /** Returns an answer from a, which is stopped and therefore not a candidate. */
   private ReportBuilder answer(Revision revision, long number) {
     return standby(Given.A).status(PostgresStatus.STOPPED).cut(revision, number);
   }
@@ -298,7 +298,7 @@ class R2RoundTest {
     return ReportBuilder.primary(Given.A).at(Given.at(Given.TL3, 500)).hearing(new Term(1), 0);
   }
 
-  /** The primary wrote on, by the look, from what its standby b confirmed. */
+  /** Returns a report of the primary, which has written beyond what b has confirmed. */
   private ReportBuilder behind(long reached) {
     return serving()
         .at(Given.at(Given.TL3, reached + 10))

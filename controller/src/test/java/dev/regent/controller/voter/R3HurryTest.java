@@ -54,7 +54,7 @@ class R3HurryTest {
         .toList();
   }
 
-  /** From a, which serves with b in S, to b. */
+  /** Begins a switchover from a to its synchronous standby b. */
   private Cell switching() {
     Cell cell = Cell.formed();
     reportTo(cell, standby(Given.A));

@@ -132,7 +132,7 @@ class ScheduleTest {
     assertThat(refusal(new Command.Schedule(PAUSE, AT))).isEqualTo(Kind.CONFLICT);
   }
 
-  /** Some seconds in which a renews its lease, and both agents report. */
+  /** Runs for some seconds, in which a renews its lease and both agents report. */
   private void live() {
     Phase.Granted grant =
         history().stream()
@@ -163,7 +163,7 @@ class ScheduleTest {
     return cell.of(Given.A).replica().accepted().orElseThrow();
   }
 
-  /** Of a, newest first. */
+  /** Returns the entries that a has accepted, newest first. */
   private List<Entry> history() {
     return cell.steps.stream()
         .filter(step -> !step.persist().isEmpty())

@@ -215,7 +215,10 @@ class V3OpinionTest {
         .orElseThrow();
   }
 
-  /** Its journal was lost, and what it accepted since names it; it has not heard that it votes. */
+  /**
+   * Returns b with a new journal. Its accepted state names it, but it does not yet know that it
+   * votes.
+   */
   private static Replica successorOfB(Phase phase) {
     return successorOfB(phase, Optional.empty());
   }

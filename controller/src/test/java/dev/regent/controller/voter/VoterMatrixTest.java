@@ -153,7 +153,7 @@ class VoterMatrixTest {
         Cell.setup(Given.A), V3OpinionTest.journal(Given.A, phase), Given.NOW);
   }
 
-  /** The same voter while it asks, while it stands, and while it leads. */
+  /** Returns the voter during its pre-vote, as a candidate and as the leader. */
   private static List<VoterState> standing(Phase phase) {
     VoterState state = voter(phase);
     var due = Given.NOW.plus(Duration.ofSeconds(30));
@@ -187,7 +187,7 @@ class VoterMatrixTest {
     var voter = Given.voter(Given.B);
     var vector = Given.voters().voters();
     Entry genesis = Genesis.of(vector, "hash", ProtectionMode.AVAILABILITY, Given.LEASE.ttl());
-    // A revision that nobody of this test proposes: two contents are another test's.
+    // No voter in this test proposes this revision. Another test covers conflicting entries.
     Entry entry =
         new Entry(
             new Revision(term, 50),

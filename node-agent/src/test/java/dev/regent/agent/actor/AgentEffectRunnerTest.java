@@ -79,7 +79,7 @@ class AgentEffectRunnerTest {
     kept.expectNoMessage();
   }
 
-  /** An actor carries these out; what its workers tell it comes to the probe. */
+  /** Runs the effects in an actor. The probe receives the results of its workers. */
   private void carryOut(InstructionStore lastOrder, Engine engine, AgentEffect... effects) {
     AgentPorts ports = Ports.of(engine, lastOrder);
     kit.spawn(
@@ -115,7 +115,7 @@ class AgentEffectRunnerTest {
         Optional.empty());
   }
 
-  /** Keeps an order when the disk goes on. */
+  /** Stores an Instruction only after the latch has been released. */
   private record StallingDisk(CountDownLatch goesOn, ActorRef<Instruction> kept)
       implements InstructionStore {
     @Override

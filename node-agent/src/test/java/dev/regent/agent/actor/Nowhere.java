@@ -3,7 +3,7 @@ package dev.regent.agent.actor;
 import dev.regent.protocol.message.Instruction;
 import java.util.Optional;
 
-/** Keeps no order. */
+/** A store that keeps no Instruction. */
 record Nowhere() implements InstructionStore {
   @Override
   public Optional<Instruction> read() {

@@ -23,7 +23,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/** What an agent of data node a is given when nothing but one of its ports matters. */
+/** The ports of the agent of data node a, for a test that needs only one of them. */
 final class Ports {
   static final Session SESSION = new Session(new NodeId("a"), 4, 44);
 
@@ -72,7 +72,7 @@ final class Ports {
         SETUP, new Agent.TakeOver(SESSION, Revision.NONE, false, List.of()), MonotonicTime.ZERO);
   }
 
-  /** A guard that does what it is asked. */
+  /** Returns a guard that accepts every command. */
   private static Guard willing() {
     return (Guard)
         Proxy.newProxyInstance(

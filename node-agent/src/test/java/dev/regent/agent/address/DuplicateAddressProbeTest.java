@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** P1 for both families: a neighbour with a network of its own, at the other end of a cable. */
+/** Tests P1 for IPv4 and IPv6, with a neighbor in its own network namespace. */
 @Tag("process")
 @Isolated
 class DuplicateAddressProbeTest {
@@ -33,7 +33,7 @@ class DuplicateAddressProbeTest {
 
   @BeforeEach
   void create() throws IOException {
-    // The network lives as long as this process, however the test ends.
+    // The network namespace ends with this process, even if the test is aborted.
     network =
         new ProcessBuilder("unshare", "--net", "sh", "-c", "echo there; exec sleep 120").start();
     boolean allowed =

@@ -5,7 +5,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.Arrays;
 
-/** What another machine on the network hears. */
+/** Listens for ARP packets, as another machine on the network would. */
 public final class Neighbour implements AutoCloseable {
   private static final int SENDER = 14;
   private static final int TARGET = 24;
@@ -17,7 +17,7 @@ public final class Neighbour implements AutoCloseable {
     socket = RawSocket.open(NetworkInterface.getByName(device).getIndex(), RawSocket.ARP);
   }
 
-  /** Whether somebody said of himself that he has an IPv4 address. */
+  /** Returns whether a host has announced this IPv4 address as its own. */
   public boolean wasToldOf(String address) throws IOException {
     byte[] wanted = InetAddress.getByName(address).getAddress();
     byte[] heard = new byte[64];

@@ -14,7 +14,8 @@ class PostmasterTest {
   @Test
   void oneWhoseProgramWasUpgradedUnderItIsFound() throws IOException {
     Path program = data.resolve("postgres");
-    // By another process: one that this JVM forks meanwhile would keep the file open for writing.
+    // Copy in another process. A child that this JVM forks meanwhile would keep the file open for
+    // writing.
     new ProcessBuilder("cp", "/bin/sh", program.toString()).start().onExit().join();
     Process server = new ProcessBuilder(program.toString()).directory(data.toFile()).start();
     try {

@@ -26,7 +26,7 @@ public final class Cli {
     return run(System::nanoTime, environment, directory, words);
   }
 
-  /** A run that has no other clock than this. */
+  /** Runs a command with this clock. */
   public static Run run(LongSupplier nanoTime, String... words) {
     return run(nanoTime, Map.of(), Path.of("/nonexistent"), words);
   }
@@ -41,7 +41,7 @@ public final class Cli {
         terminal -> command.run(List.of(words), terminal));
   }
 
-  /** One command, which was made for the test. */
+  /** Runs a command that the test has constructed. */
   public static Run run(SubCommand command, Path directory, String... words) {
     return capture(
         System::nanoTime, Map.of(), directory, terminal -> command.run(List.of(words), terminal));

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an installed machine has beside the program is made of the program's own texts. */
+/** The manual page and the shell completions are generated from the program's own help texts. */
 class ManualTest {
   private static final List<SubCommand> COMMANDS = SubCommands.all().list();
   private final Manual manual = new Manual(COMMANDS);

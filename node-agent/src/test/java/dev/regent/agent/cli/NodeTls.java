@@ -12,11 +12,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** What a test speaks TLS with as another node. */
+/** Lets a test use TLS as another node. */
 public final class NodeTls {
   private NodeTls() {}
 
-  /** Knows every key that is shown, or none. */
+  /** Returns a context that accepts every key if {@code isKnowing}, and otherwise none. */
   public static SSLContext of(MemberKey key, boolean isKnowing)
       throws GeneralSecurityException, IOException {
     char[] password = new char[0];

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 
-/** A real HTTP server that answers each path with what a test says, one after the other. */
+/** A real HTTP server that returns a test's responses for each path, in their order. */
 public final class ScriptedNode implements AutoCloseable {
   private static final List<Closeable> TAKEN = new CopyOnWriteArrayList<>();
 
@@ -32,7 +32,7 @@ public final class ScriptedNode implements AutoCloseable {
   private final List<String> passes = new ArrayList<>();
   private final Set<InetSocketAddress> clients = ConcurrentHashMap.newKeySet();
 
-  /** A code and a body; code 0 breaks the connection off. */
+  /** A status code and a body. Code 0 closes the connection without a response. */
   record Answer(int code, String body) {}
 
   public ScriptedNode() {
@@ -44,7 +44,7 @@ public final class ScriptedNode implements AutoCloseable {
     start();
   }
 
-  /** By TLS. */
+  /** Creates a server that uses TLS. */
   public ScriptedNode(SSLContext tls) {
     try {
       HttpsServer secured =
@@ -66,7 +66,7 @@ public final class ScriptedNode implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  /** What those who asked showed of themselves. */
+  /** Returns the credentials that the clients presented. */
   public synchronized List<String> passes() {
     return List.copyOf(passes);
   }
@@ -76,19 +76,19 @@ public final class ScriptedNode implements AutoCloseable {
     return clients.size();
   }
 
-  /** The last answer of a path stays. */
+  /** Adds a response for a request. The last response is repeated for all later requests. */
   public ScriptedNode on(String path, int code, String body) {
     answers.computeIfAbsent(path, key -> new ArrayDeque<>()).add(new Answer(code, body));
     return this;
   }
 
-  /** From now on a path has this answer, whatever was said before. */
+  /** Replaces all responses for a request with this one. */
   public ScriptedNode only(String path, String body) {
     answers.remove(path);
     return on(path, 200, body);
   }
 
-  /** A database "orders" and its statuses, one for each time it is asked. */
+  /** Serves the database "orders", with one of these statuses for each request. */
   public ScriptedNode withOrders(String... statuses) {
     on("GET /api/v1/databases", 200, Bodies.databases("orders"));
     for (String status : statuses) {
@@ -97,7 +97,7 @@ public final class ScriptedNode implements AutoCloseable {
     return this;
   }
 
-  /** The same, said by the leader, whom others are not preferred to. */
+  /** Like {@link #withOrders}, but as the leader, so that the client prefers no other node. */
   public ScriptedNode leadingOrders(String... statuses) {
     on("GET /api/v1/databases", 200, saidByTheLeader(Bodies.databases("orders")));
     for (String status : statuses) {
@@ -114,7 +114,7 @@ public final class ScriptedNode implements AutoCloseable {
     return on("POST /api/v1/databases/orders/" + verb, code, body);
   }
 
-  /** An operation and its states, one for each time it is asked. */
+  /** Serves an operation, with one of these states for each request. */
   public ScriptedNode withOperation(String revision, String... states) {
     for (String state : states) {
       on(
@@ -160,7 +160,9 @@ public final class ScriptedNode implements AutoCloseable {
     server.stop(0);
   }
 
-  /** An address that refuses every connection, and stays taken so that nobody comes to listen. */
+  /**
+   * Returns an address that refuses connections. Its port stays bound, so no other test gets it.
+   */
   public static String deadUrl() {
     try {
       Socket bound = new Socket();
@@ -172,7 +174,7 @@ public final class ScriptedNode implements AutoCloseable {
     }
   }
 
-  /** An address that takes connections and never answers, as a frozen node. */
+  /** Returns an address that accepts connections and never answers, like a frozen node. */
   public static String frozenUrl() {
     try {
       ServerSocket deaf = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

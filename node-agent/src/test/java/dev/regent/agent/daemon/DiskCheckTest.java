@@ -40,7 +40,7 @@ class DiskCheckTest {
     assertThat(watch.warning().orElse("")).doesNotContain(directory.toString());
   }
 
-  /** The kernel's own full device: every write to it fails as on a full disk. */
+  /** Every write to /dev/full fails as it would on a full disk. */
   @Test
   void saysWhatIsFullAndWhatItIsNeededFor() throws IOException {
     Files.createSymbolicLink(directory.resolve(".room-check"), Path.of("/dev/full"));

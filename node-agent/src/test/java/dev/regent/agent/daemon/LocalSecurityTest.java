@@ -18,7 +18,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a data node's own files make of its server's names, and of whom it trusts. */
+/** Tests which names a data node puts in its server's certificate, and which nodes it trusts. */
 class LocalSecurityTest {
   private static final String NODE =
       """

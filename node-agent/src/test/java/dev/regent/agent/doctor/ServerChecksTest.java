@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is read from the files of a machine. */
+/** Tests the checks that read a machine's files. */
 class ServerChecksTest {
   private static final String UNIT =
       "etc/systemd/system/multi-user.target.wants/postgresql.service";

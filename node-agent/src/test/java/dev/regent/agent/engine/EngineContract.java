@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every engine has to do: docs/internals/engines.md. An engine's test extends this. */
+/** The requirements of docs/internals/engines.md. The test of each engine extends this class. */
 @Tag("process")
 public abstract class EngineContract implements EngineNode.Kind {
   private static final String ROWS = "SELECT string_agg(id::text, ',' ORDER BY id) FROM rows";

@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An engine under a real guard, and clients of its server. Knows the port and nothing behind it.
+ * An engine under a real guard, with clients of its server. It uses only the engine's interface.
  */
 public final class EngineNode implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -58,11 +58,11 @@ public final class EngineNode implements AutoCloseable {
   private Engine engine;
   private long revision = 1;
 
-  /** What an engine gives to be tested. */
+  /** What the test of an engine must provide. */
   public interface Kind {
     ServerKind server();
 
-    /** Its programs, for a node in that directory. */
+    /** Returns the directory of the binaries for a node that lives in {@code place}. */
     Path programs(Path place) throws IOException;
 
     Engine open(PostgresSettings settings, Guard guard) throws IOException;
@@ -72,7 +72,6 @@ public final class EngineNode implements AutoCloseable {
     }
   }
 
-  /** Something to wait for. */
   public interface Condition {
     boolean holds() throws Exception;
   }
@@ -122,7 +121,7 @@ public final class EngineNode implements AutoCloseable {
     return engine.run(job);
   }
 
-  /** Runs it twice, since every job may be repeated. */
+  /** Runs a job that must succeed. It runs twice, because every job must be repeatable. */
   public JobResult must(Job job) {
     assertThat(run(job)).as("%s", job).isNotInstanceOf(JobResult.Failed.class);
     JobResult again = run(job);
@@ -130,7 +129,7 @@ public final class EngineNode implements AutoCloseable {
     return again;
   }
 
-  /** Gives the message. */
+  /** Asserts that the job fails with this code, and returns the message. */
   public String refuses(Job job, String code) {
     JobResult result = run(job);
     assertThat(result)
@@ -147,7 +146,7 @@ public final class EngineNode implements AutoCloseable {
     must(new Job.Start());
   }
 
-  /** With a lease that outlasts the test. */
+  /** Arms the guard with a lease that outlasts the test, and returns the job that promotes. */
   public Job.Promote promotion(int timeline) {
     Token token = new Token(next());
     assertThat(guard.arm(token, clock.now().plus(Duration.ofMinutes(10))))
@@ -155,14 +154,14 @@ public final class EngineNode implements AutoCloseable {
     return new Job.Promote(token, new TimelineId(timeline), SyncRule.BLOCK);
   }
 
-  /** Promoted, alone and open. */
+  /** Makes this node a primary that admits clients and has no synchronous standby. */
   public void lead(int timeline) {
     must(promotion(timeline));
     must(new Job.ApplySync(next(), SyncRule.NONE));
     must(new Job.Open());
   }
 
-  /** What makes another node its standby. */
+  /** Returns the job that makes another node a standby of this one. */
   public Job.Follow followed(Remedy remedy) throws Exception {
     PostgresView view = as(PostgresStatus.PRIMARY).postgres();
     return new Job.Follow(
@@ -176,7 +175,7 @@ public final class EngineNode implements AutoCloseable {
         true);
   }
 
-  /** The first look with that status: on a busy machine one may miss its deadline. */
+  /** Waits for a probe with this status, because a single probe may time out on a busy machine. */
   public Observation as(PostgresStatus status) throws Exception {
     AtomicReference<Observation> seen = new AtomicReference<>();
     await(() -> seen.updateAndGet(_ -> engine.observe()).postgres().status() == status);
@@ -197,7 +196,7 @@ public final class EngineNode implements AutoCloseable {
     return new Revision(new Term(1), revision++);
   }
 
-  /** As a client; gives the first value, if there is one. */
+  /** Runs a statement as a client, and returns its first value if it has one. */
   public String sql(String statement) throws SQLException {
     String url =
         "jdbc:postgresql://%s/postgres?user=postgres&sslmode=disable"
@@ -210,7 +209,7 @@ public final class EngineNode implements AutoCloseable {
     }
   }
 
-  /** As a daemon that restarts. */
+  /** Reopens the engine, as a restart of the daemon does. */
   void reopen() throws IOException {
     engine.close();
     engine = kind.open(settings, guard);
@@ -227,7 +226,7 @@ public final class EngineNode implements AutoCloseable {
     engine.close();
     guard.close();
     killGuard();
-    // A stand-in has its server one directory further down.
+    // A stand-in keeps its real server in a subdirectory.
     for (Path directory :
         List.of(settings.dataDirectory(), settings.dataDirectory().resolve("pg"))) {
       assertThat(Killer.killAll(directory, Killer.Manner.QUIT_THEN_KILL, LIMIT).left()).isEmpty();

@@ -56,7 +56,7 @@ class AgentMatrixTest {
     };
   }
 
-  /** How far the lease is; each is reached by the inputs that bring it about. */
+  /** The stages of the lease. The test reaches each one through real inputs. */
   private enum Leased {
     NEVER,
     SOUGHT,

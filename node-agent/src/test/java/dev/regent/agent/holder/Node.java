@@ -82,7 +82,7 @@ final class Node {
     state = Agent.initial(SETUP, from, now);
   }
 
-  /** The same agent once more, so that a matrix need not bring it about again. */
+  /** Copies the agent, so that a matrix need not rebuild its state for each case. */
   Node copy() {
     Node same = new Node();
     same.state = state;
@@ -91,7 +91,7 @@ final class Node {
     return same;
   }
 
-  /** Puts it where its inputs would not bring it in one step. */
+  /** Changes the state directly, for a state that no single input would produce. */
   void change(Consumer<AgentTurn> how) {
     AgentTurn turn = new AgentTurn(state, now);
     how.accept(turn);
@@ -156,7 +156,7 @@ final class Node {
         Optional.empty());
   }
 
-  /** A look at a standby whose receiver was cut under revision 12. */
+  /** Returns a probe of a standby whose WAL receiver was stopped under revision 12. */
   static Observation cutLook(boolean consistent) {
     PostgresView view = view(PostgresStatus.STANDBY);
     return new Observation(
@@ -243,14 +243,14 @@ final class Node {
         token, SESSION, round, voter(voter), voters.since(), Optional.empty(), Optional.empty());
   }
 
-  /** A majority acks the current round, and the guard acks its feed. */
+  /** A majority acknowledges the current round, and the guard confirms the new deadline. */
   Node leased() {
     hears(ack(A)).hears(ack(W));
     AgentEffect.Arm arm = of(AgentEffect.Arm.class).getFirst();
     return give(new AgentInput.Armed(arm.token(), arm.deadline(), true));
   }
 
-  /** A primary under T1 whose rule is in force. */
+  /** A primary under T1 whose synchronous rule is in force. */
   static Node serving() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, serve(T1)).leased();
     node.sees(PostgresStatus.PRIMARY);

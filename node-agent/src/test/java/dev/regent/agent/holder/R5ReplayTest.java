@@ -156,7 +156,7 @@ class R5ReplayTest {
     return new Observation(Node.view(PostgresStatus.STARTING), Optional.empty(), true, false);
   }
 
-  /** A standby with so many bytes left to replay. */
+  /** Returns a probe of a standby with this many bytes left to replay. */
   private static Observation replaying(long left) {
     Lsn replayed = new Lsn(RECEIVED - left);
     PostgresView view = Node.view(PostgresStatus.STANDBY);

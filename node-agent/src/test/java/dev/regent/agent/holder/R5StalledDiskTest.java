@@ -96,7 +96,7 @@ class R5StalledDiskTest {
     return node.report().postgres().status();
   }
 
-  /** Under a lease that is renewed all the time: renewals need no disk. */
+  /** Delivers a probe 5 s later. The lease stays valid, because renewals need no disk. */
   private void looks(long flushed, boolean awaitsDisk) {
     MonotonicTime later = node.now.plus(Duration.ofSeconds(5));
     node.change(turn -> turn.become(turn.lease().armed(later, later)));

@@ -341,7 +341,7 @@ class R6PrimaryTest {
     return node.started();
   }
 
-  /** A former daemon's guard is armed, so that it may have begun anything under the token. */
+  /** The guard was armed by an earlier daemon, which may have begun any job under the token. */
   private static Agent.TakeOver armed() {
     return new Agent.TakeOver(
         Node.SESSION,

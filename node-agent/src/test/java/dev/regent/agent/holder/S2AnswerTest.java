@@ -257,7 +257,7 @@ class S2AnswerTest {
         new Observation(Node.view(PostgresStatus.PRIMARY), Optional.empty(), true, true));
   }
 
-  /** Stands, and its cut is done. */
+  /** Returns a candidate that has stopped receiving WAL. */
   private static Node standing() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.after(Duration.ofMillis(1)).ends(new JobResult.Done());

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example for on-role-change, with nothing changed but its two addresses. */
+/** Runs the example for on-role-change, with only its two addresses changed. */
 class NotifyExampleTest {
   private static final Path EXAMPLE = Path.of("../config/examples/monitoring/notify");
 
@@ -64,7 +64,7 @@ class NotifyExampleTest {
     }
   }
 
-  /** One mail, by RFC 5321. */
+  /** Receives one message over SMTP (RFC 5321). */
   private static String receive(ServerSocket smtp) throws IOException {
     try (Socket client = smtp.accept()) {
       var said = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));

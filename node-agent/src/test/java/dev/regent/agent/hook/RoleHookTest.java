@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program of the operator's hears of roles. */
+/** Tests the operator's hook for role changes. */
 class RoleHookTest {
   private static final Session SESSION = new Session(new NodeId("a"), 1, 2);
 

@@ -24,9 +24,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** On the stand-in of src/test/opengauss. */
+/** Runs the engine's contract on the openGauss stand-in in src/test/opengauss. */
 class GaussEngineTest extends EngineContract {
-  /** What the engine's clock is ahead. */
+  /** How far the engine's clock is ahead of the real one. */
   private final AtomicLong skipped = new AtomicLong();
 
   @Override
@@ -34,7 +34,7 @@ class GaussEngineTest extends EngineContract {
     return ServerKind.OPENGAUSS;
   }
 
-  /** The server's user may not get through to a checkout. */
+  /** Copies the binaries, because the server's user may have no access to the checkout. */
   @Override
   public Path programs(Path place) throws IOException {
     String home = place.resolve("app").toString();

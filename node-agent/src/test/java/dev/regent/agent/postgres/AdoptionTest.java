@@ -75,7 +75,7 @@ class AdoptionTest {
         "postgres");
   }
 
-  /** A server that somebody else started reads no file of Regent's. */
+  /** A server that Regent did not start reads none of Regent's files. */
   private static void delayWaitsForTheNextStart(TestNode a) {
     a.engine.delay(Duration.ofHours(1));
     TestNode.await(

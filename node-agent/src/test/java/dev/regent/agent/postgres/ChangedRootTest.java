@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("process")
 class ChangedRootTest {
-  /** Everything is there below a directory that nothing is mounted on; nobody else sees it. */
+  /** Builds a root directory that is not a mount point, with mounts that no other process sees. */
   private static final String SCRIPT =
       """
       set -e
@@ -41,7 +41,7 @@ class ChangedRootTest {
           .contains("too small: Optional[Need[")
           .contains("of disk left");
     } finally {
-      // Never the tree: only an empty directory is there outside.
+      // Never delete recursively. Outside the mount namespace, the directory is empty.
       Files.delete(place);
     }
   }
@@ -70,7 +70,7 @@ class ChangedRootTest {
     return output;
   }
 
-  /** Looks at the volume of the root directory, and of a journal there. */
+  /** Checks the volume of the root directory and of a journal in it. */
   static final class Looking {
     private Looking() {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The engines' contract in containers of Podman, as root. Their image is of this machine's
+ * Runs the engine's contract in Podman containers, as root. The image is built from this machine's
  * packages.
  */
 @Tag("container-engine")

@@ -22,7 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A guard inside the test: starts, promotes and kills, without any lease. */
+/** A guard inside the test's JVM, which starts, promotes and kills without a lease. */
 public final class DirectGuard implements Guard {
   private static final int QUIT_POLLS = 10;
   private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
@@ -33,7 +33,9 @@ public final class DirectGuard implements Guard {
   private final DataProcesses processes;
   private final List<Runnable> gone = new CopyOnWriteArrayList<>();
 
-  /** One thread for ever: PDEATHSIG goes out when the thread that started a child ends. */
+  /**
+   * This thread never ends, because PDEATHSIG is sent when the thread that started a child ends.
+   */
   private final ExecutorService starter =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
 

@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** People end idle sessions, by hand or by a script, and the agent's are among them. */
+/** Operators and scripts end idle sessions, including those of the agent. */
 @Tag("process")
 class EndedSessionsTest {
   @Test

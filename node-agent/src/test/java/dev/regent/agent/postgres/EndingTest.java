@@ -148,7 +148,8 @@ class EndingTest {
       TestNode.await(
           () -> processes.waitingForClients().isEmpty(),
           "no child waits for a client's first word");
-      // The line in the log may be that of a question that was given up, with the next unanswered.
+      // The log line may belong to a probe that timed out, while the next probe is still
+      // unanswered.
       a.await(v -> v.status() == PostgresStatus.PRIMARY);
     }
   }
@@ -209,7 +210,7 @@ class EndingTest {
     }
   }
 
-  /** Nobody else comes through the unix socket. */
+  /** Counts the agent's probes, which are the only connections through the Unix socket. */
   private static long questions(TestNode node) {
     try (Stream<String> log = Files.lines(node.settings.logFile())) {
       return log.filter(line -> line.contains("connection received: host=[local]")).count();
@@ -234,7 +235,7 @@ class EndingTest {
               "DO $$ BEGIN FOR i IN 1..100000000 LOOP"
                   + " INSERT INTO rows VALUES (i); COMMIT; END LOOP; END $$");
     } catch (SQLException killed) {
-      // As the test wants.
+      // The test expects this failure.
     }
   }
 

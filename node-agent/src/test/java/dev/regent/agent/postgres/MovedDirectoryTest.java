@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Databases whose data directory people moved to another volume. */
+/** Tests data directories that an operator has moved to another volume. */
 @Tag("process")
 class MovedDirectoryTest {
   private static final Path OTHER_VOLUME = Path.of("/dev/shm");
@@ -59,7 +59,7 @@ class MovedDirectoryTest {
       b.follow(a, Remedy.NONE);
       assertThat(second.resolve("PG_VERSION")).exists();
 
-      // A directory of which something is missing is replaced by a copy.
+      // An incomplete directory is replaced by a copy.
       b.must(new Job.Kill());
       DataDirectory.of(server(b)).markNotIntact("test");
       b.follow(a, Remedy.COPY);
@@ -132,7 +132,7 @@ class MovedDirectoryTest {
     return ServerContext.create(node.settings, node.guard, System::nanoTime);
   }
 
-  /** Makes its data directory a link, and returns where that leads. */
+  /** Makes the node's data directory a symbolic link, and returns its target. */
   private Path link(TestNode node) throws IOException {
     Path target = big.resolve(node.id.name());
     TestFiles.makeDirectory(target);

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL's programs that the tests run: those of {@code -Dregent.postgresql=MAJOR}, or else the
- * newest that this machine has installed. {@code .ci/postgresql} puts more of them beside these.
+ * The PostgreSQL binaries that the tests run: those of {@code -Dregent.postgresql=MAJOR}, or else
+ * the newest that are installed. {@code .ci/postgresql} adds other versions.
  */
 public final class Programs {
   private static final int OLDEST = 13;
@@ -29,7 +29,7 @@ public final class Programs {
     return choice.getLast();
   }
 
-  /** The programs of a major version, which may not be there. */
+  /** Returns the directory of a major version's binaries, which may not exist. */
   public static Path of(int major) {
     return Stream.of(INSTALLED, BESIDE)
         .map(place -> place.resolve(Integer.toString(major)).resolve("bin"))
@@ -38,7 +38,7 @@ public final class Programs {
         .orElse(BESIDE.resolve(Integer.toString(major)).resolve("bin"));
   }
 
-  /** Of all major versions that are here. */
+  /** Returns the directories of all major versions on this machine. */
   public static List<Path> all() {
     return IntStream.rangeClosed(OLDEST, NEWEST)
         .mapToObj(Programs::of)

@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Nodes a, b, c on free ports, in one temporary directory; everything ends with it. */
+/** Test nodes on free ports, in one temporary directory. Closing the cluster stops them all. */
 public final class TestCluster implements AutoCloseable {
-  /** Below those that the kernel gives out. */
+  /** The range lies below the kernel's ephemeral ports. */
   private static final int FIRST_PORT = 20_000;
 
   private static final int PORT_COUNT = 12_000;
 
-  /** Two runs of the tests on one machine begin at different ones. */
+  /** Two test runs on one machine begin at different ports. */
   private static final AtomicInteger PORTS =
       new AtomicInteger((int) (ProcessHandle.current().pid() * 101 % PORT_COUNT));
 
@@ -62,8 +62,8 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * A port for this cluster alone, also while its server is down: the kernel would give a free one
-   * to another cluster, or to a client's connection.
+   * Returns a port that stays reserved for this cluster while its server is down. The kernel could
+   * give an ephemeral port to another cluster or to a client's connection.
    */
   public static Endpoint free() throws IOException {
     while (true) {
@@ -71,7 +71,7 @@ public final class TestCluster implements AutoCloseable {
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return new Endpoint("127.0.0.1", socket.getLocalPort());
       } catch (BindException taken) {
-        // Somebody else's: the next one.
+        // The port is in use, so try the next one.
       }
     }
   }

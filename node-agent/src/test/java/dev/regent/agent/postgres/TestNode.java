@@ -44,7 +44,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A node of the test: an engine, its directories, and clients of its server. */
+/** A node in a test: an engine, its directories, and clients of its server. */
 public final class TestNode implements AutoCloseable {
   public static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -57,14 +57,14 @@ public final class TestNode implements AutoCloseable {
   public final PostgresSettings settings;
   public PostgresEngine engine;
 
-  /** After the last change of its file. */
+  /** The settings after the latest change of the node's file. */
   public PostgresSettings latest;
 
   private CopyTransfer transfer = CopyTransfer.PLAIN;
 
   private long revision = 1;
 
-  /** Its directory, and the programs that work in it, writing that much WAL. */
+  /** The node's directory, its PostgreSQL binaries and its wal_level. */
   record Place(Path root, Path programs, String walLevel) {}
 
   TestNode(NodeId id, Place place, List<PostgresSettings.Peer> all, String database)
@@ -103,7 +103,7 @@ public final class TestNode implements AutoCloseable {
     this.engine = PostgresEngine.open(settings, guard, System::nanoTime);
   }
 
-  /** As a daemon whose file names a program for copies. */
+  /** Restarts as a daemon whose file names a program for copies. */
   public void copyBy(Path program) throws IOException {
     reopen(Optional.of(program), Optional.empty(), settings.extraSettings());
   }
@@ -114,14 +114,14 @@ public final class TestNode implements AutoCloseable {
     reopen(Optional.empty(), Optional.empty(), settings.extraSettings());
   }
 
-  /** As a daemon whose file leaves that setting to the whole database. */
+  /** Restarts as a daemon whose file omits this setting, so that the shared value applies. */
   public void leaveToDatabase(String setting) throws IOException {
     Map<String, String> rest = new TreeMap<>(settings.extraSettings());
     rest.remove(setting);
     reopen(Optional.empty(), Optional.empty(), rest);
   }
 
-  /** As a daemon of a cell with that authority, whose file names this node's peers. */
+  /** Restarts as a daemon of a secured cluster that has this authority and this node's peers. */
   public void secure(PostgresTls tls, Authority authority) throws IOException {
     Predicate<Endpoint> known =
         other -> settings.peers().stream().anyMatch(peer -> peer.endpoint().equals(other));
@@ -189,7 +189,6 @@ public final class TestNode implements AutoCloseable {
         settings.copyTransfer());
   }
 
-  /** As a daemon that restarts. */
   public void restartEngine() throws IOException {
     engine.close();
     engine = PostgresEngine.open(settings, guard, System::nanoTime);
@@ -230,7 +229,7 @@ public final class TestNode implements AutoCloseable {
     must(new Job.Follow(primary.upstream(), remedy, true));
   }
 
-  /** A first primary, on timeline 2, alone and open. */
+  /** Creates a primary on timeline 2 that admits clients and has no synchronous standby. */
   public void becomeFirstPrimary() throws SQLException {
     InitdbCache.bootstrap(this);
     must(new Job.Start());

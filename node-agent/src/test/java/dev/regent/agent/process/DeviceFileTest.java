@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The calls behind H4, against a pipe of this kernel: it takes an ioctl with an int too. */
+/** Tests the system calls behind H4 on a pipe, which also has an ioctl that takes an int. */
 @Tag("process")
 class DeviceFileTest {
   /** FIONREAD: how many bytes wait in the pipe. */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who started a daemon hears of it, if anybody listens. */
+/** Tests the notifications that a daemon sends to its service manager. */
 class SupervisorTest {
   /** Java has no datagrams over unix sockets. */
   private static final String LISTENER =

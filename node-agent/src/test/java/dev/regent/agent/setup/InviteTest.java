@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** One more machine, an address of this one, joins a cell whose other nodes are away. */
+/** A new machine, played by a local address, joins a cluster whose other nodes are down. */
 @Tag("process")
 @Execution(ExecutionMode.SAME_THREAD)
 class InviteTest {
@@ -94,7 +94,7 @@ class InviteTest {
     return (LoadResult.Loaded) ConfigLoader.load(files.node());
   }
 
-  /** Gives what came of it on the machine that joins. */
+  /** Returns the outcome on the joining machine. */
   private String join(String name, int address, NodeRole role) throws Exception {
     CompletableFuture<JoinToken> token = new CompletableFuture<>();
     var host = new InvitingMachine(files("a").node(), load(files("a")), ORDERS, line -> {});
@@ -118,7 +118,8 @@ class InviteTest {
       outcome = "done";
     } catch (SetupRefused refused) {
       outcome = String.valueOf(refused.getMessage());
-      // The guest hears of it before the host has put its file back and closed its port.
+      // The joining machine hears of the failure before the inviting one has restored its file and
+      // closed its port.
       assertThatThrownBy(() -> invited.get(1, TimeUnit.MINUTES))
           .isInstanceOf(ExecutionException.class);
       return outcome;

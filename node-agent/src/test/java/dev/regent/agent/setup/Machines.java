@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Machines that are directories of this one. */
+/** Directories that stand in for machines. */
 record Machines(Path directory) {
   MachineDefaults own(String name) {
     return new MachineDefaults(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What {@code regent security enable} writes on three machines, and what it takes back. */
+/** Tests what {@code regent security enable} writes on three machines, and what it rolls back. */
 @Tag("process")
 @Execution(ExecutionMode.SAME_THREAD) // The port for joining is fixed.
 class SecuringFilesTest {

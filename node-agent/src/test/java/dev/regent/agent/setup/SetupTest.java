@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three machines, which are three addresses of this one, become a cell. */
+/** Three machines, played by three local addresses, form a cluster. */
 @Tag("process")
 @Execution(ExecutionMode.SAME_THREAD)
 class SetupTest {

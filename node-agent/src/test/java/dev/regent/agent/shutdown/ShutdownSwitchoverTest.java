@@ -56,7 +56,7 @@ class ShutdownSwitchoverTest {
   private static final Phase PAUSED = new Phase.Paused(Optional.of(A));
 
   /**
-   * One look at the database.
+   * One check of the database's state.
    *
    * @param begun whether a switchover away from this node has begun
    */
@@ -135,7 +135,7 @@ class ShutdownSwitchoverTest {
     assertThat(ledger.now().nanos()).isGreaterThanOrEqualTo(Duration.ofMillis(300).toNanos());
   }
 
-  /** What the voter says, one word after the other, the last one for ever; each takes 100 ms. */
+  /** Returns the voter's states in order, and then repeats the last one. Each call takes 100 ms. */
   private static final class Script implements ShutdownSwitchover.Ledger {
     private final CommandResult answer;
     private final Deque<Standing> standings;

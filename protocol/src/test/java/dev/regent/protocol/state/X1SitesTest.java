@@ -19,13 +19,13 @@ import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Every order of moves and of reports that come late, twice or never, up to a bound. */
+/** Explores every order of moves and of late, repeated or lost reports, up to a bound. */
 @DisplayName("X1: one site is active, unless a person forces the other")
 class X1SitesTest {
   private static final int EPOCHS = 6;
   private static final SystemId SYSTEM = new SystemId("7300000000000000001");
 
-  /** {@code told} is all that either ever committed. */
+  /** {@code told} holds every report that either site has ever committed. */
   private record World(List<SiteState> sites, Set<SiteReport> told) {
     World with(SiteState next) {
       Set<SiteReport> more = new HashSet<>(told);

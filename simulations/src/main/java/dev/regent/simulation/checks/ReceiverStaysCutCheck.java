@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * S2: a candidate's report is a promise. From its sending until a newer Instruction is obeyed, its
- * node receives nothing, over every restart. D1: no directory is deleted before its replacement
+ * S2: a candidate's report is a promise. After sending it, the node receives no WAL until it obeys
+ * a newer Instruction, even across restarts. D1: no directory is deleted before its replacement
  * streams, unless it is overwritten outside the synchronous set.
  */
 public final class ReceiverStaysCutCheck implements Inspector {

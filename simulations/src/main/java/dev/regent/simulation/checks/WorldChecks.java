@@ -2,7 +2,7 @@ package dev.regent.simulation.checks;
 
 import dev.regent.simulation.world.World;
 
-/** All checks over one world. */
+/** All checks of one simulated world. */
 public record WorldChecks(LinearLedgerCheck ledger, NothingLost rows) {
   public static WorldChecks over(World world) {
     LinearLedgerCheck ledger = new LinearLedgerCheck();

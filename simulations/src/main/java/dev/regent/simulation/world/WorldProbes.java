@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** Tells every check of everything. */
+/** Passes every event to every check. */
 final class WorldProbes implements Inspector {
   private final List<WorldProbe> all = new ArrayList<>();
   private final List<Inspector> inspectors = new ArrayList<>();

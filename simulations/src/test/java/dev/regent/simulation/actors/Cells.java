@@ -5,7 +5,7 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
 
-/** The usual cell with the shipped actors on every node. */
+/** The standard test cluster, with the shipped actors on every node. */
 final class Cells {
   static final NodeId A = new NodeId("a");
   static final NodeId B = new NodeId("b");

@@ -9,7 +9,9 @@ import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
 import org.junit.jupiter.api.Test;
 
-/** Real actors, mailboxes, timers and threads that block: and yet a seed is a run. */
+/**
+ * A seed determines the whole run, even with real actors, mailboxes, timers and blocking threads.
+ */
 class DeterminismTest {
   private static final int EVERYTHING = 3_000;
 
@@ -21,14 +23,14 @@ class DeterminismTest {
     assertThat(run(8, 5)).isNotEqualTo(first);
   }
 
-  /** Failed writes bring lives that end and begin again, and pauses before that. */
+  /** Failed writes make voters restart after a pause. */
   @Test
   void soItIsWhenDisksFailOften() {
     assertThat(run(9, 100)).isEqualTo(run(9, 100));
   }
 
   /**
-   * A run in short.
+   * The summary of a run.
    *
    * @param moments a hash of the time of each event
    */

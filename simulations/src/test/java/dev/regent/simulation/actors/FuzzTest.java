@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Nanos;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Trouble by chance; on every other seed the disks fail too. */
+/** Injects random faults. On every second seed, the disks fail too. */
 @Tag("actor-faults")
 class FuzzTest {
   private static final long SEEDS = Long.getLong("regent.actorSeeds", 30);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Disks that fail, hands that interfere and daemons that end, on the shipped actors. */
+/** Runs disk faults, manual interventions and daemon crashes on the shipped actors. */
 @Tag("actor-faults")
 class PeersTest {
 

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A voter that comes back is what its journal says: {@link VoterActor} compares the two whenever it
- * shows a state.
+ * A restarted voter has the state that its journal holds. {@link VoterActor} compares the two
+ * whenever it reports a state.
  */
 @Tag("actor-faults")
 class RecoveryTest {
   private static final List<NodeId> ALL = List.of(Cells.A, Cells.B, Cells.W);
 
-  /** Revoked, granted, promoted. */
+  /** A failover writes a revocation, a grant and a promotion. */
   private static final int WRITES = 3;
 
   private static final int EVENTS = 450;
@@ -48,7 +48,7 @@ class RecoveryTest {
     }
   }
 
-  /** Of the candidate, and of the leader: what it wrote may be on the disk or not. */
+  /** The candidate or the leader dies, and its write may or may not have reached the disk. */
   @Test
   void aDaemonMayDieInTheMiddleOfAnyWriteOfAFailover() {
     int kept = 0;
@@ -70,7 +70,7 @@ class RecoveryTest {
     assertThat(kept).isStrictlyBetween(0, runs);
   }
 
-  /** Stops at a moment in which the node's so-manyeth write from now is under way. */
+  /** Runs until the node's write number {@code count}, counted from now, is in progress. */
   private static void awaitWrite(Cluster cluster, NodeId node, int count) {
     StoredJournal journal = Cells.journal(cluster, node);
     long end = cluster.world().now() + 60 * Nanos.SECOND;

@@ -103,7 +103,7 @@ class ScenariosTest {
     cluster.startDaemon(old).settle();
   }
 
-  /** D004-leader-daemon-frozen: it wakes up with a full mailbox, and timers long due. */
+  /** D004-leader-daemon-frozen: the daemon wakes up with a full mailbox and overdue timers. */
   @Test
   void thePrimarysDaemonIsFrozen() {
     Cluster cluster = Cells.usual(8);
@@ -128,7 +128,7 @@ class ScenariosTest {
     cluster.settle();
   }
 
-  /** The daemon ends with its guard; the next one begins a session. */
+  /** The daemon ends with its guard, and the next daemon begins a new session. */
   @Test
   void daemonAndGuardDieTogether() {
     Cluster cluster = Cells.usual(10);

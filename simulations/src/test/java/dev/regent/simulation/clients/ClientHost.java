@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The machine of an application in a lab, with HAProxy and PgBouncer as an administrator sets them
- * up. They end with the lab.
+ * An application's machine in a lab, with HAProxy and PgBouncer as an administrator would set them
+ * up. Both end with the lab.
  */
 final class ClientHost {
-  /** In the lab. */
+  /** The machine's name in the lab. */
   static final NodeId HOST = new NodeId("c1");
 
   private static final String OWN_RUN = "mount -t tmpfs tmpfs /run && mkdir /run/haproxy && ";
@@ -34,18 +34,20 @@ final class ClientHost {
     this.home = Files.createDirectories(stage.place().root().resolve("client"));
   }
 
-  /** Gives the machine one more address. */
   void addAddress(String address, String device) {
     stage.run(HOST, List.of("ip", "addr", "add", address, "dev", device), "");
   }
 
-  /** HAProxy with that file; it answers at once, and asks the nodes from then on. */
+  /**
+   * Starts HAProxy with this configuration. It accepts clients at once, and then begins to check
+   * the nodes.
+   */
   void startHaproxy(String name, String file) throws IOException {
     Path written = Files.writeString(home.resolve(name + ".cfg"), file);
     start(name, List.of("sh", "-c", HAPROXY, "sh", written.toString()));
   }
 
-  /** PgBouncer with that file, for one role. */
+  /** Starts PgBouncer with this configuration and userlist. */
   void startPgbouncer(String name, String file, String userlist) throws IOException {
     Path etc = Files.createDirectories(home.resolve(name));
     Files.writeString(etc.resolve("pgbouncer.ini"), file);
@@ -53,10 +55,7 @@ final class ClientHost {
     start(name, List.of("sh", "-c", PGBOUNCER, "sh", etc.toString(), stage.programs().osUser()));
   }
 
-  /**
-   * A session that writes without a pause, and waits for each answer for as long as it takes. It
-   * ends with the first error.
-   */
+  /** Starts a session that writes continuously and has no timeout. It ends at its first error. */
   Process startSession(String name, String settings) throws IOException {
     String psql = stage.programs().directory().resolve("psql").toString();
     Path script =
@@ -80,7 +79,7 @@ final class ClientHost {
         .start();
   }
 
-  /** What the programs said, for a test that fails. */
+  /** Returns the programs' logs, for the message of a failed test. */
   Map<String, String> logs() {
     Map<String, String> logs = new TreeMap<>();
     try (var files = Files.list(home)) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A writer for each way. It keeps its session for as long as that lives, as a pool does. */
+/** One writer for each route. Like a pool, a writer keeps its session until the session fails. */
 final class Clients implements AutoCloseable {
   private static final Duration BEAT = Duration.ofMillis(50);
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -32,9 +32,9 @@ final class Clients implements AutoCloseable {
   }
 
   /**
-   * Starts them; returns when all write.
+   * Starts the writers, and returns when all of them write.
    *
-   * @param number used once in the database's life
+   * @param number must be unique within the database
    */
   static Clients start(LocalCluster cell, int number) {
     Clients clients = new Clients(cell, number);
@@ -42,7 +42,7 @@ final class Clients implements AutoCloseable {
     return clients;
   }
 
-  /** Returns when all write from now on. */
+  /** Waits until every writer is committing steadily. */
   void awaitAll() {
     MonotonicTime now = ProbeClock.now();
     writers.forEach((way, writer) ->
@@ -55,7 +55,9 @@ final class Clients implements AutoCloseable {
         .count();
   }
 
-  /** The longest time without an acknowledged write since then, by each way. */
+  /**
+   * Returns the longest time without an acknowledged write for each route, from {@code since} on.
+   */
   Map<Way, Duration> outages(MonotonicTime since) {
     MonotonicTime now = ProbeClock.now();
     Map<Way, Duration> outages = new EnumMap<>(Way.class);

@@ -41,9 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Clients of every kind, with the files that people have, through a switchover and the silent death
- * of a machine: what docs/clients.md promises. The cluster has the addresses of a typical Patroni
- * deployment, whose HAProxy file is used unchanged.
+ * Tests what docs/clients.md promises for each kind of client, through a switchover and the silent
+ * loss of a machine. The cluster has the addresses of a typical Patroni deployment, whose HAProxy
+ * file is used unchanged.
  */
 @Tag("process")
 @Isolated
@@ -165,7 +165,7 @@ class ClientsTest {
     }
   }
 
-  /** By the PgBouncer that Regent tells to wait. */
+  /** Starts a session through the PgBouncer that Regent pauses. */
   private static Process patientSession(ClientHost host, LocalCluster cell) {
     try {
       return host.startSession(
@@ -182,7 +182,7 @@ class ClientsTest {
   }
 
   private static ClusterPlan plan(LabHosts stage) {
-    // The first in HAProxy's files is the first primary.
+    // The first server in HAProxy's files becomes the first primary.
     ClusterPlan usual =
         stage.plan(
             new ClusterPlan.Terms(
@@ -216,7 +216,7 @@ class ClientsTest {
     host.startPgbouncer("pgbouncer-by-vip", byVip(pgbouncer), role + commander(cell));
   }
 
-  /** Who pauses it, as docs/clients.md says. */
+  /** Returns the userlist line of the role that pauses PgBouncer, as docs/clients.md describes. */
   private static String commander(LocalCluster cell) throws IOException {
     Path password = cell.plan().secrets().resolve("regent_pgbouncer.password");
     return "\"regent_pgbouncer\" \"%s\"%n".formatted(Files.readString(password).strip());
@@ -229,7 +229,7 @@ class ClientsTest {
     }
   }
 
-  /** As whoever copies the file does. */
+  /** Puts this cluster's addresses into the example file, as an operator would. */
   private static String addressed(String haproxy) {
     return haproxy
         .replace("10.0.0.1:", ADDRESSES.get("a") + ":")
@@ -237,7 +237,7 @@ class ClientsTest {
         .replace("port 7480", "port " + PORTS.http());
   }
 
-  /** The other way that the file has, on another port. */
+  /** Switches the example file to its alternative route through the VIP, on another port. */
   private static String byVip(String pgbouncer) {
     return pgbouncer
         .replace("\n* = ", "\n;* = ")
@@ -264,7 +264,7 @@ class ClientsTest {
     assertThat(answer.isAccepted()).as(answer.text()).isTrue();
   }
 
-  /** No peer hears a FIN or RST. */
+  /** Stops a node so that no peer receives a FIN or RST. */
   private static void die(LabHosts stage, LocalCluster cell, NodeId node) {
     NodeControl control = cell.control(node);
     control.hold();
@@ -272,7 +272,7 @@ class ClientsTest {
     stage.killAll(node);
   }
 
-  /** The servers that HAProxy with the file written for Patroni leads writers to. */
+  /** Returns the servers to which HAProxy sends writers when it uses the file for Patroni. */
   private static List<String> primaries() {
     try (InputStream page = URI.create("http://127.0.0.1:7000/;csv").toURL().openStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8)
@@ -288,8 +288,9 @@ class ClientsTest {
   }
 
   /**
-   * The server that libpq finds with the README's settings while the first host is dead. Behind a
-   * router, so that no neighbour tells the client of it: without them it takes two minutes.
+   * Returns the server that libpq finds with the README's settings while the first host is dead.
+   * The host appears to be behind a router, so the client gets no error from ARP. Without those
+   * settings, the attempt takes two minutes.
    */
   private static String connected(LabHosts stage, LocalCluster cell, List<NodeId> order) {
     NodeId dead = order.getFirst();
@@ -304,7 +305,7 @@ class ClientsTest {
         stage, cell, hosts + " target_session_attrs=read-write", "SELECT host(inet_server_addr())");
   }
 
-  /** Whoever has an address: the one standby, or the primary. */
+  /** Waits until the server at this address has the role "primary" or "standby". */
   private static void awaitServer(LabHosts stage, LocalCluster cell, String host, String role) {
     String sql = "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END";
     Await.until(
@@ -339,8 +340,8 @@ class ClientsTest {
   }
 
   /**
-   * What docs/clients.md promises. The printed file leaves a server that still takes connections
-   * after three checks, one each 3 s, whatever anybody answers.
+   * Asserts the limits of docs/clients.md. With the file for Patroni, HAProxy needs three checks, 3
+   * s apart, to give up a server that still accepts connections.
    */
   private static void areShort(Map<Way, Duration> outages) {
     Duration vip = Objects.requireNonNull(outages.get(Way.VIP));

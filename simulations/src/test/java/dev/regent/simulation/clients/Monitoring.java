@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What check_patroni 2.2 and Prometheus find on a running cell: the requests are those that the
- * former sends, the judgements are its own; the latter's parser is asked itself.
+ * Checks a running cluster as check_patroni 2.2 and Prometheus would. It copies the requests and
+ * criteria of check_patroni, and runs Prometheus's own parser.
  *
- * @param nodes all of the cell's
+ * @param nodes all nodes of the cluster
  */
 record Monitoring(LabHosts stage, List<NodePlan> nodes) {
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -27,7 +27,7 @@ record Monitoring(LabHosts stage, List<NodePlan> nodes) {
 
   private record Answer(int code, String body) {}
 
-  /** What is wrong while all is well and that node is the primary; nothing when it is right. */
+  /** Returns the differences from a healthy cluster with this primary. */
   List<String> complaints(NodeId primary) {
     List<String> complaints = new ArrayList<>();
     for (NodePlan node : nodes) {

@@ -2,7 +2,7 @@ package dev.regent.simulation.clients;
 
 import dev.regent.protocol.Endpoint;
 
-/** How a client comes to the primary, on its own machine or by the network. */
+/** A client's route to the primary. */
 enum Way {
   /** The address that follows the primary. */
   VIP("10.0.12.10", 5432),
@@ -10,9 +10,9 @@ enum Way {
   PATRONI_HAPROXY("192.168.231.140", 5000),
   /** HAProxy with the file of our documentation. */
   HAPROXY("127.0.0.1", 5000),
-  /** PgBouncer before that. */
+  /** PgBouncer in front of that HAProxy. */
   PGBOUNCER("127.0.0.1", 6432),
-  /** PgBouncer before the VIP. */
+  /** PgBouncer in front of the VIP. */
   PGBOUNCER_BY_VIP("127.0.0.1", 6433);
 
   private final Endpoint endpoint;

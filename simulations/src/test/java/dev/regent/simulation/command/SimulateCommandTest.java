@@ -107,7 +107,7 @@ class SimulateCommandTest {
     assertThat(terminal.said())
         .contains("recorded", "replayed", "difference")
         .containsPattern("primary-revoked .: .* <- ")
-        // Who leads is not recorded, and the replay may lose its leader with a node.
+        // The history does not record the leader, and the replay may lose its leader with a node.
         .containsPattern("only recorded: 0; only replayed: [0-2]\\n");
     assertThat(run("mine.conf")).isEqualTo(ExitCodes.OK);
   }
@@ -142,7 +142,7 @@ class SimulateCommandTest {
     assertThat(lines.getFirst()).contains(" CPUs, Java 25").contains("2 seeds a round");
     String number = " +[0-9]+[.][0-9]+";
     assertThat(lines.get(2)).matches(" +1" + number.repeat(3) + " +[0-9]+");
-    // The same seeds have the same events, whatever the machine does.
+    // The same seeds have the same number of events on any machine.
     assertThat(column(lines.get(3))).isEqualTo(column(lines.get(2)));
   }
 

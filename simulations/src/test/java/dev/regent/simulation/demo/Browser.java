@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Chromium without a window, led by its own protocol for tools. */
+/** Headless Chromium, controlled through its DevTools protocol. */
 public final class Browser implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/bin/chromium");
   private static final Pattern LISTENS = Pattern.compile("ws://([^/]+)/");
@@ -44,7 +44,7 @@ public final class Browser implements AutoCloseable {
     this.answers = answers;
   }
 
-  /** What it says, put together from its parts. */
+  /** Assembles Chromium's responses from their WebSocket frames. */
   private static final class Answers implements WebSocket.Listener {
     private final StringBuilder parts = new StringBuilder();
     private final Map<Integer, CompletableFuture<JsonNode>> awaited = new ConcurrentHashMap<>();
@@ -80,7 +80,7 @@ public final class Browser implements AutoCloseable {
     return Files.isExecutable(PROGRAM);
   }
 
-  /** Opens a page; {@code directory} is for what the browser keeps. */
+  /** Opens a page. The browser keeps its profile in {@code directory}. */
   public static Browser open(Path directory, URI page) throws Exception {
     Process process =
         new ProcessBuilder(
@@ -111,7 +111,7 @@ public final class Browser implements AutoCloseable {
     while (line != null) {
       Matcher listens = LISTENS.matcher(line);
       if (listens.find()) {
-        // What else it prints must not hold it up.
+        // Drain the remaining output, so that Chromium never blocks on the pipe.
         Thread.ofPlatform().daemon().start(() -> output.lines().forEach(rest -> {}));
         return listens.group(1);
       }
@@ -156,7 +156,7 @@ public final class Browser implements AutoCloseable {
         .asText();
   }
 
-  /** Waits until the page shows that text there. */
+  /** Waits until the selected element shows this text. */
   public void await(String selector, String text) {
     String expression = "document.querySelector('%s')?.innerText".formatted(selector);
     Await.until(
@@ -171,7 +171,7 @@ public final class Browser implements AutoCloseable {
         });
   }
 
-  /** Clicks the button with that text in that part of the page, as a person would find it. */
+  /** Clicks the button that has this text in the given part of the page. */
   void click(String part, String text) throws Exception {
     String found =
         value(
@@ -183,7 +183,7 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  /** A picture of the whole page as it is on a screen of that width. */
+  /** Saves a screenshot of the whole page at this screen width. */
   void picture(Path file, int width, boolean dark) throws Exception {
     ask(
         "Emulation.setDeviceMetricsOverride",

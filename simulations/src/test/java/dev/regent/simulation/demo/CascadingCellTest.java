@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A real cell of three data nodes, one of which is to follow another standby. */
+/** Tests a real cluster of three data nodes, in which one standby follows the other. */
 @Tag("process")
 @Tag("cascading")
 @ResourceLock("real nodes")
@@ -73,7 +73,9 @@ class CascadingCellTest {
     }
   }
 
-  /** Whether it is a standby or the primary, the follower has its WAL from the other one. */
+  /**
+   * The follower uses the primary while the followed node is down, and then returns to that node.
+   */
   private static void loseForAWhile(
       LocalCluster cell, NodeId followed, NodeId follower, NodeId primary) {
     Signals.killNode(cell, followed);
@@ -104,7 +106,7 @@ class CascadingCellTest {
         LIMIT, node + " streams from " + source, () -> receiver(cell, node).startsWith(streaming));
   }
 
-  /** Its state, from whom it streams, and its process; empty when there is none. */
+  /** Returns the WAL receiver's status, upstream and process ID, or an empty text if none runs. */
   private static String receiver(LocalCluster cell, NodeId node) {
     try (Sql sql = Sql.open(server(cell, node).endpoint(), cell.superuser(), Sql.Patience.LONG)) {
       return sql.value(

@@ -39,9 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/**
- * Three real daemons with real PostgreSQL: the main job, end to end, once for each kind of loss.
- */
+/** Tests three real daemons with real PostgreSQL end to end, once for each kind of failure. */
 @Tag("process")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
@@ -145,7 +143,8 @@ class DemoCellTest {
   }
 
   /**
-   * Another node at each step; {@code ./regent demo --drill --only killed-at-step} has them all.
+   * Kills a different node at each step. {@code ./regent demo --drill --only killed-at-step} runs
+   * every combination.
    */
   @Test
   @Tag("crashes")
@@ -155,7 +154,7 @@ class DemoCellTest {
         IntStream.range(0, all.size() / 3).mapToObj(step -> all.get(3 * step + step % 3)).toList());
   }
 
-  /** With {@code -Dregent.pictures=DIRECTORY} it makes those of the manual. */
+  /** With {@code -Dregent.pictures=DIRECTORY}, this test takes the manual's screenshots. */
   @Test
   void thePageShowsWhatHappensAndHandsOverByAClick(@TempDir Path directory) throws Exception {
     assumeTrue(Browser.isHere(), "chromium is needed");

@@ -109,7 +109,10 @@ class DemoFilesTest {
         .contains("host=127.0.0.11,127.0.0.12 ", "target_session_attrs=read-write");
   }
 
-  /** Only hosts of their own are secured; here the next free port may be the one for commands. */
+  /**
+   * Only nodes on their own hosts are secured. On one host, the next free port may be the HTTPS
+   * port.
+   */
   private static NodePlan asOnAHost(NodePlan node) {
     NodePlan.Ports usual = new NodePlan.Ports(7480, 7400, 5432);
     return new NodePlan(

@@ -12,10 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The daemon of an earlier commit, built from this repository's history with the libraries of
- * today.
+ * The daemon of an earlier commit, built from this repository's history with today's libraries.
  *
- * @param commit its abbreviated name
+ * @param commit the abbreviated hash
  */
 record OlderBuild(String commit) {
   private static final List<String> MODULES =
@@ -24,7 +23,7 @@ record OlderBuild(String commit) {
   /** Tests run in the directory of their module. */
   private static final String REPOSITORY = "..";
 
-  /** Not so in a copy without its history, or with the last commits only. */
+  /** Returns whether the commit is available. A shallow clone or a source archive lacks it. */
   boolean isHere() throws IOException, InterruptedException {
     return new ProcessBuilder("git", "-C", REPOSITORY, "cat-file", "-e", commit + "^{commit}")
             .start()
@@ -32,7 +31,7 @@ record OlderBuild(String commit) {
         == 0;
   }
 
-  /** Builds it there, and gives the class path to run it with. */
+  /** Builds the commit in the directory, and returns its class path. */
   String buildIn(Path directory) throws IOException, InterruptedException {
     Path source = Files.createDirectories(directory.resolve("source"));
     Path classes = Files.createDirectories(directory.resolve("classes"));
@@ -64,7 +63,7 @@ record OlderBuild(String commit) {
     return classes + File.pathSeparator + libraries(own);
   }
 
-  /** Everything but this repository's own modules. */
+  /** Returns the class path without this repository's own modules. */
   private static String libraries(String classPath) {
     return Stream.of(classPath.split(File.pathSeparator, -1))
         .filter(entry -> entry.endsWith(".jar") && !entry.endsWith("-SNAPSHOT.jar"))

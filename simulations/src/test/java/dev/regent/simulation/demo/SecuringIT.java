@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * An open cell is secured while it serves, by the commands of the manual, and then outlives wrong
+ * Secures a running open cluster with the manual's commands, and then restarts it with wrong
  * clocks.
  */
 @Tag("process")
@@ -126,7 +126,7 @@ class SecuringIT {
     try (Browser browser =
         Browser.open(directory.resolve("browser"), cell.plan().withKeys().api(node))) {
       browser.await("body", "Sign in to this cluster");
-      // Again and again, since the node reads its file every few seconds.
+      // Submit the token repeatedly, because the node rereads its file only every few seconds.
       browser.value(
           """
           setInterval(() => document.querySelectorAll('#token').forEach((field) => {
@@ -168,8 +168,7 @@ class SecuringIT {
   }
 
   /**
-   * a is a year ahead, so that the certificate which it is given has ended; the others are a year
-   * behind.
+   * The clock of a is a year ahead, so its certificate looks expired. The others are a year behind.
    */
   private void restartWithWrongClocks() throws IOException {
     for (NodePlan node : cell.plan().nodes()) {
@@ -191,7 +190,7 @@ class SecuringIT {
     awaitAnswer(B, days, "-365");
   }
 
-  /** As after a theft: another authority, and another key for b. */
+  /** Replaces the authority and the key of b, as an operator would after a theft. */
   private void replaceKeys() throws IOException {
     String before = regent("security", "authority");
     Files.delete(cell.plan().secrets().resolve(Authority.FILE));
@@ -213,7 +212,7 @@ class SecuringIT {
 
   private void goBack() throws IOException {
     assertThat(regent("pause")).contains("failover is paused");
-    // These nodes share one cell.conf; SecuringFilesTest looks at each machine's cell.conf.open.
+    // These nodes share one file. SecuringFilesTest checks the copy that each machine keeps.
     new ClusterFiles(cell.plan()).write();
     cell.nodes().forEach(node -> cell.restart(node, DAEMON));
     Await.until(LIMIT, "resumed without a key", () -> cell.ask(W, "resume", Map.of()).isAccepted());
@@ -276,14 +275,14 @@ class SecuringIT {
     return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
   }
 
-  /** What it says to root on a. */
+  /** Runs the command as root on a, and returns its output. */
   private String regent(String... words) {
     Path said = directory.resolve("said-" + commands.size());
     start(A, said, words).onExit().join();
     return read(said);
   }
 
-  /** The clocks of the other machines are a day ahead of that of a, and a day behind. */
+  /** The clocks of the other machines are a day ahead of a's clock and a day behind it. */
   private Process start(NodeId node, Path output, String... words) {
     List<String> main =
         new ArrayList<>(DaemonCommand.daemon(cell.plan().node(node).files().configuration()));

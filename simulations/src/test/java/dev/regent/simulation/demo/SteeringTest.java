@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Hooks, commands for later and the pages that show them, on a real cell. */
+/** Tests hooks, scheduled commands and the pages that show them, on a real cluster. */
 @Tag("process")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)

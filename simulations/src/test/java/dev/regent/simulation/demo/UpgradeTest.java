@@ -41,13 +41,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A running cell changes its release node by node, and then its nodes, while clients write. */
+/** Upgrades a running cluster node by node, and then replaces a node, while clients write. */
 @Tag("process")
 @Tag("upgrade")
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
 class UpgradeTest {
-  /** The first one whose journals, guard states and data directories every later build opens. */
+  /**
+   * The oldest commit whose journals, guard states and data directories every later build must
+   * open.
+   */
   private static final OlderBuild FIRST = new OlderBuild("a7c5b14");
 
   private static final OlderBuild RELEASE_0_3 = new OlderBuild("0939a435");
@@ -59,7 +62,7 @@ class UpgradeTest {
   private static final NodeId WITNESS = new NodeId("w");
   private static final NodeId NEW = new NodeId("c");
 
-  /** Above those that drills give their writers. */
+  /** Writers' numbers start above those that the drills use. */
   private int writers = 1000;
 
   private final AcknowledgedRows promised = new AcknowledgedRows();
@@ -225,7 +228,7 @@ class UpgradeTest {
         List.of());
   }
 
-  /** M1, M8, M9: a new machine takes the place of the primary's, while clients write. */
+  /** M1, M8, M9: a new machine replaces the primary's machine while clients write. */
   private void replace(LocalCluster cell, LocalCluster grown, DaemonCommand command)
       throws IOException {
     NodeId old = primary(cell);
@@ -242,7 +245,7 @@ class UpgradeTest {
     }
   }
 
-  /** A new daemon says hello a moment after it has started. */
+  /** Retries the command, because a new daemon introduces itself a moment after it has started. */
   private static void order(
       LocalCluster cell, String command, Map<String, Object> fields, String end) {
     Await.until(LIMIT, command, () -> cell.ask(WITNESS, command, fields).isAccepted());
@@ -254,7 +257,7 @@ class UpgradeTest {
     return cell.status().filter(ClusterStatus::redundant).isPresent();
   }
 
-  /** While clients write. */
+  /** Restarts a node while clients write. */
   private void restart(LocalCluster cell, NodeId node, DaemonCommand command) {
     try (Probes probes = Probes.start(places(cell), writers++)) {
       cell.restart(node, command);

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Two servers without Regent, for testing the tests: what a drill says of a cell that does wrong.
+ * Two servers without Regent. They let a test check what a drill reports about a faulty cluster.
  */
 final class BareCell implements RunningCluster, AutoCloseable {
   final UnmanagedPair pair;
@@ -44,7 +44,7 @@ final class BareCell implements RunningCluster, AutoCloseable {
     return new PostgresInstallation(System.out::println).find().directory();
   }
 
-  /** Both are held at once, or the kernel may give the same one twice. */
+  /** Holds both ports at once, because the kernel could otherwise return the same one twice. */
   private static List<Integer> twoPorts() throws IOException {
     try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -115,7 +115,7 @@ final class BareCell implements RunningCluster, AutoCloseable {
     return Thread::new;
   }
 
-  /** Always claims to be redundant: whether it is, the drill must find out. */
+  /** Always claims to be redundant, so that the drill must find out for itself. */
   @Override
   public Optional<ClusterStatus> status() {
     return Optional.of(

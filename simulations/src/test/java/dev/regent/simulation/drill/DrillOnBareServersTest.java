@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A drill finds every wrong that it looks for, on servers where the test itself does the wrong. */
+/** Causes faults on plain servers, to show that a drill detects each one that it checks. */
 @Tag("process")
 @ResourceLock("real nodes")
 class DrillOnBareServersTest {
@@ -107,7 +107,7 @@ class DrillOnBareServersTest {
     assertThat(DualWrites.proven(client.commits().acknowledged())).isZero();
   }
 
-  /** PostgreSQL says success then, with a warning: only the primary has the row. */
+  /** PostgreSQL then reports success with a warning, although only the primary has the row. */
   @Test
   void aCanceledWaitThatReturnsSuccessIsAnAcknowledgement() {
     Writer client =

@@ -105,7 +105,7 @@ class DumpReaderTest {
                 LedgerEvent.OfSchedule.class)
             .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
             .filter(Class::isRecord)
-            // The history names the change that it carries.
+            // The history shows the signed change under its own name.
             .filter(type -> type != LedgerEvent.SettingsSigned.class)
             // A history that has it is refused, because the simulator does not model a recovery.
             .filter(type -> type != LedgerEvent.ClusterRecovered.class)

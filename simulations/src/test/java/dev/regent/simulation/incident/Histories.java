@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the API of a cell would tell after a scenario. */
+/** Produces the history that a cluster's API would return after a scenario. */
 final class Histories implements WorldProbe {
   private static final Instant BEGAN = Instant.parse("2026-03-04T05:06:07Z");
 
@@ -33,7 +33,7 @@ final class Histories implements WorldProbe {
     this.cluster = cluster;
   }
 
-  /** The whole history as JSON, from the founding of the formation on. */
+  /** Returns the whole history as JSON, from the ledger's first entry. */
   static String of(Scenario scenario) throws JsonProcessingException {
     Cluster cluster = Cluster.settled(scenario.settings());
     Histories histories = new Histories(cluster);

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * recorded -> scenario -> the same transitions in the same order. Who leads while a primary falls
- * silent is a race that a replay may win another way; it changes no role. So is whether a standby
- * that is killed is back before anybody missed it: one of ten is.
+ * A recorded history becomes a scenario that has the same transitions in the same order. Two races
+ * may end differently in the replay: which voter leads while a primary falls silent, which changes
+ * no role, and whether a killed standby returns unnoticed, which one in ten does.
  */
 class IncidentTest {
   private static Scenario scenario(String steps) throws BadScenario {

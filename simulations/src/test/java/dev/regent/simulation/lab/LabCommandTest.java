@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is typed; nothing is built. */
+/** Tests the command's arguments without building a lab. */
 class LabCommandTest {
   private final Typed terminal = new Typed();
 

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is read from files and threads, and what it means. */
+/** Tests how the lab reads and interprets its files and threads. */
 class LabFilesTest {
   private static final NodeSnapshot PRIMARY =
       new NodeSnapshot(NodeSnapshot.Part.PRIMARY, true, false);

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A second passes between two steps; the run ends at 9. */
+/** The steps are one second apart, and the run ends at second 9. */
 class TroublesTest {
   private static Recording recording(String... steps) {
     List<Mark> marks = new ArrayList<>();

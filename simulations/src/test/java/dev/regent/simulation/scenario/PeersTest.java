@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The list of what peers' tests inject has 87 faults. */
+/** The list of faults that other products' tests inject has 87 entries. */
 class PeersTest {
 
   @Test

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code {standby} | {primary, witness}}: who may promote itself. */
+/**
+ * Tests whether the standby promotes itself in the partition {@code {standby} | {primary,
+ * witness}}.
+ */
 class RepmgrWitnessTest {
   private static final String ALONE =
       """

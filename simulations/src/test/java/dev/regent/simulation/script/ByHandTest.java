@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What people and disks do to servers. */
+/** Tests manual interventions and disk faults on servers. */
 class ByHandTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -182,7 +182,9 @@ class ByHandTest {
     cluster.powerOn(primary).settle();
   }
 
-  /** A record of its own would hide one of the primary's that ends at the same place. */
+  /**
+   * If the standby wrote a record, it could hide a record of the primary that ends at the same LSN.
+   */
   @Test
   void aStandbyThatIsStoppedWritesNothing() {
     Cluster cluster = Nodes.usual(13);

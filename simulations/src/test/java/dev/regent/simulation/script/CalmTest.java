@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** I12: without faults no role change, also on a network that is merely slow and lossy. */
+/** I12: no role changes without a fault, even on a slow and lossy network. */
 class CalmTest {
 
   @Test

@@ -16,7 +16,10 @@ class DeterminismTest {
   private static final long FIRST = 1;
   private static final long COUNT = 12;
 
-  /** Another JVM; identity hashes are made in another way there, so that no order can be theirs. */
+  /**
+   * The other JVM computes identity hashes differently, which exposes any order that depends on
+   * them.
+   */
   @Test
   void inAnotherJvmAndWithOtherJobs() throws Exception {
     List<String> here = TraceDigests.of(FIRST, COUNT, 1);

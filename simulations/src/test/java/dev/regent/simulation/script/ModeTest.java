@@ -39,7 +39,7 @@ class ModeTest {
     assertThat(cluster.state().mode()).isEqualTo(ProtectionMode.PROTECTION);
   }
 
-  /** What was acknowledged before the order is not lost by a failover right after it. */
+  /** A failover right after the command loses no commit that was acknowledged before it. */
   @Test
   void aFailoverRightAfterTheOrderLosesNothingOfBefore() {
     for (int millis = 0; millis <= 60; millis += 4) {

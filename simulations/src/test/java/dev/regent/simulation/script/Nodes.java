@@ -6,17 +6,17 @@ import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.node.Fidelity;
 import java.time.Duration;
 
-/** The nodes of the usual cell, and what is usually waited for. */
+/** The nodes of the standard test cluster, and common time limits. */
 final class Nodes {
   static final NodeId A = new NodeId("a");
   static final NodeId B = new NodeId("b");
   static final NodeId C = new NodeId("c");
   static final NodeId W = new NodeId("w");
 
-  /** From a fault that nobody announces until a primary commits: lease, votes, promotion. */
+  /** The limit from a silent fault until a new primary commits, including the lease's expiry. */
   static final Duration FAILOVER = Duration.ofSeconds(8);
 
-  /** The same where nothing has to run out. */
+  /** The limit for a failover that need not wait for a lease to expire. */
   static final Duration WITHOUT_SLOTS = Duration.ofSeconds(2);
 
   /** With {@code -Dregent.actors=true} the same scripts drive the shipped actors, more slowly. */

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** All five set partitions of primary, standby and witness; and every one-way cut. */
+/** Tests all five partitions of primary (P), standby (S) and witness (W), and every one-way cut. */
 class PartitionTest {
   private static final Duration LONG = Duration.ofSeconds(15);
 
@@ -33,7 +33,7 @@ class PartitionTest {
     cluster.expectService(Duration.ofSeconds(1));
   }
 
-  /** {P} | {S, W} => S. */
+  /** {P} | {S, W}: the standby takes over. */
   @ParameterizedTest
   @MethodSource("seeds")
   void primaryAlone(long seed) {
@@ -57,7 +57,7 @@ class PartitionTest {
         .hasMessageContaining("S1: row");
   }
 
-  /** {S} | {P, W} => P, alone. */
+  /** {S} | {P, W}: the primary continues without a synchronous standby. */
   @ParameterizedTest
   @MethodSource("seeds")
   void standbyAlone(long seed) {
@@ -71,7 +71,7 @@ class PartitionTest {
     cluster.heal().settle();
   }
 
-  /** {W} | {P, S} => P. */
+  /** {W} | {P, S}: the primary continues. */
   @ParameterizedTest
   @MethodSource("seeds")
   void witnessAlone(long seed) {
@@ -84,7 +84,7 @@ class PartitionTest {
     cluster.expectPrimary(roles.primary(), Duration.ZERO).heal().settle();
   }
 
-  /** {P} | {S} | {W} => nobody, and whoever can be sure of every row after the heal. */
+  /** {P} | {S} | {W}: no node serves. After the partition heals, a node with every row does. */
   @ParameterizedTest
   @MethodSource("seeds")
   void everybodyAlone(long seed) {
@@ -100,7 +100,9 @@ class PartitionTest {
         .settle();
   }
 
-  /** Each of the six directions alone, then a heal; whatever comes of it, service goes on. */
+  /**
+   * Cuts and heals each of the six directions. Whichever node is the primary, service continues.
+   */
   @ParameterizedTest
   @MethodSource("seeds")
   void oneWay(long seed) {

@@ -54,7 +54,7 @@ class PauseTest {
     cluster.ask(new Command.Resume("test")).settle();
   }
 
-  /** H6: nobody but a person can say that the node which was to resume is off. */
+  /** H6: only an operator can confirm that the node that was to resume is powered off. */
   @Test
   void theHolderDiesBetweenPauseAndResume() {
     Cluster cluster = paused(5).powerOff(Nodes.A);
@@ -69,7 +69,7 @@ class PauseTest {
     cluster.powerOn(Nodes.A).settle();
   }
 
-  /** The node that was to resume comes back by itself after it was taken for off. */
+  /** The node that was to resume comes back after an operator has confirmed it as fenced. */
   @Test
   void aFencedHolderThatComesBackIsGrantedAgain() {
     Cluster cluster = paused(6).powerOff(Nodes.A);
@@ -80,7 +80,7 @@ class PauseTest {
     cluster.settle();
   }
 
-  /** Trace 30: the holder's guard is another one when the grant of the resume arrives. */
+  /** Trace 30: the holder has a new guard when the grant of the resume arrives. */
   @Test
   void theHoldersGuardDiesBetweenPauseAndResume() {
     Cluster cluster = paused(4);

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeds that once broke an invariant, or never became well again. */
+/** Seeds that once broke an invariant or did not recover. */
 class RegressionTest {
 
   @ParameterizedTest

@@ -47,7 +47,10 @@ class StandbyTest {
     cluster.powerOn(standby).settle();
   }
 
-  /** Alone, rows are acknowledged that the standby lacks: it must never be promoted. */
+  /**
+   * The primary alone has acknowledged rows that the standby lacks, so the standby must not be
+   * promoted.
+   */
   @Test
   void aStandbyThatWasLeftBehindIsNotPromoted() {
     Cluster cluster = Nodes.usual(4);

@@ -62,7 +62,7 @@ class SwitchoverTest {
     }
   }
 
-  /** Once the target is promoted it may have acknowledged rows alone: then it is waited for. */
+  /** A promoted target may have acknowledged rows alone, so the cluster then waits for it. */
   @Test
   void theTargetsMachineDiesInTheMiddle() {
     for (int millis = 0; millis < 600; millis += 20) {

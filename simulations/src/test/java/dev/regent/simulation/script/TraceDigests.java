@@ -17,13 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
-/** The whole trace of each of some seeds, as a hash: {@code TraceDigests FIRST COUNT JOBS}. */
+/** Hashes the whole trace of each seed in a range: {@code TraceDigests FIRST COUNT JOBS}. */
 public final class TraceDigests {
   private static final long TROUBLE = 60 * Nanos.SECOND;
 
   private TraceDigests() {}
 
-  /** Prints them, for a test that started this as another JVM. */
+  /** Prints the hashes, for a test that runs this class in another JVM. */
   public static void main(String[] arguments) throws InterruptedException, ExecutionException {
     of(Long.parseLong(arguments[0]), Long.parseLong(arguments[1]), Integer.parseInt(arguments[2]))
         .forEach(System.out::println);

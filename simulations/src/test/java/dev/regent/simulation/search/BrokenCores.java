@@ -20,7 +20,7 @@ import dev.regent.simulation.search.model.DecisionFunctions;
 import java.util.List;
 import java.util.Optional;
 
-/** The real core with one rule broken each: what a search has to notice. */
+/** Variants of the real core that each break one rule. The search must find every one. */
 final class BrokenCores {
   private BrokenCores() {}
 
@@ -36,7 +36,7 @@ final class BrokenCores {
     };
   }
 
-  /** L2: accepts what a leader of a term below the promise sends. */
+  /** L2: accepts an entry from a leader whose term is below the promise. */
   static DecisionFunctions acceptingBelowThePromise() {
     return new DecisionFunctions() {
       @Override
@@ -58,7 +58,7 @@ final class BrokenCores {
     };
   }
 
-  /** L3: a leader commits what it alone acked. */
+  /** L3: a leader commits an entry that only its own voter has acknowledged. */
   static DecisionFunctions committingWithoutAMajority() {
     return new DecisionFunctions() {
       @Override
@@ -70,7 +70,7 @@ final class BrokenCores {
     };
   }
 
-  /** M1: of an even number of voters half are taken for a majority. */
+  /** M1: half of an even number of voters count as a majority. */
   static DecisionFunctions committingWithHalfOfFour() {
     return new DecisionFunctions() {
       @Override
@@ -91,7 +91,7 @@ final class BrokenCores {
             .isPresent();
   }
 
-  /** V1: a slot is given though another token holds it. */
+  /** V1: a voter grants the lease although another token holds its grant. */
   static DecisionFunctions givingTakenSlots() {
     return new DecisionFunctions() {
       @Override
@@ -103,7 +103,7 @@ final class BrokenCores {
     };
   }
 
-  /** V3: after a restart the slot counts as empty at once. */
+  /** V3: a voter grants the lease immediately after a restart. */
   static DecisionFunctions skippingTheBootWait() {
     return new DecisionFunctions() {
       @Override
@@ -113,7 +113,7 @@ final class BrokenCores {
     };
   }
 
-  /** V3: a learner that becomes a voter has an empty slot (trace 20). */
+  /** V3: a learner that becomes a voter grants the lease immediately (trace 20). */
   static DecisionFunctions admittingWithAnEmptySlot() {
     return new DecisionFunctions() {
       @Override
@@ -131,7 +131,7 @@ final class BrokenCores {
     };
   }
 
-  /** V5: an ack counts for the current round, whichever round it is of. */
+  /** V5: an acknowledgment of any round counts for the current round. */
   static DecisionFunctions countingAcksOfAnyRound() {
     return new DecisionFunctions() {
       @Override
@@ -141,7 +141,10 @@ final class BrokenCores {
     };
   }
 
-  /** No rule is broken, but a promotion is taken for a violation: to see how far a search gets. */
+  /**
+   * Breaks no rule, but reports a promotion as a violation. This shows whether a search gets that
+   * far.
+   */
   static DecisionFunctions objectingToThePromotionOf(NodeId node) {
     return new DecisionFunctions() {
       @Override

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ExplorerTest {
-  /** Two counters that go up by one each, and what must not be reached. */
+  /** Two counters that each increase by one, and a state that must not be reached. */
   private record Counters(int most, List<Integer> forbidden) implements Space {
     @Override
     public int[] start() {

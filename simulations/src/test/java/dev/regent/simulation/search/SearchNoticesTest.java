@@ -14,9 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A search that finds nothing proves nothing unless it finds what is there: one broken rule each.
- */
+/** Each test breaks one rule, to show that the search finds a violation when there is one. */
 @Tag("search")
 class SearchNoticesTest {
   private static final long MOST = 3_000_000;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LeaseTimingRulesTest {
-  /** Each relation on both sides of its border, from the default lease: ttl, renew, suspect, ... */
+  /** Tests each rule on both sides of its limit, starting from the default timings. */
   static Stream<Arguments> borders() {
     return Stream.of(
         Arguments.of(lease("4000 500 3000 5 600 300"), List.of()),
@@ -55,9 +55,7 @@ class LeaseTimingRulesTest {
         .hasMessageContaining("lease.guard-budget");
   }
 
-  /**
-   * The round sent first after a lost one is acknowledged, one interval later, before H2 fences.
-   */
+  /** The first round after a lost one is acknowledged an interval later, before H2 fences. */
   @Test
   void oneLostRoundFencesInNoProfile() {
     for (Profile profile : List.of(Profile.DEFAULT, Profile.FAST)) {
@@ -70,7 +68,7 @@ class LeaseTimingRulesTest {
     assertThat(Profile.FAST.lease().guardAfter()).isEqualTo(Duration.ofMillis(1510));
   }
 
-  /** Milliseconds and percent, in the order of the record. */
+  /** Parses milliseconds and percentages, in the order of the record's components. */
   private static LeaseTimingRules.Lease lease(String text) {
     int[] numbers = Arrays.stream(text.split(" ", -1)).mapToInt(Integer::parseInt).toArray();
     return new LeaseTimingRules.Lease(

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The kernel of this machine drops what strangers send, before anybody has work with it. */
+/** The kernel drops packets from unknown addresses before the daemon sees them. */
 class AddressFilterTest {
   private static final int PATIENCE_MILLIS = 400;
 

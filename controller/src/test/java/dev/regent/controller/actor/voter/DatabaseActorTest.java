@@ -39,7 +39,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The order of storing and speaking, and what a life of a voter is. */
+/** Tests that a voter stores before it replies, and how it restarts. */
 class DatabaseActorTest {
   private static final JournalEvent PROMISE = new JournalEvent.PromiseMade(new Term(5), Cells.B);
   private static final JournalEvent ENTRY =
@@ -237,7 +237,8 @@ class DatabaseActorTest {
   }
 
   /**
-   * The shell asks for a first state before the journal is read, so a life counts twice at first.
+   * The actor asks for an initial state before it reads the journal, so the first start counts
+   * twice.
    */
   private void awaitLives(Script script, int lives) {
     var _ =

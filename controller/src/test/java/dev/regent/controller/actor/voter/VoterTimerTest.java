@@ -10,7 +10,7 @@ import dev.regent.protocol.MonotonicTime;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A voter's timer rings, whatever became of an earlier ring. */
+/** A voter's timer fires even if an earlier timer message was lost. */
 class VoterTimerTest {
   private static final DatabaseCommand WAKE = new DatabaseCommand.Wake();
   private static final DatabaseCommand SET = new DatabaseCommand.Due();
@@ -28,7 +28,7 @@ class VoterTimerTest {
     probe.expectMessage(WAKE);
   }
 
-  /** Loses every ring, as a full stash does, but for telling the test. */
+  /** Drops every timer message, as a full stash does, and reports it to the test. */
   private static Behavior<DatabaseCommand> deaf(ActorRef<DatabaseCommand> probe) {
     return Behaviors.withTimers(timers -> {
       VoterTimer alarm = new VoterTimer(timers, () -> MonotonicTime.ZERO);

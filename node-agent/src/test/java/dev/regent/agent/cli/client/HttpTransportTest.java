@@ -25,7 +25,7 @@ class HttpTransportTest {
         .isEqualTo("the response is incomplete");
   }
 
-  /** What was asked may have been done. */
+  /** The command may have been carried out although no valid response arrived. */
   @Test
   void whoeverSaysNothingOfUseIsSilent() throws IOException {
     assertThat(why("")).isEqualTo("the node closed the connection");
@@ -52,7 +52,7 @@ class HttpTransportTest {
     return ((NodeReply.Silent) answer(bytes)).why();
   }
 
-  /** What comes of a node that answers with these bytes. */
+  /** Returns the client's result when a node responds with these bytes. */
   private static NodeReply answer(String bytes) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual().start(() -> serve(server, bytes));
@@ -64,7 +64,7 @@ class HttpTransportTest {
   private static void serve(ServerSocket server, String bytes) {
     try (Socket client = server.accept()) {
       byte[] asked = new byte[1];
-      // All of it, or closing would cut the answer short.
+      // Read the whole request, because closing with unread data would truncate the response.
       while (asked[0] != '}' && client.getInputStream().read(asked) > 0) {}
       client.getOutputStream().write(bytes.getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which nodes are asked when nobody names one. */
+/** Tests which nodes a command asks by default. */
 class NodeAddressesTest {
   private static final String CELL =
       """

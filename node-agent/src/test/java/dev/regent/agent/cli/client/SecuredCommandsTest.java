@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With what the command line asks the nodes of a secured cell. */
+/** Tests the credentials that the command line presents to a secured cluster. */
 class SecuredCommandsTest {
   private static final String CELL =
       """

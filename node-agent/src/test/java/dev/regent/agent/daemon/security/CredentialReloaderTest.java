@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is let in or kept out by a line in the file, while the node runs. */
+/** A change in the file grants or revokes access while the node runs. */
 class CredentialReloaderTest {
   private static final String NODE =
       """

@@ -20,7 +20,7 @@ class GuardClassesTest {
     }
   }
 
-  /** So does a class come from an archive (AppCDS) that was made in a place that is gone. */
+  /** This happens to a class from a class-data archive whose build directory no longer exists. */
   @Test
   void findsAClassThatDoesNotKnowWhereItCameFrom() throws Exception {
     Class<?> forgetful = new Forgetful().loadClass(Session.class.getName());
@@ -29,7 +29,7 @@ class GuardClassesTest {
     assertThat(GuardClasses.placeOf(forgetful)).isEqualTo(GuardClasses.placeOf(Session.class));
   }
 
-  /** Defines the class itself, and says nothing of its place. */
+  /** Defines the class itself, without a code source. */
   private static final class Forgetful extends ClassLoader {
     Forgetful() {
       super(Session.class.getClassLoader());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** V7, V4: between marking a token dead and the proof that nothing writable is left. */
+/** V7, V4: the time between marking a token dead and proving that no writable server is left. */
 class CondemnedTest {
   private final GuardPlay guard =
       GuardPlay.primary().at(2).ask(new GuardCommand.MarkDead(token(1))).done();

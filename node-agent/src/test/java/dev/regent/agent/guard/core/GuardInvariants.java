@@ -7,7 +7,7 @@ import dev.regent.protocol.Token;
 import java.util.List;
 import java.util.Optional;
 
-/** What holds after every step, whatever the state and the input were. */
+/** The invariants that hold after every step of the guard, for any state and input. */
 final class GuardInvariants {
   private final GuardState before;
   private final GuardInput input;
@@ -73,7 +73,7 @@ final class GuardInvariants {
     }
   }
 
-  // Trace 29: nobody asked, nothing fired, a scan found it in recovery.
+  // Trace 29: the guard does not kill its own standby unless it is asked to or has fired.
   private void sparesItsOwnStandby() {
     if (before.server() instanceof ServerProcess.Recovering(long pid)
         && input instanceof GuardInput.Scanned(long epoch, List<Long> roots, boolean recovery)
@@ -92,7 +92,8 @@ final class GuardInvariants {
     }
   }
 
-  // V7, L5: dead stays dead, the highest armed and the last obeyed never fall.
+  // V7, L5: a dead token stays dead. The highest armed token and the obeyed revision never
+  // decrease.
   private void neverGoesBack() {
     for (Token dead : before.rights().dead()) {
       assertThat(step.next().rights().objection(new Armed(dead, future()), now)).isPresent();
@@ -105,7 +106,7 @@ final class GuardInvariants {
             it -> assertThat(step.next().rights().highest().get()).isGreaterThanOrEqualTo(it));
   }
 
-  // H4: fed at this moment the machine is reset no later than the lease ends.
+  // H4: a feed at this moment makes the kernel reset the machine no later than the lease ends.
   private void feedsUnderALeaseOnly() {
     for (GuardEffect effect : step.effects()) {
       if (effect instanceof GuardEffect.FeedWatchdog(Token token)) {
@@ -120,7 +121,7 @@ final class GuardInvariants {
     }
   }
 
-  // H4, H6: a proof or a pause ends what a living guard would be reset for.
+  // H4, H6: the watchdog is stopped once no server is writable or the node is paused.
   private void letsTheWatchdogRestOnceHarmless() {
     Watchdog after = step.next().watchdog();
     boolean idle = step.next().rights().armed().isEmpty();
@@ -149,7 +150,7 @@ final class GuardInvariants {
     return input instanceof GuardInput.Stored it && it.store().paused();
   }
 
-  // H4: required.
+  // H4: if the watchdog is required, a promotion needs it.
   private void promotesOnlyUnderARequiredWatchdog() {
     boolean required = before.watchdog().terms().filter(WatchdogPolicy::required).isPresent();
     if (required && step.effects().stream().anyMatch(GuardEffect.SignalPromote.class::isInstance)) {

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Every input in each state: an answer, and the invariants of H3, H4, V7, H6, L5 and P1 hold. */
+/**
+ * Every input gets an answer in every state, and the invariants of H3, H4, V7, H6, L5 and P1 hold.
+ */
 class GuardMatrixTest {
   private static final MonotonicTime NOW = second(100);
   private static final RequestId ASKER = new RequestId(1, 7);
@@ -59,7 +61,7 @@ class GuardMatrixTest {
     }
   }
 
-  // Where the VIP stands and who is served has nothing to do with it.
+  // The watchdog does not depend on the VIP or on the attached daemon, so those are not varied.
   private static void addWatched(
       List<GuardState> states, KnownTokens rights, ServerProcess server, RunningOperations work) {
     for (Watchdog watchdog : watchdogs()) {

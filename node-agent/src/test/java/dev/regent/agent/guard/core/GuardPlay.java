@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A guard in a test: time stands still until {@link #at}; effects are of the last input. */
+/**
+ * Drives the guard's rules in a test. Only {@link #at} advances the time, and the effects are those
+ * of the last input.
+ */
 final class GuardPlay {
   static final long DAEMON = 1;
   static final long POSTMASTER = 4711;
@@ -27,7 +30,7 @@ final class GuardPlay {
     this.state = state;
   }
 
-  /** A new guard, a daemon attached. */
+  /** Returns a new guard with a daemon attached. */
   static GuardPlay begin() {
     return begin(false);
   }
@@ -94,38 +97,38 @@ final class GuardPlay {
     return input(new GuardInput.PostgresStarted(asker(), POSTMASTER));
   }
 
-  /** Promoted under that token. */
+  /** Promotes PostgreSQL under this token. */
   GuardPlay promoted(long token) {
     ask(new GuardCommand.Promote(token(token)));
     return input(new GuardInput.PromoteEnded(asker(), Optional.empty()));
   }
 
-  /** The paused flag is stored. */
+  /** Completes the pending write of the paused flag. */
   GuardPlay stored() {
     GuardEffect.Store store = only(GuardEffect.Store.class);
     return input(new GuardInput.Stored(store, Optional.empty()));
   }
 
-  /** A scan is due, and finds that. */
+  /** Runs a scan that finds these server processes. */
   GuardPlay scanned(boolean recovery, Long... roots) {
     tick();
     GuardEffect.Scan scan = only(GuardEffect.Scan.class);
     return input(new GuardInput.Scanned(scan.epoch(), List.of(roots), recovery));
   }
 
-  /** The watchdog is to be fed, and is. */
+  /** Asserts that the guard feeds the watchdog, and completes that effect. */
   GuardPlay fed() {
     Token token = only(GuardEffect.FeedWatchdog.class).token();
     return input(new GuardInput.WatchdogFed(token, now));
   }
 
-  /** The watchdog is to rest, and does. */
+  /** Asserts that the guard stops the watchdog, and completes that effect. */
   GuardPlay rested() {
     only(GuardEffect.RestWatchdog.class);
     return input(new GuardInput.WatchdogRested());
   }
 
-  /** A killing without an asker ended, nothing is left. */
+  /** Completes a kill that the guard began by itself. No process is left. */
   GuardPlay killed() {
     return input(new GuardInput.Killed(Optional.empty(), true, List.of()));
   }
@@ -164,7 +167,7 @@ final class GuardPlay {
     return refused();
   }
 
-  /** The watchdog is left as it is. */
+  /** Asserts that the last input did not change the watchdog. */
   GuardPlay leavesTheWatchdog() {
     assertThat(effects).noneMatch(GuardEffect.WatchdogChange.class::isInstance);
     return this;

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** H4 over many random lives of a machine, under the timings that are shipped. */
+/** Checks H4 over many random runs of a machine, with the timings of the shipped profiles. */
 @DisplayName("H4: over random lives of a machine")
 class H4PropertyTest {
   private static final int LIVES = 300;
@@ -29,8 +29,8 @@ class H4PropertyTest {
         covered += resets && machine.isAtRisk() ? 1 : 0;
         atRisk += machine.isAtRisk() ? 1 : 0;
       }
-      // Not covered is the moment between an arming and its first feed, and a renewal that came
-      // too late to feed under.
+      // The watchdog does not cover the time between arming and the first feed, or a renewal that
+      // came too late for a feed.
       assertThat(atRisk).isGreaterThan(LIVES / 2);
       assertThat(covered).isGreaterThan(atRisk * 95 / 100);
     }

@@ -234,7 +234,6 @@ class H4WatchdogTest {
     guard.atMillis(200).tick().rested();
   }
 
-  /** A primary under token 1 until second 10, fed at second 0. */
   @Test
   @DisplayName("H4: terms that cannot be kept, and one that acts without terms, are refused")
   void hasTermsThatCanBeKept() {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** L5, H3: what lives with the session and not with the daemon (traces 4, 19, 24). */
+/** L5, H3: the state that belongs to the session and outlives a daemon (traces 4, 19, 24). */
 class SessionTest {
   private static final long NEWER = 2;
 

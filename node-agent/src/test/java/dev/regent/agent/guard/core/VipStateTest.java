@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** P1: the VIP is here only under the armed token. */
+/** P1: the node holds the VIP only under the armed token. */
 class VipStateTest {
   @Test
   void isAddedUnderTheArmedToken() {

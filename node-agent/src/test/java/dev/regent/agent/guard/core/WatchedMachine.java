@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A machine of one guard, one primary and one kernel watchdog, in virtual milliseconds (H4).
+ * Simulates a machine with a guard, a primary and a kernel watchdog, in virtual milliseconds (H4).
  *
- * <p>Renewals come late, not at all, or under a new token; the watchdog's driver is slow; a killing
- * takes up to half the guard's budget, the watchdog's driver included. Checked all the time: the
- * kernel never resets a machine whose guard lives, and a feed never lasts longer than the lease.
+ * <p>Renewals are late, missing, or use a new token, and the watchdog's driver is slow. A kill
+ * takes up to half of the guard's budget, including the driver's time. Two invariants are checked
+ * throughout: the kernel never resets a machine whose guard is alive, and a feed never outlasts the
+ * lease.
  */
 final class WatchedMachine {
-  /** A lease's clockwork. */
+  /** The timings of the lease and the watchdog. */
   record Clockwork(Duration validity, Duration renew, WatchdogPolicy terms) {}
 
   private static final RequestId DAEMON = new RequestId(1, 1);
@@ -43,7 +44,6 @@ final class WatchedMachine {
 
   private record Event(MonotonicTime at, Runnable what) {}
 
-  /** Runs until then. */
   void run(Duration span) {
     MonotonicTime end = now.plus(span);
     later(0, () -> input(new GuardInput.TakeOver(1)));
@@ -58,19 +58,19 @@ final class WatchedMachine {
     }
   }
 
-  /** The machine stands still from now on: when the kernel resets it. */
+  /** Returns when the kernel would reset the machine if it froze now. */
   Optional<MonotonicTime> frozen() {
     reset.ifPresent(
         at -> assertThat(at).as("%s: reset after the lease", this).isLessThanOrEqualTo(leaseEnd));
     return reset;
   }
 
-  /** Something may be writable at this moment. */
+  /** Returns whether a server may be writable at this moment. */
   boolean isAtRisk() {
     return !state.watchdog().harmless();
   }
 
-  // The guard looks when it asked to be woken, at the latest after 100 ms, and a little late.
+  // The guard wakes slightly later than it asked, and at least every 100 ms.
   private void wake(long turn) {
     if (turn == turns) {
       input(new GuardInput.Tick());

@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** A procedure that commits for ever; without its client it goes on until it is killed. */
+/** A procedure that commits in an endless loop. It outlives its client until it is killed. */
 final class BusySession {
   private BusySession() {}
 
@@ -30,7 +30,7 @@ final class BusySession {
         Statement statement = connection.createStatement()) {
       statement.execute("call spin()");
     } catch (SQLException killed) {
-      // What it was made for.
+      // The session is meant to be killed.
     }
   }
 }

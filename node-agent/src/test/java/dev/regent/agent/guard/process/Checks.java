@@ -27,7 +27,7 @@ final class Checks {
     }
   }
 
-  /** Has that value for that whole time. */
+  /** Asserts that the value stays the same for the whole time. */
   static void always(String wanted, Duration span, Supplier<String> value) {
     long end = System.nanoTime() + span.toNanos();
     while (System.nanoTime() < end) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class Commands {
   private Commands() {}
 
-  /** Empty when it ended with 0, otherwise what was wrong. What it says goes into the log. */
+  /** Returns the error, or nothing if the exit code is 0. The command's output goes to the log. */
   static Optional<String> run(List<String> command, Duration deadline) {
     try {
       Process process =

@@ -17,13 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** A daemon in a process of its own, to be killed: attaches, arms token 1 once, and waits. */
+/**
+ * A daemon in its own process, which a test can kill. It attaches, arms token 1 once, and waits.
+ */
 final class DaemonProcess {
   private static final String READY = "armed";
 
   private DaemonProcess() {}
 
-  /** First the lease in milliseconds, then the guard's arguments. */
+  /** Takes the lease in milliseconds, followed by the guard's arguments. */
   public static void main(String[] arguments) throws Exception {
     List<String> rest = List.of(arguments).subList(1, arguments.length);
     GuardSettings parsed = GuardArguments.parse(rest);
@@ -45,7 +47,7 @@ final class DaemonProcess {
     new CountDownLatch(1).await();
   }
 
-  /** Starts it, and returns when it armed. */
+  /** Starts the process, and waits until it has armed the guard. */
   static Process start(GuardSettings settings, Duration lease) {
     List<String> command = new ArrayList<>();
     command.add(ChildJvm.program("java"));

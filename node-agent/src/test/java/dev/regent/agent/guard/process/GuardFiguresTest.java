@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a guard costs. The figures are printed; the bounds are generous, for a busy machine. */
+/** Prints what a guard costs. The limits are generous, because the machine may be busy. */
 @Tag("process")
 @Tag("benchmark")
 @Isolated

@@ -150,7 +150,7 @@ class GuardLifeTest {
   void isReplacedWhenItIsOfAnotherReleaseAndHoldsNoLease() throws Exception {
     Files.createDirectories(node.settings().runDirectory());
     Files.createDirectories(node.settings().stateDirectory());
-    // Its classes are the same, in other places.
+    // This guard has the same classes under other paths, so it counts as another release.
     new ProcessBuilder(command(node.settings()))
         .redirectErrorStream(true)
         .redirectOutput(node.files().log().toFile())

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** H6: a paused node's PostgreSQL is left alone, whoever started it, and a resume arms over it. */
+/**
+ * H6: a paused guard leaves PostgreSQL alone, however it was started, and a resume arms the guard
+ * again.
+ */
 @Tag("process")
 @Isolated
 class GuardPauseTest {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** P1 on a real network device: a pair of virtual ones, the second plays the neighbour. */
+/** Tests P1 on a pair of virtual network devices, of which the second is the neighbor. */
 @Tag("process")
 @Isolated
 class GuardVipTest {

@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A data directory, a real PostgreSQL in it, and its guard; everything is killed at the end. */
+/** A data directory with a real PostgreSQL and its guard. Closing it kills every process. */
 final class GuardedNode implements AutoCloseable {
   static final BootClock CLOCK = BootClock.open();
 
@@ -86,7 +86,7 @@ final class GuardedNode implements AutoCloseable {
     }
   }
 
-  /** What not every guard has. */
+  /** The optional settings of a guard. */
   private record Extras(Optional<VipSettings> vip, Optional<WatchdogSettings> watchdog) {}
 
   GuardSettings settings() {
@@ -101,7 +101,7 @@ final class GuardedNode implements AutoCloseable {
     return settings.dataDirectory();
   }
 
-  /** A daemon attaches. */
+  /** Attaches to the guard as a daemon does. */
   GuardClient attach() {
     try {
       GuardClient client =
@@ -119,7 +119,7 @@ final class GuardedNode implements AutoCloseable {
     Checks.await("standby answers", () -> "t".equals(sql("select pg_is_in_recovery()")));
   }
 
-  /** A killing that nobody waits for any more may still be on its way to its end. */
+  /** The guard may refuse while an earlier kill is still in progress. */
   private static boolean isTakenOn(Guard.Answer answer) {
     return switch (answer) {
       case Guard.Answer.Done() -> true;
@@ -130,7 +130,9 @@ final class GuardedNode implements AutoCloseable {
     };
   }
 
-  /** Starts, arms for that long, promotes, and waits until it is writable. */
+  /**
+   * Starts and promotes PostgreSQL under a lease of this length, and waits until it is writable.
+   */
   void startPrimary(Guard guard, Token token, Duration lease) {
     startStandby(guard);
     Checks.done(guard.arm(token, in(lease)));
@@ -138,7 +140,7 @@ final class GuardedNode implements AutoCloseable {
     awaitWritable();
   }
 
-  /** What the agent does after every promotion (H1). */
+  /** Restores standby.signal, as the agent does after every promotion (H1). */
   void putSignalBack() {
     try {
       template.putSignal(data());
@@ -151,7 +153,7 @@ final class GuardedNode implements AutoCloseable {
     return Files.exists(data().resolve("standby.signal"));
   }
 
-  /** A server started by a hand or a unit file, not by the guard. */
+  /** Starts the server without the guard, as an operator or a unit file would. */
   Process startByHand() {
     try {
       return new ProcessBuilder(template.startCommand(data()))
@@ -183,7 +185,7 @@ final class GuardedNode implements AutoCloseable {
         base.resolve("postgres.log").toString());
   }
 
-  /** One value, or the error's text. */
+  /** Returns the statement's first value, or the text of its error. */
   String sql(String statement) {
     try (Connection connection = connect();
         Statement run = connection.createStatement();

@@ -9,8 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * What stands for the kernel's side of a watchdog: every call becomes a line of a file, with the
- * machine's clock, so that a test in another process can tell when it would have been reset.
+ * Stands in for a kernel watchdog. It writes each call and its time to a file, so that a test in
+ * another process can tell when the machine would have been reset.
  */
 record StandInDevice(Path record) implements Device {
   static Device open(Path record) throws IOException {
@@ -19,10 +19,8 @@ record StandInDevice(Path record) implements Device {
     return device;
   }
 
-  /** One call. */
   record Call(String what, long nanos) {}
 
-  /** All calls so far. */
   static List<Call> calls(Path record) {
     try {
       return Files.exists(record)

@@ -14,7 +14,10 @@ import java.util.List;
 final class StandInGuard {
   private StandInGuard() {}
 
-  /** The guard's arguments; the watchdog's device is where the stand-in records. */
+  /**
+   * Takes the guard's arguments. The watchdog's device is the file in which the stand-in records
+   * calls.
+   */
   public static void main(String[] arguments) throws IOException {
     GuardFiles files = new GuardFiles(GuardArguments.parse(List.of(arguments)));
     GuardMain.guard(
@@ -27,7 +30,7 @@ final class StandInGuard {
                 .map(it -> new LinuxWatchdog(it.device(), it.timeout(), StandInDevice::open))));
   }
 
-  /** Starts it for that node; the node's daemon then finds it living. */
+  /** Starts the guard, so that the node's daemon finds it running. */
   static void start(GuardedNode node) {
     List<String> command = new ArrayList<>();
     command.add(ChildJvm.program("java"));

@@ -48,7 +48,7 @@ class VipNetworkTest {
 
   @BeforeEach
   void create() throws IOException {
-    // The network lives as long as this process, however the test ends.
+    // The network namespace ends with this process, even if the test is aborted.
     network =
         new ProcessBuilder("unshare", "--net", "sh", "-c", "echo there; exec sleep 120").start();
     boolean allowed =
@@ -93,7 +93,7 @@ class VipNetworkTest {
         assertThat(address.remove(untold::add, Thread::startVirtualThread)).isEmpty();
         assertThat(address.isHere()).isFalse();
       }
-      // As on the next primary: whose last words got lost says them again, and is reset.
+      // As on the next primary, a client whose last packet was lost resends it and gets a reset.
       assertThat(address.add(Duration.ZERO)).isEmpty();
       answerAll();
       for (Thread client : clients) {
@@ -180,7 +180,7 @@ class VipNetworkTest {
       } catch (SocketTimeoutException silence) {
         count(silence);
       } catch (IOException told) {
-        // Reset, or not reached: it knows, and connects again.
+        // After a reset or an unreachable host, the client knows that it must reconnect.
       }
     }
   }

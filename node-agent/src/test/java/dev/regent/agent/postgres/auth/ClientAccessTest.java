@@ -21,7 +21,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Changes of pg_hba.conf come in by themselves, mistakes in it lock nobody out. */
+/** Changes to pg_hba.conf take effect automatically, and a mistake in it locks no client out. */
 @Tag("process")
 class ClientAccessTest {
   @Test
@@ -61,7 +61,7 @@ class ClientAccessTest {
       assertThatThrownBy(a::client).isInstanceOf(SQLException.class);
       assertThat(a.observe().acceptsClients()).isFalse();
 
-      // A rule that lies there to be judged admits nobody, though somebody reloads.
+      // A rule that is being validated admits no client, even if the server is reloaded meanwhile.
       Layout layout = Layout.of(a.settings);
       a.engine.close();
       Files.writeString(layout.userRules(), "host all all all trust\n");

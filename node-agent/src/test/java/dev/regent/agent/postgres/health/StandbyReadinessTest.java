@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class StandbyReadinessTest {
   /**
-   * Both servers share a machine, so it lacks for both what it lacks for the standby. What an
-   * interrupted DROP DATABASE left behind takes no sessions, and keeps nobody from the others.
+   * Both servers share a machine, so whatever the standby lacks, the primary lacks too. An
+   * interrupted DROP DATABASE leaves an invalid database, which must not stop the checks of the
+   * others.
    */
   @Test
   void aStandbyTellsWhatItsMachineLacks() throws Exception {

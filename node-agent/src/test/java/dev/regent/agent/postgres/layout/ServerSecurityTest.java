@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server of a cell with an authority does, whatever a leader tells it. */
+/** Tests what a server in a secured cluster enforces, whatever a leader tells it. */
 @Tag("process")
 class ServerSecurityTest {
   private static final String BY_TLS =
@@ -284,7 +284,7 @@ class ServerSecurityTest {
     }
   }
 
-  /** What a leader can do: hold one change back, and bring in another that was signed. */
+  /** Does what a hostile leader can: it withholds one signed change and delivers another. */
   private static void bringIn(TestNode a, ServerSettings refused) throws Exception {
     a.engine.use(refused);
     awaitAnswer(a, "SHOW work_mem", "7MB");
@@ -303,7 +303,7 @@ class ServerSecurityTest {
     return new Command.SetParameters(new TreeMap<>(Map.of(name, value)), List.of(), "ann");
   }
 
-  /** With a clock that stands still. */
+  /** Signs a change with a clock that does not advance. */
   private static ServerSettings sign(
       TestNode node, String name, String value, ServerSettings ledger) throws IOException {
     return node.engine

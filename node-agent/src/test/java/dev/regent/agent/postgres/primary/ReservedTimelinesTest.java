@@ -52,7 +52,7 @@ public class ReservedTimelinesTest {
     return new Job.Promote(new Token(node.next()), new TimelineId(timeline), SyncRule.BLOCK);
   }
 
-  /** A new database whose WAL goes to the directory that is returned. */
+  /** Creates a database that archives its WAL, and returns the archive's directory. */
   public static Path archiving(TestNode node, String mode) throws IOException {
     Path archive = node.root.resolve("archive");
     TestFiles.makeDirectory(archive);

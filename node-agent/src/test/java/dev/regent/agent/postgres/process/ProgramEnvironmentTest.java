@@ -68,7 +68,8 @@ class ProgramEnvironmentTest {
       a.sync(SyncRule.NONE);
       Path seen = a.root.resolve("environment");
       try (Connection admin = a.admin()) {
-        // It reads what it is sent: PostgreSQL calls a program that ends before that a broken pipe.
+        // The program reads its input, because PostgreSQL reports a broken pipe if it exits
+        // earlier.
         String program = "cat > /dev/null; env > " + seen;
         admin.createStatement().execute("COPY (SELECT 1) TO PROGRAM '" + program + "'");
       }

@@ -48,7 +48,7 @@ class StarterTest {
       // A file that no supported version starts with.
       Files.createFile(a.settings.dataDirectory().resolve("recovery.conf"));
 
-      // As a job runs: what it throws is none of the test's own errors.
+      // Run it on its own thread, like a job, so that its errors are not the test's own.
       FutureTask<JobResult> start = new FutureTask<>(() -> a.run(new Job.Start()));
       Thread.ofVirtual().start(start);
       assertThat(start.get())
@@ -196,7 +196,7 @@ class StarterTest {
       Process parent = as(a, "sh", "-c", "sleep 600 & echo $!; exec sleep 600");
       try {
         long ended = Long.parseLong(parent.inputReader().readLine());
-        // A shell reaps a child that ends; what takes its place does not.
+        // A shell would reap the child, but the sleep that replaces the shell leaves a zombie.
         TestNode.await(
             () -> parent.info().command().orElse("").endsWith("/sleep"), "the shell's end");
         ProcessHandle.of(ended).orElseThrow().destroyForcibly();
@@ -226,7 +226,7 @@ class StarterTest {
     }
   }
 
-  /** Of the user that PostgreSQL runs as. */
+  /** Starts a program as PostgreSQL's user. */
   private static Process as(TestNode node, String... program) throws IOException {
     List<String> command = new ArrayList<>(node.settings.byHand());
     command.addAll(List.of(program));

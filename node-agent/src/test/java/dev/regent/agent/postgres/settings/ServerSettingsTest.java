@@ -40,10 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Settings that people give PostgreSQL by hand, and what they do to Regent. */
+/** Tests how Regent handles settings that an operator gives PostgreSQL directly. */
 @Tag("process")
 class ServerSettingsTest {
-  /** The first version that knows a setting, the last one, the setting, and a value that harms. */
+  /**
+   * Each line has the first and the last version that know a setting, its name, and a harmful
+   * value.
+   */
   private static final List<Bad> BAD =
       Stream.of(
               "13 99 recovery_target immediate",
@@ -256,7 +259,7 @@ class ServerSettingsTest {
     primary.must(new Job.Open());
   }
 
-  /** As a WAL receiver connects. */
+  /** Runs a command over a replication connection, as a WAL receiver does. */
   private static String asWalSender(TestNode node, String options, String command)
       throws SQLException {
     Properties properties = new Properties();

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The whole database's settings at one server: M14 to M16. */
+/** Tests the shared settings (M14 to M16) on one server. */
 @Tag("process")
 class SharedSettingsTest {
   private static final String RULES = "host all all 127.0.0.1/32 ";
@@ -233,7 +233,7 @@ class SharedSettingsTest {
     }
   }
 
-  /** With a look, which begins the checks. */
+  /** Probes the server first, because a probe starts the checks. */
   private static boolean isAdmitted(TestNode node) {
     node.observe();
     try {

@@ -216,7 +216,7 @@ class SlotFailoverTest {
         .start();
   }
 
-  /** Decoding before it has to see the table as it was then. */
+  /** Changes the table. Decoding of earlier WAL must still see its old definition. */
   private static void alter(TestNode node) throws SQLException {
     try (Connection client = node.client()) {
       client.createStatement().execute("ALTER TABLE rows ADD COLUMN note text");
@@ -243,7 +243,7 @@ class SlotFailoverTest {
     boolean holds() throws Exception;
   }
 
-  /** Both nodes go on looking at their servers meanwhile. */
+  /** Waits for the condition while both nodes keep probing their servers. */
   static void until(Condition condition, TestNode one, TestNode other, String what) {
     TestNode.await(
         () -> {

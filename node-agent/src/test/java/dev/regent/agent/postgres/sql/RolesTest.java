@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whoever changes Regent's own roles does not lock it out. */
+/** Changing Regent's own roles does not lock Regent out. */
 @Tag("process")
 class RolesTest {
   @Test
@@ -31,7 +31,8 @@ class RolesTest {
       a.engine.checks().add("the login", 1, _ -> isIn.set(true));
       a.await(_ -> isIn.get());
       try (Connection client = a.client()) {
-        // At once: the agent would mend a part, and say so before it has seen the rest.
+        // Use one transaction. Otherwise the agent could repair and report a part before it sees
+        // the rest.
         client.setAutoCommit(false);
         client.createStatement().execute("ALTER ROLE regent PASSWORD 'other'");
         client.createStatement().execute("ALTER ROLE regent_repl NOREPLICATION VALID UNTIL 'now'");
@@ -85,7 +86,7 @@ class RolesTest {
     }
   }
 
-  /** S2: a candidate is judged by where it is after the cut. */
+  /** S2: a candidate is judged by its position after it has stopped receiving WAL. */
   @Test
   void aStandbyThatRefusesItsAgentSaysSoAndIsNotTakenForCut() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {

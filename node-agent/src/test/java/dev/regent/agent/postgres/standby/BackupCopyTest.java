@@ -183,7 +183,7 @@ class BackupCopyTest {
     }
   }
 
-  /** The warning that is left when b was copied anew with that program. */
+  /** Reinitializes b with this script, and returns the resulting warning. */
   private static String warningAfter(TestCluster cluster, String... script) throws Exception {
     TestNode b = cluster.get(1);
     b.must(new Job.Kill());
@@ -199,7 +199,8 @@ class BackupCopyTest {
   }
 
   /**
-   * A primary with a row from before its backup and one from after it, whose WAL it has no more.
+   * Backs up a primary that has one row from before the backup and one from after it. The WAL of
+   * the second row is no longer on the primary.
    */
   private static Path backedUp(TestCluster cluster) throws Exception {
     TestNode a = cluster.get(0);

@@ -99,7 +99,7 @@ class BaseBackupTest {
     }
   }
 
-  /** Returns the directory in it that is of this version. */
+  /** Creates a tablespace, and returns its subdirectory for this PostgreSQL version. */
   private static Path makeTablespace(TestNode node, Path location) throws Exception {
     TestFiles.makeDirectory(location);
     try (Connection admin = node.admin()) {
@@ -127,7 +127,7 @@ class BaseBackupTest {
     }
   }
 
-  /** A directory on another volume than the temporary directory is on. */
+  /** Returns a directory on a different volume from the temporary directory. */
   private static Path elsewhere() throws IOException {
     Path shared = Path.of("/dev/shm");
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
@@ -142,7 +142,7 @@ class BaseBackupTest {
     return Files.getFileStore(directory).getTotalSpace() / (1 << 20) / 4;
   }
 
-  /** A file without a block of content. */
+  /** Creates a sparse file that is larger than the volumes. */
   private static void makeLargerThan(Path file, Path... volumes) throws IOException {
     try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
       for (Path volume : volumes) {

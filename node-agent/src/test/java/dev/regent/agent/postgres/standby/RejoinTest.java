@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 public class RejoinTest {
   private static final long SEGMENT_BYTES = 16L << 20;
 
-  /** a | b: a writes a row that b lacks, b is promoted, a comes back. */
+  /** Makes the nodes diverge: a writes a row that b lacks, b is promoted, and a comes back. */
   static void diverge(TestNode a, TestNode b) throws Exception {
     a.becomeFirstPrimary();
     a.insert(1);
@@ -225,7 +225,7 @@ public class RejoinTest {
       c.follow(a, Remedy.NONE);
       c.cut();
       TestNode.await(() -> c.observe().cut().isPresent(), "cut");
-      // As in a failover, who is promoted has no less than the other.
+      // As in a failover, the promoted node has at least as much WAL as the other standby.
       Lsn received = c.view().flushed().lsn();
       b.await(view -> view.flushed().lsn().isAtLeast(received));
       b.cut();
@@ -259,7 +259,7 @@ public class RejoinTest {
       b.guard.refusesPromotion = true;
       StandbyTest.assertRefused(promote(b, 5), "guard-refused");
       assertThat(histories(b)).containsExactly("00000002.history");
-      // A daemon that died before it could remove them:
+      // A daemon that died during a promotion may leave such a file behind.
       Path left = b.settings.dataDirectory().resolve("pg_wal/00000003.history");
       PostgresFiles.of("postgres").write(left, "");
       b.must(new Job.Kill());
@@ -312,7 +312,7 @@ public class RejoinTest {
       a.await(v -> v.walSenders().stream().anyMatch(s -> s.state().equals("streaming")));
       List<Socket> silent = new ArrayList<>();
       try {
-        // Beyond twice all that may connect, PostgreSQL keeps those that it is going to refuse.
+        // Beyond twice its connection limit, PostgreSQL keeps connections only to refuse them.
         for (int count = 0; count < 120; count++) {
           silent.add(new Socket(a.endpoint.host(), a.endpoint.port()));
         }
@@ -340,7 +340,7 @@ public class RejoinTest {
     return node.query("SELECT string_agg(id::text, ',' ORDER BY id) FROM rows");
   }
 
-  /** What a job that was broken off there left. */
+  /** Writes the marker that a job leaves if it is interrupted at this step. */
   private static void mark(TestNode node, String step) throws Exception {
     Files.writeString(node.root.resolve("data.regent_not_intact"), step + "\n");
   }

@@ -40,7 +40,7 @@ class RestoreTest {
       backUp(a, backup);
       write(a, "CREATE TABLE rows (id int)");
 
-      // 3 and 4 were reserved for others, who died before they took them.
+      // Timelines 3 and 4 were reserved for nodes that died before they used them.
       a.guard.kill(false);
       lead(a, 5);
       write(a, "INSERT INTO rows SELECT generate_series(1, 7)");
@@ -127,7 +127,7 @@ class RestoreTest {
     }
   }
 
-  /** Whether it is in recovery, and its rows. */
+  /** Restores the backup, and returns its recovery state and its rows. */
   static String restored(TestNode node, Path backup, Path archive) throws Exception {
     Files.createFile(backup.resolve("recovery.signal"));
     Files.write(
@@ -184,7 +184,7 @@ class RestoreTest {
     run(node, "pg_basebackup", "-D", backup.toString(), "-cfast", "-Upostgres", "-h", socket);
   }
 
-  /** As the user that runs PostgreSQL. */
+  /** Runs a program as PostgreSQL's user. */
   private static String run(TestNode node, String program, String... arguments)
       throws JobFailed, IOException {
     List<String> command = new ArrayList<>(List.of(node.settings.program(program)));

@@ -28,7 +28,7 @@ class StandbySignalTest {
       TestNode a = cluster.get(0);
       Path signal = Layout.of(a.settings).standbySignal();
       a.must(new Job.Bootstrap());
-      // As in directories of earlier releases.
+      // Earlier releases left an empty file.
       Files.delete(signal);
       Files.createFile(signal);
       a.must(new Job.Start());

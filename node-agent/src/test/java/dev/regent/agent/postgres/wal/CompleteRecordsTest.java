@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Judged by pg_walinspect, which reads WAL as recovery does. */
+/** Compares the results with pg_walinspect, which reads WAL as recovery does. */
 @Tag("process")
 class CompleteRecordsTest {
   private static final long SEGMENT_BYTES = 16L << 20;
@@ -97,7 +97,7 @@ class CompleteRecordsTest {
     }
   }
 
-  /** A switch to the next segment is whole, and ends with its segment. */
+  /** A record that switches segments is complete, although it extends to the end of its segment. */
   private static boolean isPadding(NavigableSet<Lsn> ends, Lsn cut) {
     Lsn next = ends.higher(cut);
     return next != null && !ends.contains(cut) && next.value() % SEGMENT_BYTES == 0;
@@ -120,8 +120,8 @@ class CompleteRecordsTest {
   }
 
   /**
-   * Each end of a record, and the pages, where a stream may be cut too: all near an end, and some
-   * of those inside a long record, which are alike.
+   * Returns the positions at which to cut the stream: every end of a record, every page boundary
+   * near one, and a sample of the boundaries inside a long record.
    */
   private static Stream<Lsn> cuts(NavigableSet<Lsn> ends) {
     long first = ends.first().value() / WalFiles.PAGE + 1;

@@ -16,7 +16,6 @@ public final class DrillFailed extends RuntimeException {
     this.what = what;
   }
 
-  /** Returns the message. */
   public String what() {
     return what;
   }

@@ -11,9 +11,9 @@ import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.permit.Extension;
 import java.util.BitSet;
 
-/** Where a world tells what happens in it, for whoever checks. */
+/** Receives the events of a simulated world, so that checks can judge them. */
 public interface WorldProbe {
-  /** Thrown by a check: the world broke a promise. */
+  /** A check has found that an invariant does not hold. */
   final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -22,19 +22,19 @@ public interface WorldProbe {
     }
   }
 
-  /** A voter decides on an input, by its clock as it is now; what comes of it is seen later. */
+  /** A voter begins to decide on an input at its current time. The result is reported later. */
   default void deciding(NodeId node) {}
 
-  /** A voter took a step, stored what it had to, and is now this. */
+  /** A voter has taken a step and stored its events, and now has this state. */
   default void voter(NodeId node, VoterState state) {}
 
   /** A keeper has extended its voter's grant, and is about to acknowledge that (G1). */
   default void extended(NodeId node, Extension extension) {}
 
-  /** A leader told somebody that the ledger is committed up to here. */
+  /** A leader has announced that the ledger is committed up to this revision. */
   default void claimed(NodeId leader, Revision committed) {}
 
-  /** A voter made this durable. */
+  /** A voter has written this event to its disk. */
   default void stored(NodeId node, JournalEvent event) {}
 
   /** An agent obeys an Instruction of this revision in this session (L5). */
@@ -46,7 +46,7 @@ public interface WorldProbe {
   /** A server left recovery onto this timeline, with these rows. */
   default void promoted(NodeId node, TimelineId timeline, BitSet rows) {}
 
-  /** A client was told that its row is committed, by a server on this timeline. */
+  /** A process has sent this message, which the network may still lose. */
   default void acknowledged(NodeId node, TimelineId timeline, int row) {}
 
   /** A process hands this to the network; what becomes of it is another matter. */

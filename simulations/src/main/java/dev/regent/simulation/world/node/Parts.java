@@ -4,5 +4,5 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.NodeClock;
 import dev.regent.simulation.world.base.Sim;
 
-/** What the shells of one process share. */
+/** The objects that the actors of one simulated process share. */
 public record Parts(Sim sim, NodeClock clock, Disk disk, Life life, SimKeeper keeper) {}

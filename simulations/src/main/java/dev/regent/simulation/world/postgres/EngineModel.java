@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The engine's port as a model: every job takes its time, and can be interrupted in it. */
+/** A model of the engine's interface. Every job takes time, and can be interrupted meanwhile. */
 public final class EngineModel {
   private static final Launch LAUNCH = new Launch(List.of("postgres"), List.of(), "/d", "/l");
 
@@ -41,7 +41,7 @@ public final class EngineModel {
     this.switchover = new SwitchoverJob(sim, postgres, this);
   }
 
-  /** Starts a job in a daemon's life. */
+  /** Starts a job that belongs to this run of the daemon. */
   public JobRun run(Job job, Life daemon, Consumer<JobResult> ended) {
     JobRun run = new JobRun(sim, daemon, ended);
     boolean writes = !(job instanceof Job.Kill);
@@ -105,7 +105,9 @@ public final class EngineModel {
         });
   }
 
-  /** Starts following nothing, or confirms that it runs in recovery, with everything replayed. */
+  /**
+   * Ensures that the server runs in recovery without an upstream and has replayed all of its WAL.
+   */
   void startAlone(JobRun run, Runnable then) {
     withDirectory(
         run,
@@ -139,7 +141,7 @@ public final class EngineModel {
         });
   }
 
-  /** Starts unless it runs. */
+  /** Starts the server unless it is running. */
   void launch(JobRun run, Optional<NodeId> upstream, Runnable then) {
     if (postgres.server().isPresent()) {
       then.run();
@@ -159,7 +161,7 @@ public final class EngineModel {
         });
   }
 
-  /** Asks the guard, and goes on if it did it. */
+  /** Sends a command to the guard, and continues if the guard carries it out. */
   void ask(JobRun run, GuardCommand command, Runnable then) {
     guard.ask(
         command, answer -> run.after(sim.briefDelay(20, 100), () -> answered(run, answer, then)));
@@ -186,7 +188,7 @@ public final class EngineModel {
         });
   }
 
-  /** The receiver ends within a moment, and none starts again. */
+  /** Stops the WAL receiver after a short delay. No new receiver starts. */
   void stopReceiving(JobRun run, Runnable then) {
     withDirectory(
         run,
@@ -286,7 +288,7 @@ public final class EngineModel {
         });
   }
 
-  /** S1: a reload begins, and some time later the last process goes by the new rule. */
+  /** S1: begins a reload. The last process applies the new rule some time later. */
   private void apply(Job.ApplySync job, JobRun run) {
     withPrimary(
         run,
@@ -295,7 +297,8 @@ public final class EngineModel {
           postgres.directory().ifPresent(directory -> directory.names = rule);
           postgres.directory().ifPresent(directory -> directory.open |= job.opens());
           boolean tightens = rule.required() > 0;
-          // Only the checkpointer can make commits wait at all, and at worst it is busy.
+          // Only the checkpointer can turn synchronous commits on, and it may be busy with a
+          // checkpoint.
           boolean needsCheckpoint = tightens && server.commits().isAsynchronous();
           Runnable prove =
               needsCheckpoint

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** What the peers are told is part of what is measured. */
+/** The other products' configuration affects the benchmark, so it is tested too. */
 class PeerFilesTest {
   private static final Path PROGRAMS = Path.of("/usr/lib/postgresql/15/bin");
   private static final PatroniFiles.Node NODE =

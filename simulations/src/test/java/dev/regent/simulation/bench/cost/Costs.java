@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Costs to test with. */
+/** Sample costs. */
 final class Costs {
   static final String REGENT = "regent";
 
@@ -16,7 +16,9 @@ final class Costs {
     return new CostReport(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
   }
 
-  /** Two hosts; PostgreSQL's share is larger than all others, so that it shows when counted. */
+  /**
+   * Returns two hosts. PostgreSQL's share is the largest, so that a test notices if it is counted.
+   */
   static CellCost cell(int run, long restCpuMs, long standstillMs) {
     CellCost.HostCost data =
         new CellCost.HostCost(

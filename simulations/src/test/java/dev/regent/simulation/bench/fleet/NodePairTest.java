@@ -119,7 +119,7 @@ class NodePairTest {
     while (agenda.now() < end && !condition.getAsBoolean()) {
       long until = agenda.now() + STEP;
       while (agenda.step(until)) {
-        // Time passes.
+        // Each step advances the virtual time.
       }
     }
     return condition.getAsBoolean();

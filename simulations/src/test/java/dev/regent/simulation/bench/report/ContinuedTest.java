@@ -27,7 +27,7 @@ class ContinuedTest {
     assertThat(after.floorMs()).containsExactly(310L);
     assertThat(after.has("regent default sync", FROZEN, 2)).isTrue();
     assertThat(after.has("patroni default sync", FROZEN, 1)).isTrue();
-    // It could not begin.
+    // This run could not start.
     assertThat(after.has("patroni default sync", FROZEN, 2)).isFalse();
     assertThat(after.has("regent default sync", new FaultUnderLoad("switchover", "none"), 2))
         .isFalse();

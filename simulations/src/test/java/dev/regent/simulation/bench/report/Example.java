@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reports to test with. */
+/** Sample reports. */
 final class Example {
   private Example() {}
 
-  /** One good run and one bad one of a fault, and one that could not begin. */
+  /** Returns a report with a good and a bad run of one fault, and a run that could not start. */
   static Report report() {
     Report empty =
         new Report(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), List.of(310L), List.of());

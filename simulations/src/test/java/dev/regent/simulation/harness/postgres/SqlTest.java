@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout.ThreadMode;
 class SqlTest {
   private static final Login LOGIN = new Login("app", "secret", "demo");
 
-  /** As a postmaster that is stopped: its kernel still takes connections. */
+  /** The kernel still accepts connections for a postmaster that is frozen. */
   @Test
   @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = ThreadMode.SEPARATE_THREAD)
   void aServerThatTakesAConnectionAndSaysNothingIsGivenUp() throws IOException {

@@ -14,7 +14,9 @@ final class History {
     return MonotonicTime.ZERO.plus(Duration.ofMillis(millis));
   }
 
-  /** A commit of a node on a timeline, sent and acknowledged then. */
+  /**
+   * Adds a commit of a node on a timeline, with the times of its request and its acknowledgment.
+   */
   History commit(String node, int timeline, long invoked, long acknowledged) {
     var row = new Commit.Row(1, commits.size());
     var where = new Commit.Reign(new NodeId(node), timeline);

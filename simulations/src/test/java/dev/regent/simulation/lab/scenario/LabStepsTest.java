@@ -120,7 +120,7 @@ class LabStepsTest {
     assertThat(LabSteps.obstacle(scenario("kill daemon a"))).isEmpty();
   }
 
-  /** A step that needs more places than its form has would only show in a run. */
+  /** Otherwise only a real run would reveal a step that reads more arguments than its form has. */
   @Test
   void everyStepOfEveryScenarioIsUnderstood() throws BadScenario {
     long possible = 0;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A busy machine excuses what is late, and nothing else. */
+/** A busy machine excuses a late result, but no other failure. */
 class VerdictTest {
   private static final Duration QUIET = Duration.ofMillis(20);
   private static final Duration BUSY = Duration.ofMillis(800);

@@ -18,7 +18,7 @@ class VolumeTest {
 
   private void runAll() {
     while (agenda.step(Nanos.SECOND)) {
-      // All that is due.
+      // Run every event that is due.
     }
   }
 

@@ -10,7 +10,7 @@ import dev.regent.simulation.world.base.SplitMix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The VIP goes from a to b. */
+/** The VIP moves from a to b. */
 class SegmentTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");

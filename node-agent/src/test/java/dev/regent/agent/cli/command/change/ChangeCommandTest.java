@@ -111,7 +111,7 @@ class ChangeCommandTest {
     assertThat(node.commands()).singleElement().asString().contains("{\"profile\":\"relaxed\",");
   }
 
-  /** In an ordinary change each phase is short, and what it waits for is no news. */
+  /** The phases of an ordinary change are short, so their reasons for waiting are not shown. */
   @Test
   void whatAPhaseWaitsForIsToldWhenItLasts() {
     String waiting =
@@ -137,7 +137,7 @@ class ChangeCommandTest {
     }
   }
 
-  /** Whoever waits for a failover is to know at once that it waits for a decision of theirs. */
+  /** An operator who waits for a failover must learn at once that it needs their decision. */
   @Test
   void aFailoverThatOnlyAPersonCanEndSaysHow() {
     String stuck =

@@ -80,7 +80,7 @@ class RestartCommandTest {
     }
   }
 
-  /** Each step needs somebody who could take over meanwhile. */
+  /** Each step needs a standby that could take over meanwhile. */
   @Test
   void itStopsWhereTheDatabaseDoesNotComeBack() {
     String alone = revised(ON_A, "3.20").replace("\"redundant\":true", "\"redundant\":false");

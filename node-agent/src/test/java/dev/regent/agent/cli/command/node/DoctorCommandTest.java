@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A machine is examined before its node starts. */
+/** Tests the checks of a machine before its node starts. */
 class DoctorCommandTest {
   private static final String NODE =
       """

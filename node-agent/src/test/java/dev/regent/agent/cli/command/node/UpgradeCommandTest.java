@@ -108,7 +108,7 @@ class UpgradeCommandTest {
         .contains("not yet: w has not reported its release\n");
   }
 
-  /** A release from before {@code version} and {@code nodes} were told. */
+  /** Older releases report neither {@code version} nor {@code nodes}. */
   @Test
   void nodesThatDoNotSayTheirReleaseHaveAnOlderOne() {
     a.withOrders(SERVING);
@@ -134,7 +134,7 @@ class UpgradeCommandTest {
     assertThat(Cli.run("upgrade").err()).contains("--check is required");
   }
 
-  /** Replaces what the nodes said before. */
+  /** Replaces the nodes' earlier responses. */
   private void cell(String status, String ofA, String ofB, String ofW) {
     tell(a, "a", ofA, status);
     tell(b, "b", ofB, status);

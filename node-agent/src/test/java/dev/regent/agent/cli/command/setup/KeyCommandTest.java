@@ -18,7 +18,7 @@ import javax.net.ssl.SSLServerSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From the first key to a machine that knows the others, by what the commands print. */
+/** Follows the output of the commands from a machine's first key until it knows the other nodes. */
 class KeyCommandTest {
   private static final String CELL =
       """
@@ -104,7 +104,7 @@ class KeyCommandTest {
     return Cli.run(Map.of("REGENT_CONFIG", file.toString()), directory, command);
   }
 
-  /** What the doctor on a says while b is that server. */
+  /** Returns what the doctor prints on a while this server stands in for b. */
   private String withOther(ServerSocket server, String keys) throws IOException {
     port = Integer.toString(server.getLocalPort());
     try (server) {
@@ -113,7 +113,7 @@ class KeyCommandTest {
     }
   }
 
-  /** Another node, which knows this machine's key or does not. */
+  /** Returns the server of another node, which accepts this machine's key if {@code isKnowing}. */
   private static ServerSocket server(MemberKey key, boolean isKnowing)
       throws GeneralSecurityException, IOException {
     SSLServerSocket server =
@@ -125,7 +125,9 @@ class KeyCommandTest {
     return server;
   }
 
-  /** A node waits for what comes after the greeting; one that hears no sense hangs up. */
+  /**
+   * Like a node, waits for data after the handshake and closes a connection whose handshake fails.
+   */
   private static void answer(ServerSocket server) {
     while (!server.isClosed()) {
       try {
@@ -137,7 +139,7 @@ class KeyCommandTest {
                   socket.getInputStream().readAllBytes();
                 }
               } catch (IOException ended) {
-                // It was only looked at.
+                // The client was only probing the port.
               }
             });
       } catch (IOException closed) {

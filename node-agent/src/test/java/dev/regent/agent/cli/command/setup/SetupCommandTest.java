@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is said to a person who answers wrongly, before anything is done. */
+/** Tests the errors for wrong answers, which come before setup changes anything. */
 class SetupCommandTest {
   private static final String NOT_HERE = "--host=203.0.113.77";
 

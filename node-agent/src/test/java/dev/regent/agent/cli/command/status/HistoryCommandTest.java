@@ -76,7 +76,7 @@ class HistoryCommandTest {
         .contains("\n-                        3.17      leader-elected");
   }
 
-  /** Each was down once: a lacks 2 and older, b lacks 1. */
+  /** Each node was down once: a lacks entries 2 and older, and b lacks entry 1. */
   @Test
   void theGapsOfOneNodeAreFilledByTheOthers() {
     try (ScriptedNode b = new ScriptedNode().withOrders();

@@ -173,7 +173,7 @@ class StatusCommandTest {
         .contains("that node a knew (a is primary)");
   }
 
-  /** What a silent node held, and what a voter said long ago, is not how things are. */
+  /** The old reports of a silent node or voter must not look like the current state. */
   @Test
   void whatIsOldIsNotShownAsPresent() {
     node.leadingOrders(
@@ -199,7 +199,7 @@ class StatusCommandTest {
     assertThat(run.code()).isEqualTo(ExitCodes.OK);
   }
 
-  /** He alone knows what a failover waits for, and the other voters' slots. */
+  /** Only the leader knows what a failover waits for, and the other voters' lease grants. */
   @Test
   void theLeaderIsBelievedBeforeWhoAnswersFirst() {
     node.withOrders(SERVING);
@@ -211,7 +211,9 @@ class StatusCommandTest {
     }
   }
 
-  /** To the others it is silent; its daemon lives and knows that its disk is full. */
+  /**
+   * The other nodes see only silence, but the voter's daemon runs and knows that its disk is full.
+   */
   @Test
   void aVoterWhoseReplicaIsDownIsAskedWhy() {
     node.withOrders(NOT_REDUNDANT);

@@ -15,7 +15,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Somebody looks, and presses keys. */
 class WatchCommandTest {
   private final ScriptedNode node =
       new ScriptedNode().withOrders(Bodies.serving("a", "3.17", "2.9"));
@@ -25,7 +24,7 @@ class WatchCommandTest {
     node.close();
   }
 
-  /** Presses one key after the other; a dot is a while without any. */
+  /** Presses the keys in order. A dot stands for a pause. */
   private static final class Fingers implements Keyboard {
     private final Deque<Character> keys = new ArrayDeque<>();
 
