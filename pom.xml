@@ -280,7 +280,7 @@
             <skipAttach>true</skipAttach>
           </configuration>
         </plugin>
-        <!-- Nothing is published: Regent runs from its work tree. -->
+        <!-- Nothing is published to a Maven repository. -->
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
@@ -351,7 +351,7 @@
             <arg>-Werror</arg>
             <!-- Otherwise each concatenation is linked at its first use, which is often during a failover. -->
             <arg>-XDstringConcat=inline</arg>
-            <!-- It ends before the second compiler's work pays: half the processor time. -->
+            <!-- The compiler's JVM exits before C2 compilation pays off, so skipping C2 halves the CPU time. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
           </compilerArgs>
@@ -468,7 +468,7 @@
       <properties>
         <!-- The core packages, and the tests beside them. -->
         <regent.core>dev.regent.controller.ledger.*,dev.regent.controller.lease.*,dev.regent.controller.role.*,dev.regent.controller.voter.*,dev.regent.agent.holder.*,dev.regent.agent.guard.core.*</regent.core>
-        <!-- Percent of the mutants that have to be killed, in each module. -->
+        <!-- The percentage of mutants that must be killed in each module. -->
         <regent.score>85</regent.score>
       </properties>
       <build>
@@ -488,7 +488,7 @@
               <targetClasses>${regent.core}</targetClasses>
               <targetTests>${regent.core}</targetTests>
               <threads>2</threads>
-              <!-- A busy machine must not make a slow test a killed mutant. -->
+              <!-- A test that is slow on a busy machine must not count as killing a mutant. -->
               <timeoutConstant>60000</timeoutConstant>
               <mutationThreshold>${regent.score}</mutationThreshold>
               <timestampedReports>false</timestampedReports>
@@ -497,7 +497,7 @@
             </configuration>
             <executions>
               <execution>
-                <!-- Before the test phase: PIT runs the tests that it needs itself. -->
+                <!-- This comes before the test phase, because PIT runs the tests that it needs. -->
                 <phase>process-test-classes</phase>
                 <goals>
                   <goal>mutationCoverage</goal>

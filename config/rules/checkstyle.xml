@@ -32,7 +32,7 @@
     <module name="MissingJavadocType">
       <property name="scope" value="public"/>
     </module>
-    <!-- The same of the ledger's events: each place that reads them has to say what a new one is. -->
+    <!-- A switch over the ledger's events has no catch-all pattern, so the compiler finds it when an event is added. -->
     <module name="MatchXpath">
       <property name="id" value="noTotalPattern"/>
       <property name="query" value="//LITERAL_CASE//PATTERN_VARIABLE_DEF/TYPE/IDENT[@text='LedgerEvent']"/>

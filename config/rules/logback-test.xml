@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The log of every module's tests. A test that fails quietly is run again with -Dregent.log=DEBUG. -->
+<!-- Logging for the tests of every module. For more output, run a test with -Dregent.log=DEBUG. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">

@@ -1,7 +1,7 @@
-<!-- What text and JSON have in common: "stdout" is theirs. -->
+<!-- The settings that the text and JSON formats share. Each format defines its own "stdout". -->
 <included>
   <turboFilter class="dev.regent.agent.log.AkkaLogFilter"/>
-  <!-- A log that nobody takes, on a full or hung disk, must not hold up a lease: lines are dropped then. -->
+  <!-- A full or hung disk must not delay a lease renewal, so lines are dropped if the log blocks. -->
   <appender name="queue" class="ch.qos.logback.classic.AsyncAppender">
     <queueSize>4096</queueSize>
     <discardingThreshold>0</discardingThreshold>
@@ -10,7 +10,7 @@
     <appender-ref ref="stdout"/>
   </appender>
   <logger name="akka" level="WARN"/>
-  <!-- It recommends a cluster at each start; ours is in an actor system of its own. -->
+  <!-- This logger recommends Akka Cluster at each start, but Regent runs that in another actor system. -->
   <logger name="akka.remote.RemoteActorRefProvider" level="ERROR"/>
   <logger name="akka.stream.Materializer" level="OFF"/>
   <logger name="slick" level="WARN"/>

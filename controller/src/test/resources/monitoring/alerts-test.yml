@@ -1,10 +1,10 @@
-# What wakes somebody, and what does not: run by `promtool test rules`.
+# Tests which situations fire an alert. Run it with `promtool test rules`.
 rule_files:
   - ../../../../../config/examples/monitoring/regent-alerts.yml
 evaluation_interval: 15s
 
 tests:
-  # A failover of a few seconds is seen once at most, and pages nobody.
+  # A failover of a few seconds appears in at most one scrape, and does not page the operator.
   - name: failover
     interval: 15s
     input_series:
@@ -30,7 +30,7 @@ tests:
               description: "`regent status` shows whether a new primary is serving, and `regent history` shows what happened."
               runbook: docs/monitoring.md#regentfailover
 
-  # Nobody writes, and one of three daemons is silent: one page, one ticket.
+  # No primary accepts writes, and one of three daemons is silent. That causes one page and one ticket.
   - name: nothing writes
     interval: 15s
     input_series:

@@ -1,6 +1,6 @@
 CREATE SCHEMA gauss;
 
--- In a table, so that it comes to standbys by WAL.
+-- This is a table, so that it is replicated to the standbys.
 CREATE TABLE gauss.term AS SELECT 1 AS term;
 
 CREATE FUNCTION gauss.current_setting(text) RETURNS text LANGUAGE sql AS $$

@@ -1,4 +1,4 @@
--- Tables of Akka Persistence JDBC 5.2 in SQLite's dialect, which that plugin does not bring along.
+-- Tables of Akka Persistence JDBC 5.2 in SQLite's dialect, which that plugin does not provide.
 CREATE TABLE event_journal (
   ordering           INTEGER PRIMARY KEY AUTOINCREMENT,
   persistence_id     TEXT    NOT NULL,

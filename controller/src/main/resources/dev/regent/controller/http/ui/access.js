@@ -1,5 +1,5 @@
-// Asking a node. In a secured cluster it answers only who shows a token, which this page keeps in its
-// memory alone: another tab, or the next visit, asks for it again.
+// Requests to a node. A secured cluster requires a token. The page keeps it only in memory, so another
+// tab or a later visit asks for it again.
 
 import { el, show } from './dom.js';
 
@@ -7,7 +7,7 @@ const PATIENCE_MS = 10000;
 
 let token = null;
 
-/** Whether the nodes want a token. Then this browser reaches the node of this page only. */
+/** Whether the nodes require a token. If so, the browser can reach only the node that served the page. */
 export const isSecured = () => token !== null;
 
 export function ask(url, options = {}) {
@@ -15,7 +15,7 @@ export function ask(url, options = {}) {
   return fetch(url, { ...options, headers: { ...options.headers, ...own } });
 }
 
-/** The answer, once a token was given that counts; it is asked for in `place`. */
+/** Returns the response once the user has entered a valid token. The prompt appears in `place`. */
 export async function enter(url, place) {
   const look = () => ask(url, { signal: AbortSignal.timeout(PATIENCE_MS) });
   let problem = await redeemLink();

@@ -1,4 +1,4 @@
-// What a person may do with a machine now, from the status alone.
+// Derives from the status what an operator can safely do with each machine.
 
 import { list, span } from './words.js';
 
@@ -102,7 +102,7 @@ export function membership({ membership: members = [], plannedChangesWaitFor: re
   ];
 }
 
-/** For each node: whether it can be rebooted, and what comes of it. */
+/** For each node: whether it can be rebooted, and what effect that has. */
 export function reboot(status) {
   return status.nodes.map((node) => ({ node: node.node, ...judged(status, node) }));
 }
@@ -130,9 +130,9 @@ function judged(status, node) {
   return { safe: true, why: node.syncMember ? 'Its read-only sessions end, and commits may pause briefly.' : 'Its read-only sessions end. Writes are not affected.' };
 }
 
-/** How long the primary may write without asking again: until a majority's slots are free. */
+/** How long the primary may write without a renewal: until a majority's lease grants expire. */
 export function leaseLeft(status) {
-  // A node that led once keeps what it was told then.
+  // A former leader still has the reports that it received while it led.
   const slots = status.voters.filter((voter) => voter.slot?.ageMs < OLD_MS);
   const left = slots.map((voter) => (voter.slot.free ? 0 : Math.max(0, voter.slot.remainingMs - voter.slot.ageMs)));
   if (left.length === 0) return null;
@@ -141,7 +141,7 @@ export function leaseLeft(status) {
   return left[Math.min(majority, left.length) - 1];
 }
 
-/** What speaks against `target` as the next primary; Regent itself decides when it is asked. */
+/** The objections to `target` as the next primary. They are only advice, because the leader decides. */
 export function obstacles(status, target) {
   const node = status.nodes.find((one) => one.node === target);
   const against = [];

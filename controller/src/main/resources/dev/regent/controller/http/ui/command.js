@@ -1,4 +1,4 @@
-// Commands: a plan first, then a person's word, then what became of it.
+// Runs a command: shows its plan, asks for confirmation, and then shows the outcome.
 
 import { ask } from './access.js';
 import { obstacles } from './advice.js';
@@ -7,7 +7,7 @@ import { host } from './words.js';
 
 const NAME_KEY = 'regent-by';
 
-/** What each command is about to do, as steps, and what speaks against it now. */
+/** The steps of each command, and the current objections to it. */
 const PLANS = {
   switchover: (status, target) => ({
     title: named`Make ${target} the primary?`,
@@ -68,14 +68,14 @@ export class Commands {
     this.#open = { verb, target, primary: status.primary, paused: status.paused, said: null, busy: false };
     this.#draw();
     this.#dialog.showModal();
-    // Only advice: the leader judges the command itself once more.
+    // This is only advice, because the leader checks the command again.
     const open = this.#open;
     const said = await this.#send(verb, { ...PLANS[verb](status, target).body, dryRun: true });
     open.said ??= said && `The dry run was refused: ${said}`;
     this.refresh();
   }
 
-  /** Somebody else may have been quicker, or the page may be an hour old. */
+  /** Another operator may have acted first, or the page may be an hour old. */
   refresh() {
     if (this.#open && !this.#open.busy) this.#draw();
   }
@@ -114,7 +114,7 @@ export class Commands {
     }
   }
 
-  /** What the node has against it, in its own words; nothing when it was accepted. */
+  /** Returns the node's reason for refusing the command, or nothing if it was accepted. */
   async #send(verb, body) {
     try {
       const answer = await ask(this.#live.url(`/${verb}`), {

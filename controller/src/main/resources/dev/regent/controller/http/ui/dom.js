@@ -1,9 +1,9 @@
-// Elements from values. Text always stays text: nothing here, or anywhere on the page, parses markup.
+// Builds elements from values. No code on the page parses markup, so text always stays text.
 
 const SVG = 'http://www.w3.org/2000/svg';
 const DRAWN = new Set(['svg', 'path', 'line', 'circle']);
 
-/** An element; attributes that are false or absent are left out, functions are listeners. */
+/** Creates an element. False or absent attributes are omitted, and functions become listeners. */
 export function el(tag, attributes = {}, ...children) {
   const node = DRAWN.has(tag) ? document.createElementNS(SVG, tag) : document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
@@ -19,14 +19,14 @@ export function el(tag, attributes = {}, ...children) {
   return node;
 }
 
-/** Text with names in it: each value is the name of a node, set apart, since one may be called `a`. */
+/** Text in which each value is a node's name. Names are marked up, because a node may be called `a`. */
 export function named(texts, ...names) {
   return texts.flatMap((text, place) => (place < names.length ? [text, el('b', { class: 'name' }, names[place] ?? '?')] : [text]));
 }
 
 /**
- * Makes the children of `parent` like `wanted`, and keeps every element that can stay: so focus, the
- * reader's place and a selection survive an update each second, and screen readers hear only changes.
+ * Updates the children of `parent` to match `wanted`, and reuses every element that it can. The focus, the
+ * scroll position and a selection thus survive each update, and screen readers announce only changes.
  */
 export function show(parent, ...wanted) {
   const nodes = wanted.flat(Infinity).filter((child) => child !== null && child !== undefined && child !== false)
@@ -48,7 +48,7 @@ export function show(parent, ...wanted) {
 
 function adopt(now, next) {
   for (const { name } of [...now.attributes]) {
-    // A reader opened it.
+    // The user has opened this element.
     if (!next.hasAttribute(name) && name !== 'open') now.removeAttribute(name);
   }
   for (const { name, value } of next.attributes) {

@@ -1,8 +1,8 @@
-// Server-sent events, read by hand: a browser's own reader shows no token.
+// Parses server-sent events itself, because the browser's EventSource cannot send a token.
 
 import { ask } from './access.js';
 
-/** Each event of `url` as it comes, as its name and data; ends with the connection. */
+/** Yields the name and data of each event from `url`, until the connection ends. */
 export async function* events(url, signal) {
   const answer = await ask(url, { signal, headers: { Accept: 'text/event-stream' } });
   if (!answer.ok) return;

@@ -1,4 +1,4 @@
-// The connection to the cell: events from one node, and what the others see, now and then.
+// The connection to the cluster: an event stream from one node, and periodic views from the others.
 
 import { ask, isSecured } from './access.js';
 import { events } from './events.js';
@@ -8,10 +8,10 @@ const ASK_OTHERS_MS = 2000;
 const OTHERS_PATIENCE_MS = 1500;
 
 /**
- * Follows a database. The node that served the page is asked first; when it falls silent, the others
- * are, as far as this browser reaches them: a page that was open goes on when its node dies.
+ * Follows a database. The node that served the page is asked first. If it falls silent, the page tries the
+ * other nodes that the browser can reach, so an open page survives the loss of its node.
  *
- * `on.status`, `on.entry`, `on.down`, `on.link` and `on.views` are told what arrives.
+ * The callbacks `on.status`, `on.entry`, `on.down`, `on.link` and `on.views` receive the updates.
  */
 export class Live {
   #database;
@@ -31,7 +31,7 @@ export class Live {
     this.#connect();
     setInterval(() => this.#watch(), 500);
     setInterval(() => this.#askOthers(), ASK_OTHERS_MS);
-    // A page that nobody looks at costs no node anything.
+    // A hidden page sends no requests.
     document.addEventListener('visibilitychange', () => (document.hidden ? this.#disconnect() : this.#connect()));
   }
 
@@ -40,7 +40,7 @@ export class Live {
     return this.#nodes[node] ? `${this.#nodes[node]}/ui/` : null;
   }
 
-  /** Whether commands can be given here: only the node that served the page takes them from it. */
+  /** Whether commands are possible. Only the node that served the page accepts them from it. */
   get atHome() {
     return this.#base === this.#home;
   }
@@ -65,7 +65,7 @@ export class Live {
         if (data) this.#take(name, JSON.parse(data));
       }
     } catch {
-      // Torn, or no longer wanted: #watch sees to the next connection.
+      // The connection broke or was closed. #watch opens the next one.
     }
   }
 
@@ -109,7 +109,7 @@ export class Live {
     this.#comeHome();
   }
 
-  /** Commands are taken there alone. */
+  /** Returns to the node that served the page, because only that node accepts its commands. */
   async #comeHome() {
     if (this.atHome) return;
     try {
@@ -119,7 +119,7 @@ export class Live {
         this.#connect();
       }
     } catch {
-      // Still silent: the next round asks again.
+      // The node is still silent, so the next round asks again.
     }
   }
 }

@@ -1,4 +1,4 @@
-// The page: what arrives is kept here, and drawn from here.
+// Keeps the state that the nodes send, and renders the page from it.
 
 import { enter, isSecured } from './access.js';
 import { hindrance, leaseAdvice, membership, reboot, safety, underWay } from './advice.js';
@@ -63,7 +63,7 @@ function draw() {
   commands.refresh();
 }
 
-/** Who is primary, since when, and why. */
+/** Which node is the primary, since when, and why. */
 function answer(status) {
   const settled = status.phase === 'primary' || status.phase === 'paused';
   const lines = [el('h1', {}, headline(status))];
@@ -150,7 +150,7 @@ const on = {
   },
   entry(entry) {
     history.add([entry]);
-    // What the last leader had proposed may have become something else.
+    // A new leader may have replaced the entries that the previous one proposed.
     if (entry.event === 'leader-elected') readHistory();
     if (entry.event === 'parameters-changed') readSettings();
     drawHistory();

@@ -5,7 +5,7 @@ import { el } from './dom.js';
 import { bytes, host, span } from './words.js';
 import { byZone } from './zones.js';
 
-/** The bays in their places: a node never moves, the switches and arrows do. */
+/** Each node keeps its position. Only the switches and arrows change. */
 export function picture(status, { lease, command, heard }) {
   const data = status.nodes.filter((node) => node.role !== 'witness');
   const serves = data.some((node) => isServing(status, node));
@@ -36,7 +36,7 @@ function bay(status, node, tools) {
     wal(node, primary));
 }
 
-/** What it is to the ledger, and, when that differs, to itself. */
+/** The node's role in the ledger, and the state that it reports if the two differ. */
 function role(status, node) {
   if (!node.reportFresh) return node.reportAgeMs === null ? 'never seen' : 'not responding';
   if (node.node === status.primary) return 'primary';
@@ -73,7 +73,7 @@ function progress({ text, percent }) {
   return [text, percent === null ? null : el('span', { class: 'gauge' }, el('span', { class: 'scale', style: `--left: ${percent / 100}; --marks: 10` }))];
 }
 
-/** A scale with a mark each second, which empties when nobody renews. */
+/** A gauge with a mark for each second, which empties when the lease is not renewed. */
 function gauge(left, whole) {
   const full = Math.max(whole, left, 1);
   return el('span', { class: 'gauge' },

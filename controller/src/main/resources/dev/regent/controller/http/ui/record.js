@@ -1,4 +1,4 @@
-// The history as a reader sees it: the changes of the primary first, every entry below.
+// Renders the history: the changes of the primary first, and then every entry.
 
 import { el } from './dom.js';
 import { course, duration, told } from './story.js';
@@ -20,7 +20,7 @@ function when(date) {
   return el('time', { datetime: date.toISOString(), title: date.toISOString() }, el('b', {}, time(date)), ' ', dayOf(date));
 }
 
-/** What the time went into, to scale. */
+/** The duration of each step, drawn to scale. */
 function bar(change, steps) {
   return el('div', { class: 'course' },
     el('div', { class: 'bar', 'aria-hidden': 'true' }, steps.map((step) => el('i', { class: step.name, style: `flex-grow: ${step.millis}` }))),

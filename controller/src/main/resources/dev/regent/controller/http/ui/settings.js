@@ -1,9 +1,9 @@
-// What is in force: the protection, the members, and PostgreSQL's settings for all nodes.
+// Renders the settings in force: the replication mode, the members and PostgreSQL's shared settings.
 
 import { ask } from './access.js';
 import { el } from './dom.js';
 
-/** As names and values. They may hold passwords, so a secured cell tells them to administrators only. */
+/** The settings may contain passwords, so a secured cluster shows them only to administrators. */
 export async function readParameters(url) {
   try {
     const body = await (await ask(url)).json();

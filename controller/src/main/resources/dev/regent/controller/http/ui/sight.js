@@ -1,4 +1,4 @@
-// What each node hears of the others: the first thing to look at when a network is torn.
+// Shows which nodes hear from each other, which is the first thing to check in a network partition.
 
 import { el } from './dom.js';
 import { span } from './words.js';
@@ -14,7 +14,7 @@ function age(view, node) {
   return ages.length ? Math.min(...ages) : null;
 }
 
-/** The youngest sign of life of `node` that anybody has; its own answer counts. */
+/** The latest sign of life that any node has from `node`, including the node's own response. */
 export function heardOf(views, node) {
   const ages = Object.entries(views).filter(([, view]) => view)
     .map(([teller, view]) => (teller === node ? 0 : age(view, node))).filter((one) => one !== null);

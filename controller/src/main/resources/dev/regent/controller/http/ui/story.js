@@ -3,7 +3,7 @@
 import { named } from './dom.js';
 import { sentence, span } from './words.js';
 
-/** The entries by revision, oldest first; one that comes again replaces itself. */
+/** The entries by revision, oldest first. An entry that arrives again replaces the earlier copy. */
 export class History {
   #entries = new Map();
 
@@ -12,8 +12,8 @@ export class History {
   }
 
   /**
-   * Takes a stretch of the history as it is: a new leader may have settled an entry otherwise than this
-   * node had it. What is newer stays, since it may have come while the stretch was on its way.
+   * Replaces a range of the history, because a new leader may have committed different entries. Newer
+   * entries stay, since they may have arrived while the range was being fetched.
    */
   replace(stretch) {
     const [oldest, newest] = [stretch.at(-1), stretch[0]];
@@ -39,8 +39,8 @@ const BEGINS = new Set(['switchover-started', 'restart-planned', 'primary-revoke
 /**
  * The changes of the primary, newest first.
  *
- * `from` and `to` are nodes, `to` is missing while it is under way or was given up; `steps` are the
- * times at which it got further; `why` is the first cause.
+ * `from` and `to` are nodes, and `to` is missing if the change is in progress or was abandoned. `steps` has
+ * the time of each step, and `why` is the first cause.
  */
 export function changes(entries) {
   const all = [];
@@ -98,7 +98,7 @@ function begun(entry, primary) {
   if (entry.event === 'upgrade-switch-started') return { ...change, kind: 'upgrade', online: true };
   if (entry.event === 'restart-planned') return { ...change, kind: 'restart', from: entry.node };
   if (entry.event === 'primary-revoked') return { ...change, kind: 'failover', from: entry.node };
-  // What came before a grant may be older than the entries that are known here.
+  // The events that led to a grant may be older than the entries that the page has loaded.
   return { ...change, kind: entry.event === 'bootstrap-started' || entry.reason === 'first' ? 'first' : 'granted' };
 }
 

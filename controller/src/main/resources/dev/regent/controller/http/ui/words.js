@@ -12,7 +12,7 @@ export function bytes(count) {
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${UNITS[unit]}`;
 }
 
-/** A length of time, as short as it can be told. */
+/** Formats a duration as briefly as possible. */
 export function span(millis) {
   const seconds = millis / 1000;
   if (seconds < 10) return `${seconds.toFixed(1)} s`;
@@ -27,7 +27,7 @@ const day = new Intl.DateTimeFormat('en-GB', { weekday: 'short', day: 'numeric',
 
 export const time = (date) => clock.format(date);
 
-/** The day as people say it: by the reader's own calendar. */
+/** Names the day in the user's time zone. */
 export function dayOf(date, now = new Date()) {
   const midnight = (of) => new Date(of.getFullYear(), of.getMonth(), of.getDate());
   const days = Math.round((midnight(now) - midnight(date)) / 86400000);
@@ -44,7 +44,7 @@ const localTimes = (text) => text.replace(INSTANT, (at) => {
   return Number.isNaN(date.getTime()) ? at : `${time(date)} ${dayOf(date)}`;
 });
 
-/** An address without the length of its network, which nobody connects to. */
+/** Returns an address without its prefix length, as a client would use it. */
 export const host = (address) => address.replace(/\/\d+/g, '');
 
 /** `a`, `a and b`, `a, b and c`. */
@@ -52,5 +52,5 @@ export function list(names) {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** The API's sentences have no full stop, and may begin with a node's name, which stays as it is. */
+/** Adds the full stop that the API omits. A node's name at the start is not capitalized. */
 export const sentence = (text) => localTimes(/[.!?]$/.test(text) ? text : `${text}.`);
