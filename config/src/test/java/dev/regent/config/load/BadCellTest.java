@@ -55,7 +55,7 @@ class BadCellTest {
   }
 
   @Test
-  void refusesANameThatIsNoneAmongTheVoters() {
+  void refusesAMalformedVoterName() {
     assertThat(problems("[a, b, w]", "[a, b, W.1]"))
         .containsExactly(
             "node.conf:16: regent.cell.databases[orders].voters[#3] = W.1: not valid; "
@@ -107,7 +107,7 @@ class BadCellTest {
   }
 
   @Test
-  void refusesOneNameForTwoNodesAtTheSecond() {
+  void reportsADuplicateNodeNameAtItsSecondUse() {
     assertThat(problems("{ name = w,", "{ name = b, role = witness, host = c }, { name = w,"))
         .containsExactly(
             "node.conf:9: regent.cell.nodes[b].name = b: b is listed twice; allowed: a different"
@@ -194,7 +194,7 @@ class BadCellTest {
   }
 
   @Test
-  void blamesWhatIsWrittenNotTheDefaultBesideIt() {
+  void blamesTheConfiguredValueAndNotTheDefault() {
     assertThat(problems("standby-grace = 400 ms", "standby-grace = 3400 ms"))
         .containsExactly(
             "node.conf:23: regent.cell.databases[orders].timings.standby-grace = 3400 ms: this "
@@ -233,7 +233,7 @@ class BadCellTest {
   }
 
   @Test
-  void refusesACellWithoutDatabase() {
+  void refusesAClusterWithoutADatabase() {
     assertThat(
             new NodeFile(
                     directory,

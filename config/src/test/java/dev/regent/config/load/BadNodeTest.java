@@ -18,7 +18,7 @@ class BadNodeTest {
   }
 
   @Test
-  void refusesToBeANodeThatTheCellDoesNotKnow() {
+  void refusesASelfThatIsNotInTheCluster() {
     assertThat(problems("self = a", "self = x"))
         .containsExactly("node.conf:2: regent.self = x: unknown node x; allowed: one of a, b, w");
   }
@@ -110,7 +110,7 @@ class BadNodeTest {
   }
 
   @Test
-  void refusesSettingsThatPromisesStandOn() {
+  void refusesSettingsThatRegentsGuaranteesDependOn() {
     assertThat(problems("/data/orders }", "/data/orders, settings { fsync = off } }"))
         .singleElement()
         .asString()
@@ -170,7 +170,7 @@ class BadNodeTest {
   }
 
   @Test
-  void refusesValuesOfAnotherShape() {
+  void refusesValuesOfTheWrongType() {
     assertThat(problems("watchdog { mode = off }", "watchdog = off"))
         .containsExactly(
             "node.conf:30: regent.node.watchdog = off: not a section; "

@@ -15,7 +15,7 @@ class HttpAddressesTest {
   @TempDir Path directory;
 
   @Test
-  void theyAreThoseOfTheWholeConfiguration() throws IOException {
+  void theAddressesMatchThoseOfTheFullyLoadedConfiguration() throws IOException {
     NodeFile file = NodeFile.good(directory).with(B, "host = db-2.example.org, http-port = 81 }");
 
     assertThat(HttpAddresses.read(written(file)))
@@ -24,13 +24,13 @@ class HttpAddressesTest {
 
   /** A command that only asks another node does not need a complete, valid configuration. */
   @Test
-  void whatIsWrongElsewhereDoesNotMatter() throws IOException {
+  void anErrorInAnUnrelatedSettingIsIgnored() throws IOException {
     assertThat(HttpAddresses.read(written(NodeFile.good(directory).with("self = a", "self = x"))))
         .hasValueSatisfying(nodes -> assertThat(nodes).hasSize(3));
   }
 
   @Test
-  void whatIsWrongWithOneLeavesNone() throws IOException {
+  void oneInvalidAddressYieldsNoAddresses() throws IOException {
     for (String wrong :
         new String[] {"}", "host = 10.0.0 }", "host = 10.0.0.2, http-port = 0 }", "host = ["}) {
       assertThat(HttpAddresses.read(written(NodeFile.good(directory).with(B, wrong))))
@@ -41,7 +41,7 @@ class HttpAddressesTest {
   }
 
   @Test
-  void aCellWithKeysIsAskedInAnotherWay() throws IOException {
+  void aSecuredClusterYieldsNoPlainHttpAddresses() throws IOException {
     NodeFile file = NodeFile.good(directory);
     Path written =
         Files.writeString(

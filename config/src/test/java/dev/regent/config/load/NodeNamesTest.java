@@ -11,14 +11,14 @@ class NodeNamesTest {
   @TempDir private Path directory;
 
   @Test
-  void takesNamesThatPeopleHave() {
+  void acceptsCommonNodeNames() {
     assertThat(renamed("DB1", "pg-2").loaded().cell().nodes())
         .extracting(node -> node.id().slotPart())
         .containsExactly("db1", "pg_2", "w");
   }
 
   @Test
-  void refusesNamesThatAreOneToPostgresql() {
+  void refusesNamesThatPostgresqlCannotTellApart() {
     assertThat(renamed("pg-1", "PG_1").problems())
         .containsExactly(
             "node.conf:8: regent.cell.nodes[PG_1].name = PG_1: PG_1 and pg-1 are the same name to"

@@ -92,7 +92,7 @@ class ReferenceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"plain", "keepalived", "patroni", "containers", "opengauss"})
-  void examplesForMovingHereLoad(String deployment) {
+  void theMigrationExamplesLoad(String deployment) {
     assertThat(ConfigLoader.load(Path.of("examples/moving", deployment + ".conf")))
         .isInstanceOf(LoadResult.Loaded.class);
   }

@@ -43,7 +43,7 @@ class SecurityTest {
   }
 
   @Test
-  void withoutTheSectionTheCellIsOpen() {
+  void withoutTheSectionTheClusterIsOpen() {
     assertThat(NodeFile.good(directory).loaded().cell().security()).isEmpty();
   }
 
@@ -67,14 +67,14 @@ class SecurityTest {
         "a = $A, b = $B, w = $W, \"1 2\" = $W | $W: not a name",
         "                           | there is no key for node a;"
       })
-  void aSectionThatIsNotWholeIsRefused(String keys, String problem) {
+  void anIncompleteSectionIsRefused(String keys, String problem) {
     assertThat(with(keys == null ? "" : filled(keys)).problems())
         .anySatisfy(found -> assertThat(found).contains(filled(problem)));
   }
 
   @ParameterizedTest
   @CsvSource({"security = off, not a section", "security = null, not a section"})
-  void nothingElseCanStandForTheSection(String line, String problem) {
+  void aMalformedSecuritySectionIsRefused(String line, String problem) {
     assertThat(NodeFile.good(directory).with(HERE, "    " + line + "\n" + HERE).problems())
         .anySatisfy(found -> assertThat(found).contains(problem));
   }
@@ -111,7 +111,7 @@ class SecurityTest {
   }
 
   @Test
-  void thePortForCommandsIsItsOwnInASecuredCellOnly() {
+  void onlyASecuredClusterNeedsASeparatePortForCommands() {
     String port = "host = 10.0.0.2, https-port = 7480";
     assertThat(NodeFile.good(directory).with("host = 10.0.0.2", port).loaded().cell().security())
         .isEmpty();

@@ -23,7 +23,7 @@ class ClusterWireTest {
   private final BlockingQueue<Envelope> arrived = new LinkedBlockingQueue<>();
 
   @Test
-  void whatIsSentArrivesAtTheOtherNodesDoor() throws InterruptedException {
+  void aMessageArrivesAtTheOtherNode() throws InterruptedException {
     Envelope envelope =
         new Envelope(
             Cells.ORDERS,

@@ -80,7 +80,7 @@ class PostgresqlJournalTest {
 
   @Test
   @Order(3)
-  void aServerThatForgetsIsRefused() throws Exception {
+  void aServerWithoutDurableCommitsIsRefused() throws Exception {
     server.crash();
     server.run("-c fsync=off");
     assertThatThrownBy(() -> Journal.open(server.settings()))

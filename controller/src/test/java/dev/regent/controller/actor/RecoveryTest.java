@@ -148,7 +148,7 @@ class RecoveryTest {
    * calls overflowed the 512 KB stack of the daemon's threads.
    */
   @Test
-  void whatWaitedForTheJournalIsHeardOnAShallowStack() {
+  void stashedMessagesAreProcessedOnAShallowStack() {
     try (Journal journal = open();
         StoredVoter voter = new StoredVoter(journal)) {
       for (int i = 0; i < 1000; i++) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class RestartingSystemTest {
   @Test
-  void oneThatCannotStartForWantOfThreadsIsTriedAgain() throws InterruptedException {
+  void aSystemThatCannotCreateItsThreadsIsStartedAgain() throws InterruptedException {
     AtomicInteger starts = new AtomicInteger();
     BlockingQueue<ActorSystem<?>> up = new LinkedBlockingQueue<>();
     try (RestartingSystem<String> renewed = new RestartingSystem<>(() -> start(starts))) {

@@ -135,7 +135,7 @@ class SecuredCellTest {
   }
 
   @Test
-  void neitherPlainWordsNorAForeignKeyGetAnAnswer() throws Exception {
+  void neitherPlaintextNorAForeignKeyGetsAnAnswer() throws Exception {
     nodes.start(Cells.A);
     for (int port : AkkaConfig.peerPorts(cell)) {
       Endpoint door = new Endpoint(cell.node(Cells.A).orElseThrow().host(), port);
@@ -218,7 +218,7 @@ class SecuredCellTest {
   }
 
   @Test
-  void whoIsTakenOutGetsNoNewConnectionByASessionFromBefore() throws Exception {
+  void aRemovedNodeCannotResumeAnEarlierTlsSession() throws Exception {
     nodes.start(Cells.A);
     Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
     LocalNodes.await(() -> isListening(door));

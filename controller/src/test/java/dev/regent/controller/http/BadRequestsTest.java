@@ -90,7 +90,7 @@ class BadRequestsTest {
   }
 
   @Test
-  void noneMakesTheNodeFail() {
+  void noBadRequestMakesTheNodeFail() {
     for (Operation operation : OpenApiTest.operations().toList()) {
       if (!operation.path().endsWith("/events")) {
         bodies(operation);

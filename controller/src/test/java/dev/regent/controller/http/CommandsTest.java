@@ -129,7 +129,7 @@ class CommandsTest {
   }
 
   @Test
-  void aFaultOfTheNodeIsItsOwn() {
+  void anInternalErrorReturns500() {
     server.access.result = CompletableFuture.failedFuture(new IllegalStateException("bug"));
 
     assertThat(server.post("pause", "").code()).isEqualTo(500);
@@ -175,7 +175,7 @@ class CommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"text/plain", "application/x-www-form-urlencoded", ""})
-  void onlyJsonIsACommand(String type) {
+  void aCommandMustBeJson(String type) {
     Answer answer = server.send("POST", "/api/v1/databases/orders/pause", "{}", type);
 
     assertThat(answer.code()).isEqualTo(415);
@@ -202,7 +202,7 @@ class CommandsTest {
     "GET, /api/v2/databases, 404",
     "GET, /nothing, 404",
   })
-  void whatIsNotServedSaysSo(String method, String path, int code) {
+  void anUnsupportedPathOrMethodIsRefusedWithAMessage(String method, String path, int code) {
     Answer answer =
         server.send(method, path, method.equals("POST") ? "{}" : "", "application/json");
 

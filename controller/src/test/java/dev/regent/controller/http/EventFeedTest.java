@@ -44,7 +44,7 @@ class EventFeedTest {
   }
 
   @Test
-  void aNewReaderGetsTheCellTheLastEntriesOldestFirstAndTheStatus() throws Exception {
+  void aNewReaderGetsTheClusterTheLastEntriesOldestFirstAndTheStatus() throws Exception {
     Iterator<String> lines = read();
 
     assertThat(next(lines, 5))
@@ -52,7 +52,7 @@ class EventFeedTest {
   }
 
   @Test
-  void whoComesBackMissesNothingAndGetsNothingTwice() throws Exception {
+  void aReconnectingReaderGetsEachEntryExactlyOnce() throws Exception {
     Iterator<String> lines = read("Last-Event-ID", "3.16");
 
     assertThat(next(lines, 3)).containsExactly("cell", "entry 3.17", "status");
@@ -89,7 +89,7 @@ class EventFeedTest {
   }
 
   @Test
-  void anIdThatIsNoneIsRefused() throws Exception {
+  void aMalformedEventIdIsRefused() throws Exception {
     HttpRequest request = request("Last-Event-ID", "yesterday").build();
 
     var answer = client.send(request, BodyHandlers.ofString());

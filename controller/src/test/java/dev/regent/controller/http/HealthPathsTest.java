@@ -224,7 +224,7 @@ class HealthPathsTest {
   }
 
   @Test
-  void aStandbyBeyondTheLagDoesNot() {
+  void aStandbyBeyondTheLagFails() {
     beStandbyBehindBy(1000);
 
     assertThat(code("/replica?lag=999")).isEqualTo(503);
@@ -233,7 +233,7 @@ class HealthPathsTest {
   }
 
   @Test
-  void aStandbyBeyondMaxLagIsNotReadyThoughNobodyNamedABound() {
+  void maxLagLimitsReadinessIfTheRequestNamesNoLimit() {
     beStandbyBehindBy(Samples.MAX_LAG);
     assertThat(code("/readiness")).isEqualTo(200);
 
@@ -244,7 +244,7 @@ class HealthPathsTest {
   }
 
   @Test
-  void aLagThatIsNotKnownIsWithinNoBound() {
+  void anUnknownLagFailsEveryLimit() {
     server.access.become(
         Samples.voter(Samples.B, FOLLOWS_W, Samples.PRIMARY_ON_A, Observations.EMPTY),
         Reports.standby(),

@@ -37,7 +37,7 @@ class LivePageTest {
   }
 
   @Test
-  void aBrowserIsSentToThePageAndAnybodyElseIsToldTheHealth() {
+  void aBrowserIsRedirectedToThePageAndOtherClientsGetTheHealth() {
     assertThat(requests.send("GET / HTTP/1.1", "Host: db1", BROWSER))
         .startsWith("HTTP/1.1 302 ")
         .contains("Location: /ui/\r\n", "Vary: Accept\r\n");
@@ -90,12 +90,12 @@ class LivePageTest {
   }
 
   @Test
-  void itIsOnlyRead() {
+  void thePageIsReadOnly() {
     assertThat(server.send("POST", "/ui/", "{}", "application/json").code()).isEqualTo(405);
   }
 
   @Test
-  void pagesOfTheCellsOtherNodesMayReadAndNobodyElses() {
+  void onlyPagesOfTheClustersNodesMayReadAcrossOrigins() {
     String allowed = "Access-Control-Allow-Origin: http://10.0.0.3:7480\r\n";
     assertThat(status("Origin: http://10.0.0.3:7480")).contains(allowed);
     assertThat(status("Origin: http://evil.example")).doesNotContain("Access-Control");

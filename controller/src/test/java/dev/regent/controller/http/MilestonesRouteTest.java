@@ -25,7 +25,7 @@ class MilestonesRouteTest {
   }
 
   @Test
-  void whatThisNodeDidIsToldOldestFirst() {
+  void theNodesMilestonesAreListedOldestFirst() {
     server.access.become(Samples.primary());
     server.access.milestones =
         List.of(
@@ -45,7 +45,7 @@ class MilestonesRouteTest {
   }
 
   @Test
-  void itIsOnlyRead() {
+  void theRouteIsReadOnly() {
     assertThat(server.post("milestones", "{}").code()).isEqualTo(405);
   }
 }

@@ -27,7 +27,7 @@ class NodeTagsTest {
   }
 
   @Test
-  void aTagMatchesWhenSomebodySaidSo() {
+  void aTagFilterMatchesOnceTheTagIsSet() {
     server.access.become(Samples.tagged(NodeTags.NONE), Reports.standby(), 100);
     assertThat(code("/replica?tag_region=eu")).isEqualTo(503);
     assertThat(code("/replica?tag_nosync=true")).isEqualTo(503);
@@ -40,7 +40,7 @@ class NodeTagsTest {
   }
 
   @Test
-  void readersStayAwayWhereSomebodySaidSoOrWorks() {
+  void theReplicaCheckFailsForANodeWithoutReadsOrInMaintenance() {
     for (NodeTags tags :
         List.of(tags(false, false, true, false), tags(false, false, false, true))) {
       server.access.become(Samples.tagged(tags), Reports.standby(), 100);
@@ -50,7 +50,7 @@ class NodeTagsTest {
   }
 
   @Test
-  void whoFollowsAnotherSaysSoInPatronisWords() {
+  void aCascadingStandbyShowsItsUpstreamAsPatroniDoes() {
     NodeTags following =
         new NodeTags(
             false, false, false, false, Optional.of(Samples.A), NO_DELAY, Optional.empty());
@@ -62,7 +62,7 @@ class NodeTagsTest {
   }
 
   @Test
-  void aDelayedStandbyIsForReadersWhoSayHowOldRowsMayBe() {
+  void aDelayedStandbyServesOnlyReadersThatNameALagLimit() {
     NodeTags delayed =
         new NodeTags(
             false,

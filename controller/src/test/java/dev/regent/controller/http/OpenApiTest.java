@@ -207,7 +207,7 @@ class OpenApiTest {
   }
 
   @Test
-  void itIsServed() {
+  void theDescriptionIsServed() {
     assertThat(server.get("/api/v1/openapi.json").json()).isEqualTo(API);
   }
 
@@ -230,7 +230,7 @@ class OpenApiTest {
   }
 
   @Test
-  void whoAcceptsProblemDetailsGetsThem() {
+  void aClientThatAcceptsProblemDetailsGetsThem() {
     Answer answer =
         server.send(
             "GET", "/api/v1/databases/nobody", "", Map.of("Accept", "application/problem+json"));

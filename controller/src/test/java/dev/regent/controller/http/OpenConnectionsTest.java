@@ -13,7 +13,7 @@ class OpenConnectionsTest {
   private final List<String> closed = new ArrayList<>();
 
   @Test
-  void theAddressThatHasMostLosesItsOldest() {
+  void theAddressWithTheMostConnectionsLosesItsOldest() {
     open(1, 1);
     open(2, 65);
     assertThat(closed).containsExactly("2:0");

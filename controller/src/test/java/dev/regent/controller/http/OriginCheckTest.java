@@ -63,7 +63,7 @@ class OriginCheckTest {
   }
 
   @Test
-  void aReboundNameCommandsNothing() {
+  void dnsRebindingCannotSendACommand() {
     String answer = pause("Host: evil.example:7480");
 
     assertThat(answer)
@@ -81,7 +81,7 @@ class OriginCheckTest {
         "Host: evil.example:7480|Origin: http://evil.example:7480",
         "Host: orders.example.com:7480|Origin: http://orders.example.com:7480",
       })
-  void aWebPageOfAnotherSiteCommandsNothing(String headers) {
+  void aPageOfAnotherSiteCannotSendACommand(String headers) {
     assertThat(pause(headers.split("\\|"))).startsWith("HTTP/1.1 403 ");
     assertThat(server.access.asked).isEmpty();
   }
@@ -92,7 +92,7 @@ class OriginCheckTest {
         "Host: db2.example.org:7480|Origin: http://db2.example.org:7480",
         "Host: 10.0.0.1:7480|Origin: https://regent.example.net",
       })
-  void aWebPageOfTheCellMayCommand(String headers) {
+  void aPageOfTheClusterMaySendACommand(String headers) {
     assertThat(pause(headers.split("\\|"))).startsWith("HTTP/1.1 202 ");
   }
 

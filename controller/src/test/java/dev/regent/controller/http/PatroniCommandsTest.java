@@ -145,7 +145,7 @@ class PatroniCommandsTest {
   }
 
   @Test
-  void aNodeIsRestartedReloadedAndCopiedAnew() {
+  void aNodeIsRestartedReloadedAndReinitialized() {
     assertThat(post("/restart", "").body()).isEqualTo("restarted successfully");
     assertThat(post("/reload", "").code()).isEqualTo(202);
     assertThat(post("/reinitialize", "{\"force\":true}").body()).isEqualTo("reinitialize started");
@@ -269,7 +269,7 @@ class PatroniCommandsTest {
   }
 
   @Test
-  void theyAreOnlyGivenByTheirMethod() {
+  void aCommandNeedsItsOwnHttpMethod() {
     assertThat(server.get("/switchover").code()).isEqualTo(405);
     assertThat(server.get("/config").code()).isEqualTo(200);
   }

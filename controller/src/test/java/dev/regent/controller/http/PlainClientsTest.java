@@ -58,7 +58,7 @@ class PlainClientsTest {
   }
 
   @Test
-  void aProbeThatClosesEarlyHarmsNobody() throws IOException {
+  void aProbeThatClosesEarlyDoesNotAffectOtherClients() throws IOException {
     for (int i = 0; i < 50; i++) {
       try (Socket socket = new Socket(server.address.host(), server.address.port())) {
         // Half of the clients send nothing, and the others do not wait for the response.

@@ -16,7 +16,7 @@ class ReadersSeatTest {
   private static final Leadership FOLLOWS_W = Samples.following(Optional.of(Samples.W), 100);
 
   @Test
-  void theStandbyHasItAndThePrimaryWhereNoneServesReaders() {
+  void aStandbyHoldsTheReadersAddressAndOtherwiseThePrimary() {
     assertThat(seat(Samples.primary())).hasValue(Samples.B);
     assertThat(seat(with(Reports.standby().notStreaming()))).hasValue(Samples.A);
     assertThat(seat(with(Reports.standby().closed()))).hasValue(Samples.A);
@@ -36,7 +36,7 @@ class ReadersSeatTest {
   }
 
   @Test
-  void nobodyKeepsItOutsideOfAMajority() {
+  void noNodeKeepsTheReadersAddressWithoutAMajority() {
     Leadership alone = Samples.following(Optional.of(Samples.W), 60_000);
 
     assertThat(seat(Samples.voter(Samples.B, alone, Samples.PRIMARY_ON_A, Samples.healthyBoard())))

@@ -252,7 +252,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void inPlainHttpHealthAndMetricsAreAllThereIs() throws IOException {
+  void plainHttpServesOnlyHealthAndMetrics() throws IOException {
     for (String path : EVERYBODYS) {
       assertThat(plain.get(path).code()).as(path).isIn(200, 503);
     }
@@ -280,7 +280,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void whoShowsNothingGetsNoMoreByTls() throws IOException {
+  void aClientWithoutCredentialsGetsNoMoreOverTls() throws IOException {
     for (String path : EVERYBODYS) {
       assertThat(nobody().get(path)).as(path).isIn(200, 503);
     }
@@ -290,7 +290,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void aWitnessAndAReaderSeeAndCommandNothing() throws IOException {
+  void aWitnessAndAReaderMayReadButNotCommand() throws IOException {
     for (Asker reader : List.of(node(Samples.W), nobody().with("r"))) {
       for (String path : READERS) {
         assertThat(reader.get(path)).as(path).isIn(200, 404);
@@ -307,7 +307,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void anOperatorKeepsItRunning() throws IOException {
+  void anOperatorMayPauseAndFailOver() throws IOException {
     Asker otto = nobody().with("o");
     assertThat(otto.order("pause", "{\"by\":\"otto at home\"}")).isEqualTo(202);
     assertThat(otto.order("failover", "{}")).isEqualTo(202);
@@ -318,7 +318,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void anOperatorNeitherLosesWritesNorLetsAnybodyIn() throws IOException {
+  void anOperatorCanNeitherAcceptDataLossNorGrantAccess() throws IOException {
     Asker otto = nobody().with("o");
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true}")).isEqualTo(403);
     assertThat(otto.order("failover", "{\"acceptDataLoss\":true,\"dryRun\":true}")).isEqualTo(403);
@@ -342,7 +342,7 @@ class SecuredDoorsTest {
   }
 
   @Test
-  void aForeignKeyIsNotSpokenTo() throws IOException {
+  void aForeignKeyIsRefused() throws IOException {
     Path file = directory.resolve("foreign");
     KeyMaker.make(file, Samples.B);
     Asker stranger = asker(tls(Samples.B, MemberKey.read(file)).socketsTo(Samples.A));

@@ -49,7 +49,7 @@ class StatusTest {
   }
 
   @Test
-  void aHealthyDatabaseIsToldInFull() {
+  void aHealthyDatabaseIsReportedInFull() {
     JsonNode status = status(FOLLOWS_W, Samples.PRIMARY_ON_A, Samples.healthyBoard());
 
     assertThat(text(status, "name", "answeredBy", "leader", "mode", "phase", "primary"))
@@ -69,7 +69,7 @@ class StatusTest {
   }
 
   @Test
-  void whatIsInForceIsToldAndWhereTheFileSaysOtherwise() {
+  void theSettingsInForceAreShownWithTheFilesDifferences() {
     server.access.become(Samples.formedWith(ProtectionMode.PERFORMANCE, Duration.ofSeconds(10)));
     JsonNode status = server.get("/api/v1/databases/orders").json();
 
@@ -82,7 +82,7 @@ class StatusTest {
   }
 
   @Test
-  void anEvenNumberOfVotersIsToldWithWhatIsBetter() {
+  void anEvenNumberOfVotersGetsAdvice() {
     var four = Stream.of("a", "b", "v", "w").map(NodeId::new).map(Samples::voter).toList();
     server.access.become(
         Samples.formedWith(
@@ -93,7 +93,7 @@ class StatusTest {
   }
 
   @Test
-  void whatIsToBeMendedIsAProblemThoughNothingFailed() {
+  void aWarningIsListedAsAProblemAlthoughNothingFailed() {
     JsonNode status =
         status(
             FOLLOWS_W,
@@ -152,7 +152,7 @@ class StatusTest {
 
   /** The primary ran without a standby and died, so its last commits are on no other disk. */
   @Test
-  void whoIsLeftButMayLackWritesIsToldByEveryNodeWithWhatToDo() {
+  void everyNodeGivesAdviceIfTheSurvivorMayLackWrites() {
     Observations left = Observations.EMPTY.with(Reports.standby().build(), Samples.ago(100));
 
     JsonNode status = revoked(SyncSet.ALONE, left);
@@ -165,7 +165,7 @@ class StatusTest {
   }
 
   @Test
-  void whoHasEveryWriteIsNoProblem() {
+  void aSurvivorWithEveryWriteIsNoProblem() {
     Observations left = Observations.EMPTY.with(Reports.standby().build(), Samples.ago(100));
 
     JsonNode status = revoked(new SyncSet(List.of(Samples.B), 1), left);
@@ -180,7 +180,7 @@ class StatusTest {
   }
 
   @Test
-  void aNodeIsToldByItsLastReport() {
+  void aNodesStatusComesFromItsLastReport() {
     JsonNode status =
         status(
             FOLLOWS_W,
@@ -207,7 +207,7 @@ class StatusTest {
   }
 
   @Test
-  void aVoterTellsItsOwnSlotAndTheLeadersContact() {
+  void aVoterReportsItsLeaseGrantAndItsContactWithTheLeader() {
     JsonNode voters = status(FOLLOWS_W, Samples.PRIMARY_ON_A, Samples.healthyBoard()).get("voters");
 
     assertThat(voters.get(0))
@@ -242,7 +242,7 @@ class StatusTest {
 
   @ParameterizedTest
   @MethodSource("phases")
-  void everyPhaseHasItsWords(Phase phase, String words) {
+  void everyPhaseHasADescription(Phase phase, String words) {
     JsonNode status = status(FOLLOWS_W, phase, Samples.healthyBoard());
 
     assertThat(text(status, "phase", "primary", "target", "token")).isEqualTo(words);
@@ -369,7 +369,7 @@ class StatusTest {
   }
 
   @Test
-  void anUnknownDatabaseIsToldWhichAreKnown() {
+  void theErrorForAnUnknownDatabaseListsTheKnownOnes() {
     Answer answer = server.get("/api/v1/databases/other");
 
     assertThat(answer.code()).isEqualTo(404);

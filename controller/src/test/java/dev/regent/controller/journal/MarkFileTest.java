@@ -19,7 +19,7 @@ class MarkFileTest {
   @TempDir Path directory;
 
   @Test
-  void whatWasKeptLastIsRead() {
+  void theLastStoredMarkIsRead() {
     MarkFile file = new MarkFile(directory.resolve("orders"));
     assertThat(file.read()).isEmpty();
     file.keep(mark(8, Long.MAX_VALUE, 9));

@@ -118,7 +118,7 @@ class SqliteJournalTest {
   }
 
   @Test
-  void oneDaemonToAJournal() {
+  void onlyOneDaemonCanOpenAJournal() {
     try (Journal first = open()) {
       assertThat(first.diagnosis()).contains(file.toString());
       assertThatThrownBy(this::open)
@@ -146,7 +146,7 @@ class SqliteJournalTest {
   }
 
   @Test
-  void aFullDiskIsToldAsWhatItIs() throws SQLException {
+  void aFullDiskIsReportedAsFull() throws SQLException {
     open().close();
     String url = "jdbc:sqlite:" + file;
     try (Connection connection = DriverManager.getConnection(url);

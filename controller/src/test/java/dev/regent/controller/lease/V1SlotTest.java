@@ -26,14 +26,14 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V1: an empty slot is given for one TTL")
-  void anEmptySlotIsGiven() {
+  void aFreeGrantIsGivenForOneTtl() {
     assertThat(request(new LeaseSlot.Empty(), GRANTED_T2, Given.T2, Given.ON_B))
         .isEqualTo(new LeaseRules.Verdict.Given(GIVEN_T2));
   }
 
   @Test
   @DisplayName("V1: another token's slot is not given before it ran out")
-  void anotherTokensSlotIsNotGiven() {
+  void aGrantIsRefusedWhileAnotherTokenHoldsIt() {
     assertThat(request(HELD_BY_T1, GRANTED_T2, Given.T2, Given.ON_B))
         .isEqualTo(refused(LeaseRules.Refusal.SLOT_TAKEN));
     LeaseSlot expired = new LeaseSlot.Held(Given.T1, Given.ON_A, Given.NOW);
@@ -51,7 +51,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V1: a slot of the token that STONITH confirmed off is given at once")
-  void aFencedTokensSlotIsGiven() {
+  void aFencedTokensGrantIsFreeAtOnce() {
     Phase fenced = new Phase.Granted(Given.T2, Given.ON_B, Given.TL3, false, Optional.of(Given.T1));
     assertThat(request(HELD_BY_T1, Given.state(fenced), Given.T2, Given.ON_B))
         .isEqualTo(new LeaseRules.Verdict.Given(GIVEN_T2));
@@ -62,7 +62,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V2: only the token, node and session that the accepted state names as granted")
-  void onlyWhomTheStateNames() {
+  void onlyTheHolderThatTheStateNamesGetsAGrant() {
     LeaseSlot empty = new LeaseSlot.Empty();
     assertThat(request(empty, GRANTED_T2, Given.T1, Given.ON_B))
         .isEqualTo(refused(LeaseRules.Refusal.NOT_GRANTED));
@@ -74,7 +74,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V2: a state without a granted token gives to nobody")
-  void whereNothingIsGrantedNothingIsGiven() {
+  void noLeaseIsGrantedUnlessTheStateNamesAHolder() {
     for (Phase phase : Given.phases()) {
       boolean given =
           request(new LeaseSlot.Empty(), Given.state(phase), Given.T1, Given.ON_A)
@@ -85,7 +85,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V2, V6: whoever is no voter of the voter set neither gives nor renews")
-  void whoeverDoesNotVoteGivesNothing() {
+  void aNodeWithoutAVoteGrantsNothing() {
     assertThat(
             LeaseRules.request(HELD_BY_T1, asking(Given.T1, Given.ON_A), Optional.empty(), clock()))
         .isEqualTo(refused(LeaseRules.Refusal.NOT_A_VOTER));
@@ -93,7 +93,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V3: after a restart the slot is taken by an unknown token for one maximum TTL")
-  void afterARestartTheSlotIsTaken() {
+  void afterARestartTheGrantCountsAsTaken() {
     LeaseSlot unknown = LeaseSlot.afterRestart(Given.NOW, TTL);
     assertThat(request(unknown, GRANTED_T2, Given.T2, Given.ON_B))
         .isEqualTo(refused(LeaseRules.Refusal.SLOT_TAKEN));
@@ -111,7 +111,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("V4: nobody else's Release, and no Release of another token, frees a slot (trace 3)")
-  void nobodyElseReleases() {
+  void onlyTheHolderCanReleaseAGrant() {
     assertThat(release(HELD_BY_T1, Given.T2, Given.ON_A)).isEqualTo(HELD_BY_T1);
     assertThat(release(HELD_BY_T1, Given.T1, Given.ON_B)).isEqualTo(HELD_BY_T1);
     assertThat(release(HELD_BY_T1, Given.T1, new Session(Given.A, 3, 1))).isEqualTo(HELD_BY_T1);
@@ -129,7 +129,7 @@ class V1SlotTest {
 
   @Test
   @DisplayName("R2: a slot tells how long it is taken, and nothing once it is free")
-  void aSlotTellsHowLongItIsTaken() {
+  void aGrantReportsItsRemainingTime() {
     assertThat(HELD_BY_T1.remaining(Given.NOW)).isEqualTo(Duration.ofSeconds(1));
     assertThat(new LeaseSlot.Unknown(LATER).remaining(Given.NOW)).isEqualTo(Duration.ofSeconds(1));
     assertThat(HELD_BY_T1.remaining(LATER)).isZero();

@@ -35,7 +35,7 @@ class L2AcceptTest {
 
   @Test
   @DisplayName("L2: below the promise it is rejected, whatever its index")
-  void belowThePromiseItIsRejected() {
+  void anEntryBelowThePromiseIsRejected() {
     Replica promised = REPLICA.apply(new JournalEvent.PromiseMade(new Term(4), Given.A));
     assertThat(Acceptor.accept(promised, Ledgers.entry(Given.revision(3, 99))))
         .isEqualTo(new Acceptor.AcceptVerdict.Refuse());
@@ -57,7 +57,7 @@ class L2AcceptTest {
 
   @Test
   @DisplayName("L2: the same revision with other content is a bug, and said so (trace 8)")
-  void otherContentIsABug() {
+  void twoContentsForOneRevisionAreABug() {
     Entry mine = Ledgers.entry(Given.REVISION);
     Entry other =
         new Entry(

@@ -17,14 +17,14 @@ class L3BallotTest {
 
   @Test
   @DisplayName("L3: one promise of three is no majority")
-  void oneIsNoMajority() {
+  void onePromiseOfThreeIsNoMajority() {
     assertThat(Ballot.count(List.of(Ledgers.promise(Given.voter(Given.A), LOW))))
         .isEqualTo(new Ballot.Count.Pending());
   }
 
   @Test
   @DisplayName("L3: the highest accepted entry is adopted: a higher term before a higher index")
-  void theHighestIsAdopted() {
+  void theHighestAcceptedEntryIsAdopted() {
     assertThat(
             Ballot.count(
                 List.of(
@@ -57,7 +57,7 @@ class L3BallotTest {
 
   @Test
   @DisplayName("L2, L3: a proposal follows the adopted one, in the leader's term")
-  void aProposalFollows() {
+  void aProposalFollowsTheAdoptedEntry() {
     Entry next =
         Ballot.propose(HIGH, new Term(9), new LedgerEvent.LeaderElected(Given.B), Given.WALL);
     assertThat(next.revision()).isEqualTo(Given.revision(9, 6));

@@ -54,7 +54,7 @@ class L6LearnerTest {
 
   @Test
   @DisplayName("L6: a learner stores Accepts, and votes by none of them")
-  void aLearnerStores() {
+  void aLearnerStoresEntriesWithoutVoting() {
     Replica after =
         store(LEARNER, Ledgers.entry(Given.revision(4, 1), Ledgers.withSuccessor(Given.B)));
     assertThat(after.acceptedRevision()).isEqualTo(Given.revision(4, 1));

@@ -29,7 +29,7 @@ class M5ElectorTest {
 
   @Test
   @DisplayName("M5: it promises and acks where an older set counts it, and is no voter")
-  void itIsStillCountedByAnOlderSet() {
+  void aRemovedVoterStillPromisesForAnOlderVoterSet() {
     Replica left = VOTER.apply(new JournalEvent.EntryAccepted(entry(REMOVED, without())));
     assertThat(VOTER.isVoter()).isTrue();
     assertThat(left.isVoter()).isFalse();
@@ -40,7 +40,7 @@ class M5ElectorTest {
 
   @Test
   @DisplayName("M3: to vote again it begins another life, once the order is committed")
-  void itVotesAgainInAnotherLife() {
+  void aRemovedVoterNeedsANewIncarnationToVoteAgain() {
     DatabaseState recorded =
         StateChange.apply(
             without(),

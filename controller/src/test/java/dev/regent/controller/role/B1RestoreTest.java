@@ -45,7 +45,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B1: there is one restore at a time, on a standby, and a ready one can be moved")
-  void oneAtATime() {
+  void onlyOneRestoreRunsAtATime() {
     assertThat(refusal(ACCEPT)).contains("no restore is under way");
     give(start(Optional.empty()));
     assertThat(restore().node()).isEqualTo(Given.B);
@@ -65,7 +65,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B1: a restore whose node is lost can be repeated on another node")
-  void onAnotherNode() {
+  void aRestoreWhoseNodeIsLostCanBeRepeatedOnAnother() {
     give(start(Optional.empty()));
     loseStandby();
     give(start(Optional.empty()));
@@ -74,7 +74,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B2, S5: the copy's timeline is above all in the archive, and the primary serves on")
-  void aboveTheArchive() {
+  void theCopysTimelineIsAboveEveryArchivedOne() {
     accept(new TimelineId(9));
     assertThat(restore().stage()).isEqualTo(new Restore.Accepted(POINT, new TimelineId(10), "ann"));
     assertThat(entry.state().phase()).isInstanceOf(Phase.Primary.class);
@@ -82,7 +82,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B2: an accepted restore fails when its node is lost, or the cluster is paused")
-  void noSurpriseLater() {
+  void anAcceptedRestoreFailsOnAPauseOrTheLossOfItsNode() {
     accept(Given.TL2);
     Entry accepted = entry;
     commit(new LedgerEvent.Paused("bob"));
@@ -96,7 +96,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B3, B4: the switch keeps S, and an abandoned copy is remembered until it is undone")
-  void abandoned() {
+  void anAbandonedCopyIsRememberedUntilItIsUndone() {
     accept(Given.TL2);
     give(report(new RestoreProgress.Prepared(Given.WALL)));
     assertThat(entry.state().phase().leasable()).isEmpty();
@@ -134,7 +134,7 @@ class B1RestoreTest extends LedgerSteps {
 
   @Test
   @DisplayName("B5: a time leads to the history that was live then")
-  void theHistoryOfThatTime() {
+  void aTargetTimeSelectsTheTimelineThatWasLiveThen() {
     Instant first = Given.WALL;
     Instant second = first.plusSeconds(60);
     Restores restores =

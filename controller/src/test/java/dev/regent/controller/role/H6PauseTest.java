@@ -38,7 +38,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: paused, no role changes whatever happens (I10)")
-  void pausedNothingChanges() {
+  void noRoleChangesDuringAPause() {
     ViewBuilder view =
         ViewBuilder.in(PAUSED)
             .report(ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED).dead(Given.T1))
@@ -50,7 +50,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: paused, every node is told to change nothing, and no token is leasable")
-  void pausedEveryNodeIsLeftAlone() {
+  void everyNodeIsLeftAloneDuringAPause() {
     DatabaseState state = Given.state(PAUSED);
     assertThat(Instructions.desired(state, Given.ON_A, Given.REVISION))
         .isEqualTo(new Desired.Pause(Given.REVISION));
@@ -61,7 +61,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: resume grants the node whose report shows the only writable PostgreSQL")
-  void theOnlyWritableOneIsGranted() {
+  void aResumeGrantsTheOnlyWritableNode() {
     RoleView view =
         ViewBuilder.in(PAUSED)
             .report(ReportBuilder.standby(Given.A))
@@ -121,7 +121,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: with none writable the last promoted is granted")
-  void otherwiseTheLastPromoted() {
+  void withoutAWritableNodeAResumeGrantsTheLastPromoted() {
     RoleView view =
         ViewBuilder.in(PAUSED)
             .report(ReportBuilder.standby(Given.A))
@@ -144,7 +144,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: two writable ones are never resumed (trace 2)")
-  void twoWritableOnesAreRefused() {
+  void aResumeIsRefusedWhileTwoNodesAreWritable() {
     RoleView view =
         ViewBuilder.in(PAUSED)
             .report(ReportBuilder.primary(Given.A))
@@ -226,7 +226,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: a failover while resuming is refused, and says what has to come first")
-  void aFailoverNamesTheWayOut() {
+  void aFailoverDuringAResumeIsRefusedWithAdvice() {
     RoleView view = ViewBuilder.in(Given.resuming()).build();
     Command failover = new Command.Failover(Optional.empty(), true, "ann");
     assertThat(CommandRules.decide(view, failover))
@@ -257,7 +257,7 @@ class H6PauseTest {
 
   @Test
   @DisplayName("H6: Paused may be committed again while resuming, and only then or with a primary")
-  void pauseAgain() {
+  void aPauseNeedsAPrimaryOrAResumeInProgress() {
     Command pause = new Command.Pause("ann");
     for (Phase phase : Given.phases()) {
       boolean may = phase instanceof Phase.Primary || phase instanceof Phase.Resuming;

@@ -28,7 +28,7 @@ class L5InstructionTest {
 
   @Test
   @DisplayName("L5: equal revisions give equal Instructions, for every phase and session")
-  void itDependsOnTheStateAlone() {
+  void anInstructionDependsOnTheStateAlone() {
     for (Phase phase : Given.phases()) {
       for (Session session : SESSIONS) {
         DatabaseState state = Given.state(phase);
@@ -79,7 +79,7 @@ class L5InstructionTest {
 
   @Test
   @DisplayName("S2: a standby refuses readers early only when its promotion is imminent")
-  void onlyACertainSuccessorClosesEarly() {
+  void onlyACertainSuccessorRefusesReadersEarly() {
     for (RevokeReason reason : RevokeReason.values()) {
       DatabaseState state =
           Given.state(
@@ -115,7 +115,7 @@ class L5InstructionTest {
 
   @Test
   @DisplayName("L6: only the chosen node creates the database")
-  void onlyTheChosenNodeCreates() {
+  void onlyTheChosenNodeCreatesTheDatabase() {
     DatabaseState state = Given.state(new Phase.Bootstrapping(Given.A));
     assertThat(Instructions.desired(state, Given.ON_A, Given.REVISION))
         .isEqualTo(new Desired.Bootstrap());
@@ -125,7 +125,7 @@ class L5InstructionTest {
 
   @Test
   @DisplayName("S2: between primaries nobody is told to follow, so nobody is rewound")
-  void betweenPrimariesNobodyFollows() {
+  void noNodeIsToldToFollowBetweenPrimaries() {
     for (Phase phase : List.of(Given.granted(), Given.restarting(), Given.revoked())) {
       assertThat(Instructions.desired(Given.state(phase), Given.next(Given.ON_B), Given.REVISION))
           .isEqualTo(new Desired.Stand());

@@ -31,7 +31,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("L6: a report that is not fresh is none")
-  void anOldReportIsNone() {
+  void aStaleReportDoesNotCount() {
     assertThat(
             ViewBuilder.vacant()
                 .report(ReportBuilder.standby(Given.A))
@@ -42,7 +42,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("L6, D2: two system identifiers are never replicated over each other")
-  void oneSystemIdentifier() {
+  void differentSystemIdentifiersBlockTheFirstGrant() {
     assertThat(
             ViewBuilder.vacant()
                 .report(ReportBuilder.standby(Given.A))
@@ -64,7 +64,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("L6: the highest (timeline, LSN) is granted")
-  void theHighestIsGranted() {
+  void theNodeWithTheHighestPositionIsGranted() {
     var grant =
         granted(
             ViewBuilder.vacant()
@@ -78,7 +78,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("L6: all directories empty: the first in order creates the database")
-  void allEmptyIsBootstrapped() {
+  void aDatabaseIsCreatedIfAllDirectoriesAreEmpty() {
     assertThat(
             proposed(
                 ViewBuilder.vacant()
@@ -102,7 +102,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("L6: an empty directory beside a full one is no database")
-  void anEmptyOneDoesNotCount() {
+  void anEmptyDirectoryBesideAFullOneDoesNotCount() {
     assertThat(
             granted(
                     ViewBuilder.vacant()
@@ -115,7 +115,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("H6: over the one primary that runs on a paused node the formation begins paused")
-  void aRunningPrimaryIsPausedOver() {
+  void theClusterBeginsPausedIfAPrimaryIsAlreadyRunning() {
     ViewBuilder view =
         ViewBuilder.vacant()
             .report(ReportBuilder.standby(Given.A).paused())
@@ -132,7 +132,7 @@ class L6FirstGrantTest {
 
   @Test
   @DisplayName("H6: two writable ones, none, or one that its guard watches are not taken over")
-  void notExactlyOneIsWaitedFor() {
+  void adoptionWaitsForExactlyOneRunningPrimary() {
     for (ReportBuilder other :
         List.of(
             ReportBuilder.standby(Given.B),

@@ -25,14 +25,14 @@ class L7VoterChangeTest {
 
   @Test
   @DisplayName("L6: a new journal on the same machine replaces the lost one by itself")
-  void theSameMachineIsReplaced() {
+  void aNewJournalOnTheSameMachineReplacesTheLostOne() {
     assertThat(placed(view(SETTLED, NEW_B)))
         .contains(new RoleDecision.Propose(new LedgerEvent.VoterReplaced(NEW_B)));
   }
 
   @Test
   @DisplayName("L7: within one maximum TTL of the last change there is no other (trace 11)")
-  void theNextChangeWaits() {
+  void theNextVoterChangeWaitsOneMaximumTtl() {
     assertThat(placed(view(UNSETTLED, NEW_B))).isEmpty();
   }
 

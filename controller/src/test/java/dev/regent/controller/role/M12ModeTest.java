@@ -30,7 +30,7 @@ class M12ModeTest {
 
   @Test
   @DisplayName("M12: an order keeps what it does not name")
-  void whatIsNotNamedStays() {
+  void aModeChangeKeepsTheValuesThatItDoesNotName() {
     ViewBuilder three = serving().dataNodes(Given.A, Given.B, Given.C);
     assertThat(accepted(three.build(), mode(ProtectionMode.PERFORMANCE)))
         .isEqualTo(new LedgerEvent.ModeOrdered(ProtectionMode.PERFORMANCE, 1, "ann"));
@@ -40,7 +40,7 @@ class M12ModeTest {
 
   @Test
   @DisplayName("M12: what cannot be kept, is so already or comes at the wrong time is refused")
-  void refusals() {
+  void anImpossibleRedundantOrUntimelyModeChangeIsRefused() {
     assertThat(refused(serving().build(), confirmations(2))).isEqualTo(Kind.INVALID);
     assertThat(refused(serving().build(), confirmations(0))).isEqualTo(Kind.INVALID);
     assertThat(refused(serving().build(), mode(ProtectionMode.AVAILABILITY)))
@@ -58,7 +58,7 @@ class M12ModeTest {
 
   @Test
   @DisplayName("M12: the promise ends once PostgreSQL waits for nobody, at the position read then")
-  void performanceFollowsPostgresql() {
+  void performanceModeBeginsOnceCommitsWaitForNoStandby() {
     SyncRule one = new SyncRule(1, List.of(Given.B));
     assertThat(relaxing(new NodeReport.Sync(BEFORE, SyncRule.NONE, Given.lsn(450))))
         .isEqualTo(hold(Reason.STEADY));
@@ -70,7 +70,7 @@ class M12ModeTest {
 
   @Test
   @DisplayName("M12: in performance nobody takes over who lacks what was promised before")
-  void whatWasPromisedBeforeIsNeeded() {
+  void aCandidateNeedsEveryCommitFromBeforePerformanceMode() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
             .mode(ProtectionMode.PERFORMANCE)

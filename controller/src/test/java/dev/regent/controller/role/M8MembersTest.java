@@ -56,7 +56,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M8, M9: what would harm, or cannot be, is refused")
-  void refusals() {
+  void aHarmfulOrImpossibleMembershipChangeIsRefused() {
     ViewBuilder view = serving().members(A, B, W);
     assertThat(refused(view.build(), new Command.AddNode(Given.C, false, "ann")))
         .as("it never said hello")
@@ -89,7 +89,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M8: seven voters are the most")
-  void noEighthVoter() {
+  void anEighthVoterIsRefused() {
     Member[] seven =
         Stream.concat(
                 Stream.of(A, B, W),
@@ -104,7 +104,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M8: eight data nodes are the most")
-  void noNinthDataNode() {
+  void aNinthDataNodeIsRefused() {
     Command add = new Command.AddNode(Given.C, false, "ann");
     assertThat(accepted(withMoreStandbys(5), add)).isInstanceOf(LedgerEvent.NodeAdded.class);
     assertThat(refused(withMoreStandbys(6), add)).isEqualTo(Kind.INVALID);
@@ -140,7 +140,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M3: only who stored the newest entry joins the voters, in the life that said hello")
-  void whoHasTheLedgerJoins() {
+  void aNodeJoinsTheVotersOnceItHasTheNewestEntry() {
     ViewBuilder view = serving().members(A, B, C, W).hello(Given.C, hello(NEW));
     assertThat(upkeep(view)).isEmpty();
     view.slotOf(NEW, Given.revision(3, 16), slot(true), Duration.ZERO);
@@ -174,7 +174,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M9: a node is removed when neither promise, rule nor vote is left with it")
-  void whoIsNeededStays() {
+  void aNodeIsRemovedOnlyWhenNothingDependsOnIt() {
     Member leaving = B.voting(false).leaving(true);
     ViewBuilder view =
         serving().members(A, leaving, C, W).sync(Given.sync(1, Given.C)).voters(FOUR);
@@ -195,7 +195,7 @@ class M8MembersTest {
 
   @Test
   @DisplayName("M9: nobody counts on a standby that leaves, also if it is the last one")
-  void whoLeavesLeavesTheSynchronousSet() {
+  void aDepartingStandbyLeavesTheSynchronousSet() {
     Member leaving = B.voting(false).leaving(true);
     ViewBuilder view =
         serving()

@@ -24,7 +24,7 @@ class R1SuspectTest {
 
   @Test
   @DisplayName("R1: silence shorter than the suspect time is none")
-  void aShortSilenceIsNone() {
+  void silenceBelowTheSuspectTimeIsIgnored() {
     assertThat(silentAt(ViewBuilder.in(Given.primary()), SUSPECT - 1).decide())
         .isEqualTo(hold(Reason.STEADY));
   }
@@ -42,7 +42,7 @@ class R1SuspectTest {
 
   @Test
   @DisplayName("R1: that the leader hears nothing of the primary is not enough")
-  void theLeadersOwnDeafnessIsNotEnough() {
+  void silenceAtTheLeaderAloneIsNotEnough() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
             .reportAged(ReportBuilder.primary(Given.A), Duration.ofMinutes(1))
@@ -73,7 +73,7 @@ class R1SuspectTest {
 
   @Test
   @DisplayName("R1: an opinion that was told long ago is none")
-  void anOldOpinionIsNone() {
+  void aStaleOpinionIsIgnored() {
     Duration old = Given.TIMEOUT.plusMillis(1);
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -84,7 +84,7 @@ class R1SuspectTest {
 
   @Test
   @DisplayName("R1: an opinion from before the newest entry is none (a resumed holder's wait)")
-  void anOpinionOfBeforeTheEntryIsNone() {
+  void anOpinionFromBeforeTheNewestEntryIsIgnored() {
     SlotReport silent = ViewBuilder.silent(Given.T1, SUSPECT, true);
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -96,7 +96,7 @@ class R1SuspectTest {
 
   @Test
   @DisplayName("R1: the primary's own agent says that PostgreSQL hangs")
-  void theAgentsOwnWordCounts() {
+  void thePrimarysOwnReportOfAHangCounts() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
             .report(ReportBuilder.primary(Given.A).status(PostgresStatus.UNRESPONSIVE))

@@ -56,7 +56,7 @@ class R2ObservationsTest {
 
   @Test
   @DisplayName("H3: a report of another session is none of the one that is asked for")
-  void aReportIsOfOneSession() {
+  void aReportCountsOnlyForItsOwnSession() {
     RoleView view = ViewBuilder.in(Given.primary()).report(ReportBuilder.standby(Given.B)).build();
     assertThat(view.fresh(Given.ON_B)).isPresent();
     assertThat(view.fresh(Given.next(Given.ON_B))).isEmpty();
@@ -64,7 +64,7 @@ class R2ObservationsTest {
 
   @Test
   @DisplayName("R2: a new leader forgets slots and nothing else")
-  void onlySlotsAreForgotten() {
+  void aNewLeaderForgetsOnlyTheLeaseGrants() {
     Message.Hello hello =
         new Message.Hello(
             Given.voter(Given.B).incarnation(), 0, "hash", "m", Optional.empty(), Optional.empty());

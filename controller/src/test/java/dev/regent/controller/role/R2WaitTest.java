@@ -118,7 +118,7 @@ class R2WaitTest {
 
   @Test
   @DisplayName("R2: the wait is the same in every mode")
-  void everyModeWaits() {
+  void everyModeWaitsForTheLeaseToExpire() {
     for (ProtectionMode mode : ProtectionMode.values()) {
       assertThat(ViewBuilder.in(Given.revoked()).mode(mode).decide())
           .isEqualTo(hold(Reason.WAITING_FOR_SLOTS));

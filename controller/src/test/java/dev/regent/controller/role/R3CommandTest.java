@@ -31,7 +31,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("R3: without a target the switchover goes to the fit member that is furthest ahead")
-  void withoutATargetTheBestIsTaken() {
+  void withoutATargetTheMostAdvancedStandbyIsChosen() {
     ViewBuilder view =
         three().report(standby(Given.B, 500)).report(standby(Given.C, 501)).confirming(Given.B);
     assertThat(accepted(view.build(), ANYBODY))
@@ -61,7 +61,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("R3: without a target and with nobody fit it is refused")
-  void withoutATargetAndNobodyFit() {
+  void aSwitchoverWithoutAFitStandbyIsRefused() {
     assertThat(refused(three().build(), ANYBODY)).isEqualTo(Kind.UNFIT);
   }
 
@@ -89,7 +89,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("R3: a target exactly at the lag that is allowed is taken")
-  void theAllowedLagIsAllowed() {
+  void aTargetExactlyAtTheAllowedLagIsAccepted() {
     long far = 500 + SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES;
     RoleView view =
         ViewBuilder.in(Given.primary())
@@ -102,7 +102,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("R3: in performance mode no target has to be in S")
-  void performanceModeHasNoS() {
+  void inPerformanceModeATargetNeedNotBeSynchronous() {
     RoleView view =
         serving()
             .mode(ProtectionMode.PERFORMANCE)
@@ -159,7 +159,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("V7: an older dead token says nothing of the one that is held")
-  void anOlderDeadTokenIsNotThisOne() {
+  void anOlderDeadTokenDoesNotRevokeTheCurrentOne() {
     Phase primary = new Phase.Primary(Given.T2, Given.ON_A, Given.TL2);
     ViewBuilder view =
         ViewBuilder.in(primary).report(ReportBuilder.primary(Given.A).dead(Given.T1));
@@ -182,7 +182,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("S3: while revoked, a failover names another target under the revoked token")
-  void aFailoverWhileRevoked() {
+  void aFailoverAfterARevocationChangesTheTarget() {
     Command toB = new Command.Failover(Optional.of(Given.B), false, "ann");
     assertThat(accepted(ViewBuilder.in(Given.revoked()).build(), toB))
         .isEqualTo(
@@ -192,7 +192,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("R4: without a primary there is nothing to fail over from")
-  void nothingToFailOverFrom() {
+  void aFailoverWithoutAPrimaryIsRefused() {
     for (Phase phase :
         List.of(
             new Phase.Vacant(),
@@ -204,7 +204,7 @@ class R3CommandTest {
 
   @Test
   @DisplayName("S3: a failover to a node that holds no copy is refused")
-  void aFailoverToAStranger() {
+  void aFailoverToANodeWithoutDataIsRefused() {
     Command toWitness = new Command.Failover(Optional.of(Given.W), true, "ann");
     assertThat(refused(serving().build(), toWitness)).isEqualTo(Kind.UNKNOWN);
   }

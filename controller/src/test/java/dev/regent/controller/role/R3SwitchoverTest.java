@@ -44,7 +44,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: the old primary is revoked once the target has its last WAL")
-  void theTargetHasEverything() {
+  void theOldPrimaryIsRevokedOnceTheTargetHasItsLastWal() {
     ViewBuilder view =
         stopped(600).report(ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 600)));
     assertRevoked(view.decide(), RevokeReason.SWITCHOVER);
@@ -52,7 +52,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: one byte missing at the target keeps the old primary")
-  void theTargetLacksTheLastWal() {
+  void theSwitchoverWaitsWhileTheTargetLacksWal() {
     ViewBuilder view =
         stopped(600).report(ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 599)));
     assertThat(view.decide()).isEqualTo(hold(Reason.SWITCHING_OVER));
@@ -70,7 +70,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: what the agent could not do aborts the switchover")
-  void aProblemAborts() {
+  void aProblemOfTheAgentAbortsTheSwitchover() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
             .report(ReportBuilder.primary(Given.A).problem(Given.REVISION, true));
@@ -79,7 +79,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: twice the stop timeout aborts the switchover")
-  void tooLateAborts() {
+  void aTimeoutAbortsTheSwitchover() {
     Duration bound =
         Given.settings(Given.state(Given.switching()).mode(), Given.A)
             .timings()
@@ -94,7 +94,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: a target that fell silent aborts the switchover: nobody serves meanwhile")
-  void aSilentTargetAborts() {
+  void aSilentTargetAbortsTheSwitchover() {
     assertThat(switching().decide()).isEqualTo(hold(Reason.SWITCHING_OVER));
     assertThat(proposed(ViewBuilder.in(Given.switching()).decide()))
         .isEqualTo(new LedgerEvent.SwitchoverAborted("no report from b within 3.4 s"));
@@ -117,7 +117,7 @@ class R3SwitchoverTest {
 
   @Test
   @DisplayName("R3: a primary that may have begun to stop is revoked")
-  void anyOtherFailureRevokes() {
+  void aPrimaryThatMayHaveBegunToStopIsRevoked() {
     assertThat(phaseAfter(ReportBuilder.primary(Given.A).failingWith("stop-bound")))
         .isInstanceOf(Phase.Revoked.class);
     assertThat(

@@ -37,7 +37,7 @@ class R5RestartTest {
 
   @Test
   @DisplayName("R5, S5: with none it is restarted in place, onto a timeline reserved for it")
-  void withNobodyElseItIsRestartedInPlace() {
+  void withoutAnEligibleStandbyThePrimaryRestartsInPlace() {
     for (PostgresStatus status : DOWN) {
       assertThat(proposed(down(status).decide()))
           .isEqualTo(new LedgerEvent.RestartPlanned(Given.TL3));
@@ -46,7 +46,7 @@ class R5RestartTest {
 
   @Test
   @DisplayName("R5: k = 0 means that no standby is eligible")
-  void aloneMeansRestart() {
+  void withoutASynchronousStandbyThePrimaryRestarts() {
     ViewBuilder view =
         down(PostgresStatus.STOPPED).sync(SyncSet.ALONE).report(ReportBuilder.standby(Given.B));
     assertThat(proposed(view.decide())).isInstanceOf(LedgerEvent.RestartPlanned.class);
@@ -123,7 +123,7 @@ class R5RestartTest {
 
   @Test
   @DisplayName("R5: starting is not down")
-  void startingIsNotDown() {
+  void aStartingServerDoesNotCountAsDown() {
     assertThat(down(PostgresStatus.STARTING).report(ReportBuilder.standby(Given.B)).decide())
         .isEqualTo(hold(Reason.STEADY));
   }

@@ -19,13 +19,13 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: no beats both ways for the suspect time: hand over (trace 15)")
-  void outOfTouchHandsOver() {
+  void aLeaderWithoutContactToThePrimaryHandsOver() {
     assertThat(placed(partial())).contains(new RoleDecision.HandOver(Given.B));
   }
 
   @Test
   @DisplayName("R7: one way is not both ways: the primary must say that it hears this leader")
-  void oneWayIsNotBothWays() {
+  void aLeaderThatThePrimaryDoesNotHearHandsOver() {
     ViewBuilder deaf =
         partial().report(ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), SUSPECT));
     assertThat(placed(deaf)).contains(new RoleDecision.HandOver(Given.B));
@@ -36,7 +36,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: in touch both ways the leader stays")
-  void inTouchStays() {
+  void aLeaderInContactWithThePrimaryStays() {
     assertThat(placed(partial().report(ReportBuilder.primary(Given.A)))).isEmpty();
   }
 
@@ -63,14 +63,14 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: with nobody that the leader reaches it stays and decides")
-  void withNobodyItStays() {
+  void aLeaderThatReachesNoOtherVoterStays() {
     assertThat(placed(partial().contacts())).isEmpty();
   }
 
   @Test
   @DisplayName(
       "R7: not to a voter that sees no renewal, so not to the dead primary's node (trace 27)")
-  void onlyToAVoterInTouch() {
+  void theLeadGoesOnlyToAVoterThatSeesRenewals() {
     ViewBuilder nobody =
         partial()
             .slot(Given.A, ViewBuilder.renewed(Given.T1))
@@ -83,7 +83,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: not to a voter that misses more than one renewal: R1 is about to hold")
-  void notWhileThePrimaryMayBeDead() {
+  void theLeadStaysWhileThePrimaryMayBeDead() {
     Duration lost = Given.LEASE.renewInterval().multipliedBy(2).plus(Given.LEASE.fenceBudget());
     ViewBuilder view = partial();
     view.slot(Given.B, ViewBuilder.silent(Given.T1, lost.toMillis() - 1, true));
@@ -94,7 +94,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: what a voter said of its silence grows with the age of its word")
-  void anOldWordCountsForMore() {
+  void theAgeOfAVotersReportAddsToItsSilence() {
     Duration age = Given.TIMEOUT;
     Duration lost = Given.LEASE.renewInterval().multipliedBy(2).plus(Given.LEASE.fenceBudget());
     long then = lost.minus(age).toMillis();
@@ -108,7 +108,7 @@ class R7PlacementTest {
   @Test
   @DisplayName(
       "R7: not to a voter whose acks the primary does not hear, though it hears the primary")
-  void notToAVoterThatThePrimaryDoesNotHear() {
+  void theLeadDoesNotGoToAVoterThatThePrimaryCannotHear() {
     ReportBuilder deaf = ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), SUSPECT);
     assertThat(placed(partial().report(deaf.answeredBy(Given.A)))).isEmpty();
     assertThat(placed(partial().report(deaf.answeredBy(Given.A, Given.B))))
@@ -119,7 +119,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: the witness does not get the lead back while the primary cannot hear it")
-  void notBackToAWitnessThatThePrimaryDoesNotHear() {
+  void theLeadDoesNotReturnToAWitnessThatThePrimaryCannotHear() {
     ViewBuilder onB =
         calmUnderB()
             .report(ReportBuilder.primary(Given.A).sequence(2).answeredBy(Given.A, Given.B));
@@ -128,7 +128,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: while R1 holds the leader revokes and keeps the lead")
-  void whileR1HoldsItDecides() {
+  void aLeaderRevokesASilentPrimaryInsteadOfHandingOver() {
     ViewBuilder silent =
         partial()
             .slot(Given.B, ViewBuilder.silent(Given.T1, SUSPECT, true))
@@ -180,7 +180,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: a leader hands over from the suspect time on, and not while nobody is leased")
-  void fromTheSuspectTimeOn() {
+  void aLeaderHandsOverFromTheSuspectTimeOn() {
     Duration suspect = Given.LEASE.suspectTime();
     assertThat(placed(partial().leaderMemory(LeaderMemory.since(ViewBuilder.ago(suspect)))))
         .contains(new RoleDecision.HandOver(Given.B));
@@ -192,7 +192,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: with the primary's node as the only contact the lead goes there")
-  void thePrimarysNodeIsTakenIfAlone() {
+  void theLeadGoesToThePrimarysNodeIfItIsTheOnlyContact() {
     ViewBuilder onlyA = partial().contacts(Given.A).slot(Given.A, ViewBuilder.renewed(Given.T1));
     assertThat(placed(onlyA)).contains(new RoleDecision.HandOver(Given.A));
     ViewBuilder both = partial().slot(Given.A, ViewBuilder.renewed(Given.T1));
@@ -201,7 +201,7 @@ class R7PlacementTest {
 
   @Test
   @DisplayName("R7: when the primary last heard this leader, by a report that came just now")
-  void touchedIsByTheReportOfNow() {
+  void theLastContactComesFromThePrimarysLatestReport() {
     ViewBuilder view = ViewBuilder.in(Given.primary());
     NodeReport hearing = ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), 250).build();
     assertThat(LeaderPlacement.touched(view.build(), hearing))

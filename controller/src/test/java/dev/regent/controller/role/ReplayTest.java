@@ -83,7 +83,7 @@ class ReplayTest {
 
   @Test
   @DisplayName("the last promoted is back with all its WAL: the grant of one that replays ends")
-  void whoIsReadyOvertakesALongReplay() {
+  void aReturningPrimaryOvertakesALongReplay() {
     ReportBuilder replaying = at(Given.B, END).replaying(GB, MB);
     ReportBuilder back = at(Given.A, END).notStreaming();
     assertThat(promoting(replaying).decide()).isEqualTo(hold(Reason.PROMOTING));

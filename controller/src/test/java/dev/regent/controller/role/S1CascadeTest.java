@@ -36,7 +36,7 @@ class S1CascadeTest {
 
   @Test
   @DisplayName("S1: it leaves the synchronous set before it leaves the primary")
-  void itLeavesTheSynchronousSetFirst() {
+  void aStandbyLeavesTheSynchronousSetBeforeItCascades() {
     for (NodeTags tags : List.of(following(Given.C), late())) {
       ViewBuilder view = serving(A, B.with(tags), C, W).sync(Given.sync(1, Given.B));
       assertThat(through(view, Given.ON_B.node())).as("commits wait for it").isEmpty();
@@ -51,7 +51,7 @@ class S1CascadeTest {
 
   @Test
   @DisplayName("it streams from the primary while the other is that, is gone, leaves or rests")
-  void itStreamsFromThePrimaryWhileTheOtherIsOfNoUse() {
+  void aStandbyStreamsFromThePrimaryWhileItsUpstreamIsUnusable() {
     Member c = C.with(following(Given.B));
     assertThat(through(serving(A, B, c, W), Given.C)).contains(Given.B);
     assertThat(through(serving(A, B.leaving(true), c, W), Given.C)).isEmpty();
@@ -106,7 +106,7 @@ class S1CascadeTest {
 
   @Test
   @DisplayName("R3: no switchover to a standby that hears of the last writes by another one")
-  void noSwitchoverToWhoFollowsAnother() {
+  void aSwitchoverToACascadingStandbyIsRefused() {
     Command order = new Command.Switchover(Optional.of(Given.C), false, "ann");
     ViewBuilder view =
         serving(A, B, C, W)

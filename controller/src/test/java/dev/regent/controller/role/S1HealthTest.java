@@ -21,14 +21,14 @@ class S1HealthTest {
 
   @Test
   @DisplayName("S1: of whom nothing is known, it is missing from now on")
-  void anUnknownOneIsMissing() {
+  void anUnknownStandbyCountsAsMissing() {
     assertThat(unknown().isConfirming()).isFalse();
     assertThat(unknown().missingSince()).contains(Given.NOW);
   }
 
   @Test
   @DisplayName("S1: without a walsender it is missing since the first look that showed none")
-  void aMissingOneKeepsItsSince() {
+  void aMissingStandbyKeepsTheTimeWhenItWentMissing() {
     StandbyHealth missing = seen(unknown(), 500, 1_000);
     assertThat(missing.missingSince()).contains(Given.NOW);
     StandbyHealth lost = seen(streaming(unknown(), 400, 500, 1_000), 500, 2_000);
@@ -52,7 +52,7 @@ class S1HealthTest {
 
   @Test
   @DisplayName("S1: it streams again: it is missing no more")
-  void itStreamsAgain() {
+  void aStandbyThatStreamsAgainIsNoLongerMissing() {
     StandbyHealth back = streaming(unknown(), 400, 500, 1_000);
     assertThat(back.isConfirming()).isTrue();
     assertThat(back.flushed()).isEqualTo(new Lsn(400));
@@ -75,7 +75,7 @@ class S1HealthTest {
   @Test
   @DisplayName(
       "S1: what was seen of another primary before says nothing of how long it stands still")
-  void aNewPrimaryBeginsItsOwnTime() {
+  void aNewPrimaryRestartsTheStallTimer() {
     StandbyHealth before = streaming(unknown(), 400, 500, 0);
     StandbyHealth after = before.seen(primary(600, sender(400)), Given.B, at(5_000), at(5_500));
     assertThat(after.stuckSince()).contains(at(5_000));
@@ -90,7 +90,7 @@ class S1HealthTest {
 
   @Test
   @DisplayName("S1: stuck, and then without a walsender too: stuck for all that time")
-  void aWalsenderThatGivesUpDoesNotBeginAnew() {
+  void aWalsenderThatGivesUpDoesNotRestartTheTimer() {
     StandbyHealth stuck = streaming(streaming(unknown(), 400, 500, 0), 400, 600, 1_000);
     StandbyHealth missing = seen(stuck, 600, 3_900);
     assertThat(missing.stuckSince()).contains(at(0));
@@ -111,7 +111,7 @@ class S1HealthTest {
 
   @Test
   @DisplayName("S1: lost at the end of the grace without a walsender, and of the stall when stuck")
-  void lostAtTheEndOfTheGrace() {
+  void aStandbyIsLostAtTheEndOfTheGracePeriod() {
     StandbyHealth missing = seen(unknown(), 500, 1_000);
     assertThat(missing.isLost(GRACE, STALL, at(4_999))).isFalse();
     assertThat(missing.isLost(GRACE, STALL, at(5_000))).isTrue();

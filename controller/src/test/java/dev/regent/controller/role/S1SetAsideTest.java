@@ -41,7 +41,7 @@ class S1SetAsideTest {
   @Test
   @DisplayName(
       "S1: before its PostgreSQL stops, the ledger counts on it no more, so no write waits")
-  void itLeavesTheSynchronousSetFirst() {
+  void aStandbyLeavesTheSynchronousSetBeforeItStops() {
     Member restarting = B.with(Optional.of(RESTART));
     ViewBuilder view = confirmed().members(A, restarting, W);
     assertThat(Instructions.task(view.build().state(), Given.B)).isEmpty();
@@ -71,7 +71,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("M9: in protection the last standby that may confirm is not removed")
-  void whoIsSetAsideIsNoReplacement() {
+  void aStandbyThatIsSetAsideIsNoReplacement() {
     Member c = Given.member(Given.C);
     Command remove = new Command.RemoveNode(Given.B, "ann");
     assertThat(accepted(protectedByBoth().members(A, B, c, W).build(), remove))
@@ -89,7 +89,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("S1: it comes back into the synchronous set when its task is done, not before")
-  void itComesBackAfterwards() {
+  void aStandbyRejoinsTheSynchronousSetAfterItsTask() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
             .sync(SyncSet.ALONE)
@@ -104,7 +104,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("the task ends when the node's agent says that it did this one")
-  void theTaskEndsByItsOrder() {
+  void aTaskEndsWhenTheAgentReportsThatVeryTask() {
     ViewBuilder view = confirmed().members(A, B.with(Optional.of(RESTART)), W);
     view.report(ReportBuilder.standby(Given.B).sequence(2).taskDone(Given.revision(1, 1)));
     assertThat(MemberChangeDecision.decide(view.build())).isEmpty();
@@ -115,7 +115,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("in performance a node that is never to be the primary is no candidate")
-  void whoIsNeverPrimaryIsNoCandidate() {
+  void aNodeThatIsNeverToBePrimaryIsNoCandidate() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
             .mode(ProtectionMode.PERFORMANCE)
@@ -131,7 +131,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("in maintenance nothing is done to a standby, once no promise names it")
-  void inMaintenanceItRests() {
+  void aStandbyInMaintenanceIsLeftAlone() {
     ViewBuilder view = confirmed().members(A, B.with(MAINTENANCE), W);
     assertThat(Instructions.desired(view.build().state(), Given.ON_B, Given.REVISION))
         .as("a failover may still need its word")
@@ -145,7 +145,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("the primary is neither set aside, copied, nor restarted while somebody is fit")
-  void thePrimaryServes() {
+  void maintenanceCopyAndRestartAreRefusedForThePrimary() {
     ViewBuilder view = confirmed().members(A, B, W);
     assertThat(refused(view.build(), Given.maintenance(Given.A))).isEqualTo(Kind.CONFLICT);
     assertThat(refused(view.build(), task(Given.A, NodeTask.Kind.COPY))).isEqualTo(Kind.CONFLICT);
@@ -175,7 +175,7 @@ class S1SetAsideTest {
 
   @Test
   @DisplayName("who is promoted all the same serves: no task and no maintenance outlives that")
-  void promotionEndsWhatSetItAside() {
+  void aPromotionEndsTheNodesTaskAndMaintenance() {
     Member aside = B.with(MAINTENANCE).with(Optional.of(RESTART));
     DatabaseState granted = ViewBuilder.in(Given.granted()).members(A, aside, W).build().state();
     DatabaseState promoted =

@@ -27,14 +27,14 @@ class S1StepsTest {
 
   @Test
   @DisplayName("S1: with k = 2 and one of both lost, the one that lives has everything")
-  void theLivingOneAloneHasEverything() {
+  void losingOneOfTwoRequiredStandbysShrinksTheSetAtOnce() {
     assertThat(proposed(three().wanting(2).sync(TWO).missing(Given.B, GRACE).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(Given.sync(1, Given.C), SyncReason.STANDBY_LOST));
   }
 
   @Test
   @DisplayName("S1: one of S = {b, c}, k = 1 lost: the other confirms, so k stays")
-  void oneOfTwoIsEnough() {
+  void losingOneOfTwoAlternativeStandbysKeepsK() {
     LedgerEvent next = proposed(three().sync(BOTH).missing(Given.B, GRACE).decide());
     assertThat(next).isInstanceOf(LedgerEvent.SyncPlanned.class);
   }
@@ -67,7 +67,7 @@ class S1StepsTest {
 
   @Test
   @DisplayName("S1: all as it is wanted is steady")
-  void allAsItIsWanted() {
+  void aSetThatIsAsWantedDoesNotChange() {
     assertThat(three().sync(BOTH).confirming(Given.B).decide()).isEqualTo(hold(Reason.STEADY));
     assertThat(three().wanting(2).sync(TWO).confirming(Given.B).decide())
         .isEqualTo(hold(Reason.STEADY));
@@ -88,7 +88,7 @@ class S1StepsTest {
 
   @Test
   @DisplayName("S1: k = 2 with one member lost and nobody to join: nothing to tighten")
-  void nothingToTightenWithTooFew() {
+  void protectionModeKeepsTheSetIfNoStandbyCanJoin() {
     ViewBuilder protection =
         three().mode(ProtectionMode.PROTECTION).wanting(2).sync(TWO).missing(Given.B, GRACE);
     assertThat(protection.decide()).isEqualTo(hold(Reason.STEADY));
@@ -96,7 +96,7 @@ class S1StepsTest {
 
   @Test
   @DisplayName("S1: a joiner and a raise of k come in one plan where k + |P \\ S| <= j holds")
-  void aJoinAndARaiseInOnePlan() {
+  void onePlanCanAddAStandbyAndRaiseK() {
     ViewBuilder view = three().wanting(2).confirming(Given.B);
     assertThat(proposed(view.decide())).isEqualTo(new LedgerEvent.SyncPlanned(TWO.rule(), TWO));
   }
@@ -142,14 +142,14 @@ class S1StepsTest {
 
   @Test
   @DisplayName("S1: a member that does not stream this timeline is not past x")
-  void onlyWhoStreamsIsPastX() {
+  void onlyAStreamingMemberCountsAsPastX() {
     ViewBuilder view = raising(500, 500).report(at(Given.C, 500).notStreaming().sequence(3));
     assertThat(view.decide()).isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
   @DisplayName("S1: who does not keep up is not fit: an inconsistent one does not join")
-  void onlyTheFitJoin() {
+  void anInconsistentStandbyDoesNotJoin() {
     ViewBuilder view =
         serving()
             .sync(SyncSet.ALONE)

@@ -25,14 +25,14 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: k falls in the ledger first when the last member is lost")
-  void aloneIsAnEvent() {
+  void kFallsInTheLedgerFirstWhenTheLastMemberIsLost() {
     assertThat(proposed(serving().missing(Given.B, GRACE).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(SyncSet.ALONE, SyncReason.STANDBY_LOST));
   }
 
   @Test
   @DisplayName("S1: within the grace nobody is lost")
-  void theGraceIsGiven() {
+  void noStandbyIsLostWithinTheGracePeriod() {
     assertThat(serving().missing(Given.B, GRACE.minusMillis(1)).decide())
         .isEqualTo(hold(Reason.STEADY));
   }
@@ -49,7 +49,7 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: a standby that says itself that it is down is not waited for")
-  void itsOwnWordNeedsNoGrace() {
+  void aStandbyThatReportsItselfDownGetsNoGracePeriod() {
     ViewBuilder view =
         serving()
             .missing(Given.B, Duration.ZERO)
@@ -75,7 +75,7 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: a standby that does not stream this timeline, or does not confirm, joins not")
-  void onlyWhoKeepsUpJoins() {
+  void onlyAStandbyThatKeepsUpJoins() {
     ViewBuilder alone = serving().sync(SyncSet.ALONE);
     assertThat(
             alone
@@ -136,7 +136,7 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: x counts on the primary's timeline only")
-  void xIsOnOneTimeline() {
+  void aPositionCountsOnlyOnThePrimarysTimeline() {
     ViewBuilder view =
         joining(PLANNED, 500).report(ReportBuilder.standby(Given.B).at(Given.at(Given.TL3, 900)));
     assertThat(view.decide()).isEqualTo(hold(Reason.STEADY));
@@ -207,7 +207,7 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: k = 2 is raised one step at a time with as many standbys as wanted")
-  void twoConfirmations() {
+  void kIsRaisedToTwoOnceTwoStandbysAreMembers() {
     SyncSet two = Given.sync(2, Given.B, Given.C);
     ViewBuilder view = three().wanting(2).sync(Given.sync(1, Given.B, Given.C)).confirming(Given.B);
     assertThat(proposed(view.decide())).isEqualTo(new LedgerEvent.SyncPlanned(two.rule(), two));
@@ -215,7 +215,7 @@ class S1SyncTest {
 
   @Test
   @DisplayName("S1: performance mode has no synchronous set")
-  void performanceModeHasNone() {
+  void performanceModeHasNoSynchronousSet() {
     assertThat(
             serving()
                 .mode(ProtectionMode.PERFORMANCE)

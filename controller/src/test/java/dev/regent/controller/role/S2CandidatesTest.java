@@ -21,7 +21,7 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName("S2: a member of S is granted when |S| - k + 1 answered")
-  void oneOfOneIsEnough() {
+  void theAnswerOfTheOnlySynchronousStandbyIsEnough() {
     var grant = granted(revoked().report(ReportBuilder.answer(Given.B)).decide());
     assertThat(grant.holder()).isEqualTo(Given.ON_B);
     assertThat(grant.reason()).isEqualTo(GrantReason.BEST_CANDIDATE);
@@ -50,21 +50,21 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName("S2: whoever is not in S is no candidate (trace 1)")
-  void outsideSIsNoCandidate() {
+  void aStandbyOutsideTheSynchronousSetIsNoCandidate() {
     ViewBuilder view = three().sync(Given.sync(1, Given.B)).report(ReportBuilder.answer(Given.C));
     assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
   }
 
   @Test
   @DisplayName("S1: alone is k = 0, and then no standby is promotable")
-  void aloneNobodyIsPromotable() {
+  void noStandbyIsPromotableWhileKIsZero() {
     assertThat(revoked().sync(SyncSet.ALONE).report(ReportBuilder.answer(Given.B)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
   }
 
   @Test
   @DisplayName("S2: the last promoted needs no other answer (trace 13)")
-  void theLastPromotedNeedsNobody() {
+  void theLastPromotedNeedsNoOtherAnswer() {
     var grant =
         granted(revoked().sync(SyncSet.ALONE).report(ReportBuilder.answer(Given.A)).decide());
     assertThat(grant.holder()).isEqualTo(Given.ON_A);
@@ -74,7 +74,7 @@ class S2CandidatesTest {
   @Test
   @DisplayName(
       "S2: the last promoted is none after a rewind, on an earlier timeline or before its start")
-  void theLastPromotedWithoutItsWalIsNone() {
+  void theLastPromotedWithoutItsWalIsNoCandidate() {
     ViewBuilder alone = revoked().sync(SyncSet.ALONE);
     assertThat(alone.report(ReportBuilder.answer(Given.A).damaged()).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
@@ -94,7 +94,7 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName("S2: the last promoted is none while behind any report of its own timeline")
-  void theLastPromotedBehindAReportIsNone() {
+  void theLastPromotedBehindAReportIsNoCandidate() {
     ViewBuilder view =
         revoked()
             .sync(SyncSet.ALONE)
@@ -106,7 +106,7 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName("S2: only a fit directory answers: in recovery, consistent, intact")
-  void onlyTheFitAnswer() {
+  void onlyAConsistentIntactStandbysAnswerCounts() {
     assertThat(revoked().report(ReportBuilder.answer(Given.B).inconsistent()).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
     assertThat(revoked().report(ReportBuilder.answer(Given.B).damaged()).decide())
@@ -154,7 +154,7 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName("S2: max(flushed, replayed) counts")
-  void replayedCountsToo() {
+  void theHigherOfTheFlushedAndReplayedPositionsCounts() {
     ViewBuilder view =
         three()
             .report(ReportBuilder.answer(Given.B).replayed(502))

@@ -41,7 +41,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("S2: equally far ahead, the higher priority wins, then the first by name")
-  void priorityThenName() {
+  void aTieIsDecidedByPriorityAndThenByName() {
     ViewBuilder equal =
         three(Given.revoked())
             .report(ReportBuilder.answer(Given.B))
@@ -52,7 +52,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("L6: of empty directories the one with the higher priority is filled first")
-  void priorityDecidesWhoCreates() {
+  void priorityDecidesWhichNodeCreatesTheDatabase() {
     ViewBuilder empty =
         ViewBuilder.vacant()
             .report(ReportBuilder.empty(Given.A))
@@ -64,7 +64,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("S2: who just failed is taken only for want of another, whoever is further ahead")
-  void whoJustFailedIsTakenLast() {
+  void aNodeThatJustFailedIsChosenLast() {
     for (RevokeReason reason : RevokeReason.values()) {
       ViewBuilder view =
           three(Given.revoked(reason))
@@ -80,7 +80,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("S2: a failed grantee that may alone have everything is not passed over")
-  void whoFailedMayAloneHaveEverything() {
+  void aFailedGranteeThatMayAloneHaveEveryCommitIsChosen() {
     for (RevokeReason reason : RevokeReason.values()) {
       ViewBuilder ahead =
           three(neverPromoted(reason, Optional.empty()))
@@ -102,7 +102,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("S2: with enough answers besides it, a failed grantee is not needed")
-  void enoughAnswersBesidesTheFailed() {
+  void aFailedGranteeIsSkippedIfEnoughOthersAnswered() {
     ViewBuilder view =
         ViewBuilder.in(neverPromoted(RevokeReason.PROMOTION_FAILED, Optional.empty()))
             .dataNodes(Given.A, Given.B, Given.C)
@@ -170,7 +170,7 @@ class S2ChoiceTest {
 
   @Test
   @DisplayName("S2: a known member is waited for exactly as long as the settings say")
-  void theWaitEnds() {
+  void theWaitForAKnownMemberEndsAfterTheConfiguredTime() {
     assertThat(waiting(WAIT.minusMillis(1)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
     assertThat(granted(waiting(WAIT).decide()).holder()).isEqualTo(Given.ON_B);

@@ -52,7 +52,7 @@ class S4PromotedTest {
 
   @Test
   @DisplayName("S4: k = 0 where nobody is there to confirm, but never in protection mode")
-  void aloneOnlyWhereTheModeAllows() {
+  void aNewPrimaryRunsWithoutAStandbyOnlyIfTheModeAllows() {
     assertThat(syncOf(three().sync(Given.sync(1, Given.C)))).isEqualTo(SyncSet.ALONE);
     assertThat(syncOf(three().mode(ProtectionMode.PROTECTION).sync(Given.sync(1, Given.C))))
         .isEqualTo(Given.sync(1, Given.C));

@@ -16,13 +16,13 @@ class S5TimelineTest {
 
   @Test
   @DisplayName("S5: above all reserved, used or not")
-  void aboveAllReserved() {
+  void aNewTimelineIsAboveEveryReservedOne() {
     assertThat(grantAfter(revoked().highest(new TimelineId(7)))).isEqualTo(new TimelineId(8));
   }
 
   @Test
   @DisplayName("S5: above all reported, however long ago")
-  void aboveAllReported() {
+  void aNewTimelineIsAboveEveryReportedOne() {
     ViewBuilder view =
         revoked()
             .reportAged(
@@ -33,7 +33,7 @@ class S5TimelineTest {
 
   @Test
   @DisplayName("S5: a restart in place reserves too")
-  void aRestartReserves() {
+  void aRestartInPlaceReservesATimeline() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
             .highest(new TimelineId(7))

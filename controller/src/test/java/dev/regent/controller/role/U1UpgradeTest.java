@@ -27,7 +27,7 @@ class U1UpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U1: a downgrade, an absent standby and a second upgrade are refused")
-  void refusals() {
+  void aDowngradeAnAbsentStandbyAndASecondUpgradeAreRefused() {
     assertThat(refusal(new Command.StartUpgrade(new UpgradePlan(15, 13, PLAN.systemId()), "ann")))
         .contains("cannot downgrade");
     ViewBuilder both = reports;
@@ -44,7 +44,7 @@ class U1UpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U2: pg_upgrade runs only when every standby has the last WAL")
-  void sealedWithAllTheWal() {
+  void pgUpgradeRunsOnlyWhenEveryStandbyHasTheLastWal() {
     give(START);
     stopWithStandbyAt(END - 1);
     assertThat(FailoverDecision.decide(view())).isEqualTo(new RoleDecision.Hold(Reason.UPGRADING));
@@ -54,7 +54,7 @@ class U1UpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U3, U4: the commit waits for every node, and a healthy switch is not aborted")
-  void committedWhenAllAreReady() {
+  void theUpgradeIsCommittedWhenEveryNodeIsReady() {
     give(START);
     stopWithStandbyAt(END);
     commit(decided());
@@ -74,7 +74,7 @@ class U1UpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U4: a failed switch can be undone, unless the new version may have been writable")
-  void aFailedSwitch() {
+  void aFailedSwitchCanBeUndoneUnlessTheNewVersionMayHaveWritten() {
     give(START);
     stopWithStandbyAt(END);
     commit(decided());

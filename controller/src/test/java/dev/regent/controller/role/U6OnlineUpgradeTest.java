@@ -44,7 +44,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U6: the primary keeps serving, and nothing that would end the upgrade is accepted")
-  void whileTheCopiesAreMade() {
+  void thePrimaryServesAndConflictingCommandsAreRefusedDuringTheCopy() {
     assertThat(entry.state().phase()).isEqualTo(Given.primary());
     assertThat(entry.state().format()).isEqualTo(Format.ONLINE_UPGRADES);
     assertThat(refusal(FORWARD)).contains("not synchronized");
@@ -56,7 +56,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
   @Test
   @DisplayName(
       "U7: the upgrade ends when another node becomes the primary, and not when the source does")
-  void aFailover() {
+  void theUpgradeEndsWhenAnotherNodeBecomesThePrimary() {
     promote(Given.A);
     assertThat(upgrade().stage()).isEqualTo(Stage.SYNCHRONIZING);
     promote(Given.B);
@@ -68,7 +68,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U8: the switch is committed only when the source has reported its stop")
-  void aSwitch() {
+  void theSwitchIsCommittedOnlyAfterTheSourceHasStopped() {
     give(report(Optional.empty()));
     assertThat(refusal(new Command.SwitchUpgrade(15, "ann"))).contains("15 is serving");
     give(FORWARD);
@@ -86,7 +86,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U8: a switch that loses a standby is canceled, and the upgrade continues")
-  void aCanceledSwitch() {
+  void losingAStandbyCancelsTheSwitchButNotTheUpgrade() {
     Command earlier = report(Optional.empty());
     give(earlier);
     give(FORWARD);
@@ -102,7 +102,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U9: a node's failure ends the upgrade on the version that serves")
-  void aFailure() {
+  void aNodesFailureEndsTheUpgradeOnTheServingVersion() {
     give(report(Optional.of("no space")));
     assertThat(upgrade().stage()).isEqualTo(Stage.FINISHING);
     assertThat(upgrade().online().flatMap(OnlineProgress::failure)).contains("a: no space");
@@ -111,7 +111,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
 
   @Test
   @DisplayName("U4: a switch that fails in either direction ends on the version that served")
-  void aFailedSwitch() {
+  void aFailedSwitchEndsOnTheVersionThatServed() {
     commitSwitch();
     Entry switching = entry;
     reports = ViewBuilder.in(Given.primary()).report(primary().problem(entry.revision(), true));

@@ -40,7 +40,7 @@ class V1FenceTest {
   }
 
   @Test
-  void notTheOnlyCopyNorAVoteThatIsHeard() {
+  void neitherTheOnlyCopyNorAReachableNodeIsFenced() {
     assertThat(FenceRules.isWanted(view().build(), SILENT)).isTrue();
     assertThat(FenceRules.isWanted(view().sync(SyncSet.ALONE).build(), SILENT)).isFalse();
     assertThat(FenceRules.isWanted(view().contacts(Given.A).build(), SILENT)).isFalse();
@@ -54,7 +54,7 @@ class V1FenceTest {
   }
 
   @Test
-  void aLateWordAboutAnEarlierTokenOfTheSameNodeCountsForNothing() {
+  void aLateConfirmationForAnEarlierTokenIsIgnored() {
     Token earlier = new Token(new Revision(new Term(1), 1));
 
     assertThat(CommandRules.decide(view().build(), new Command.RecordFence(TOKEN, "w")))

@@ -33,7 +33,7 @@ class X2TakeOverTest {
       new SiteState(1, 3, Optional.empty(), Optional.of(END), END.timeline());
 
   @Test
-  void nobodyWhileTheOtherIsActiveOrTheEndIsMissing() {
+  void noNodeIsGrantedWhileTheOtherSiteIsActiveOrItsLastWalIsMissing() {
     assertThat(decide(FOLLOWING, at(Given.A, 4, 500)))
         .isEqualTo(new RoleDecision.Hold(Reason.STEADY));
     assertThat(decide(GIVEN, at(Given.A, 4, 499), at(Given.B, 5, 900)))
@@ -41,14 +41,14 @@ class X2TakeOverTest {
   }
 
   @Test
-  void nobodyWhileANodeMayStillFollowTheOtherSite() {
+  void noNodeIsGrantedWhileOneMayStillFollowTheOtherSite() {
     ReportBuilder late = at(Given.B, 4, 500).obeying(Given.revision(3, 16));
     assertThat(decide(FOLLOWING.forced(), at(Given.A, 4, 500), late))
         .isInstanceOf(RoleDecision.Hold.class);
   }
 
   @Test
-  void notOneThatWentOnByItselfAndOnATimelineOfThisSite() {
+  void aDivergedNodeIsSkippedAndTheGrantUsesATimelineOfThisSite() {
     for (SiteState site : List.of(GIVEN, FOLLOWING.forced())) {
       var grant =
           (LedgerEvent.PrimaryGranted)
@@ -109,7 +109,7 @@ class X2TakeOverTest {
 
   @Test
   @DisplayName("X3: no line in a file gives a cell an epoch above that of another")
-  void aCellThatServesBeginsOnlyAsSiteOne() {
+  void aServingClusterCanBeginOnlyAsSiteOne() {
     assertThat(site(begin(ViewBuilder.in(Given.primary()), 1)).epoch()).isEqualTo(1);
     assertThat(site(begin(ViewBuilder.vacant(), 2)).epoch()).isZero();
     assertThat(begin(ViewBuilder.in(Given.primary()), 2))

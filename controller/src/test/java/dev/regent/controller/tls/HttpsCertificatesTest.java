@@ -49,7 +49,7 @@ class HttpsCertificatesTest {
   }
 
   @Test
-  void theAuthoritysIsForTheNodesKeyAndRenewedAMonthBeforeItEnds() throws Exception {
+  void anIssuedCertificateIsForTheNodesKeyAndIsRenewedAMonthEarly() throws Exception {
     HttpsCertificates certificates = of(Optional.of(authority), Optional.empty());
     assertThat(certificates.refresh(Instant.now())).isEmpty();
     X509Certificate first = verified(HOST);
@@ -70,7 +70,7 @@ class HttpsCertificatesTest {
   }
 
   @Test
-  void aCompanysIsReadAgainWarnedOfAndOutlivesADamagedFile() throws Exception {
+  void anOperatorsCertificateIsReloadedWarnedOfAndOutlivesADamagedFile() throws Exception {
     Path file = directory.resolve("company.pem");
     authority.issueForEver(file, List.of(OUTSIDE));
     HttpsCertificates certificates = of(Optional.empty(), Optional.of(file));

@@ -109,7 +109,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void whoHasAForeignKeyIsNotSpokenTo() throws IOException {
+  void aPeerWithAForeignKeyIsRefused() throws IOException {
     MemberTls stranger = with(A, foreign);
     MemberTls b = tls(B, keyOfB, cell);
     assertThatThrownBy(() -> Handshake.between(stranger.calling(B), b.called()))
@@ -119,7 +119,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void aClockThatIsWrongPartsNobody() throws Exception {
+  void aWrongClockDoesNotPreventAConnection() throws Exception {
     MemberKey ended = ofTheYear2001();
     assertThatThrownBy(() -> ended.certificate().checkValidity())
         .isInstanceOf(CertificateExpiredException.class);
@@ -164,7 +164,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void aKeyThatTheOthersDoNotExpectIsRefusedAtHome() {
+  void aNodeRefusesItsOwnKeyIfAnotherIsListed() {
     assertThatThrownBy(() -> tls(A, keyOfB, cell))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(keyOfA.digest().hex())
@@ -172,7 +172,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void aKeyIsItsOwnersAloneStaysAndIsNeverPrinted() throws IOException {
+  void aKeyIsPrivateIsKeptAndIsNeverPrinted() throws IOException {
     Path file = directory.resolve("a");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
@@ -184,7 +184,7 @@ class MemberTlsTest {
   }
 
   @Test
-  void whatIsNoKeySaysWhatToDo() throws IOException {
+  void theErrorForAnInvalidKeyFileSaysWhatToDo() throws IOException {
     assertThatThrownBy(() -> MemberKey.read(directory.resolve("none")))
         .hasMessageContaining("regent key");
     Path damaged = Files.writeString(directory.resolve("damaged"), "no key");

@@ -58,7 +58,7 @@ class L1AskingTest {
 
   @Test
   @DisplayName("L1: a candidate gives way to a higher promise, not to a shielded refusal (L8)")
-  void aCandidateGivesWay() {
+  void aCandidateGivesWayToAHigherPromise() {
     Cell cell = standing();
     Term term = ((Leadership.Candidate) cell.of(Given.A).leadership()).term();
     cell.tell(Given.B, Given.A, new Message.PrepareRefused(term, HIGHER, true));
@@ -91,7 +91,7 @@ class L1AskingTest {
 
   @Test
   @DisplayName("L8: in vain, it asks again after a pause by its place in the order")
-  void itAsksAgain() {
+  void aFailedPreVoteIsRepeatedAfterAStaggeredPause() {
     Cell cell = asking();
     MonotonicTime until = endInVain(cell);
     assertThat(VoterRules.nextWake(cell.of(Given.A)))
@@ -123,7 +123,7 @@ class L1AskingTest {
 
   @Test
   @DisplayName("L2, L4: an old leader's Accept and beat are answered by what was promised since")
-  void anOldLeaderIsTold() {
+  void anOldLeaderIsToldOfTheHigherPromise() {
     Cell cell = Cell.formed();
     Entry entry = cell.of(Given.A).replica().accepted().orElseThrow();
     cell.tell(Given.B, Given.A, new Message.Prepare(HIGHER, true));
@@ -162,7 +162,7 @@ class L1AskingTest {
 
   @Test
   @DisplayName("L6: a leader beats in its interval, and sends nothing again that all have acked")
-  void aLeaderBeats() {
+  void aLeaderSendsHeartbeatsAtItsInterval() {
     Cell cell = Cell.formed();
     cell.run(BEAT);
     MonotonicTime last = cell.leading(Given.W).lastBeat();
@@ -202,7 +202,7 @@ class L1AskingTest {
 
   @Test
   @DisplayName("L8: a slow disk of a follower ends nothing")
-  void aFollowersDiskEndsNothing() {
+  void aFollowersSlowDiskDoesNotChangeItsLeader() {
     Cell cell = Cell.formed();
     VoterStep step = cell.give(Given.A, new VoterInput.PersistTook(Duration.ofHours(1)));
     assertThat(step.effects()).isEmpty();

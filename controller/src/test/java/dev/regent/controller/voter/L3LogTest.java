@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class L3LogTest {
   @Test
   @DisplayName("L3, L6: that it formed, leads, and what was committed")
-  void formedAndLeading() {
+  void logsTheFormationTheLeadAndEachCommit() {
     Cell cell = Cell.formed();
     String formation = cell.of(Given.A).replica().state().orElseThrow().formation().toString();
     for (NodeId node : Cell.ORDER) {
@@ -35,7 +35,7 @@ class L3LogTest {
 
   @Test
   @DisplayName("L4: that it stopped leading because of a higher term")
-  void overtaken() {
+  void logsThatAHigherTermEndedTheLead() {
     Cell cell = Cell.formed();
     cell.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, new Term(40)));
     assertThat(notes(cell, Given.W)).contains("stopped leading: met term " + new Term(40));
@@ -43,7 +43,7 @@ class L3LogTest {
 
   @Test
   @DisplayName("L8: that it stopped leading without acks, and which entry waited for them")
-  void stuck() {
+  void logsThatMissingAcknowledgmentsEndedTheLead() {
     Cell cell = Cell.formed();
     cell.cut(envelope ->
         envelope.message() instanceof Message.Accepted && !envelope.from().equals(Given.W));
@@ -61,7 +61,7 @@ class L3LogTest {
 
   @Test
   @DisplayName("L6: that a new journal was admitted, and at which entry")
-  void admitted() {
+  void logsTheAdmissionOfANewJournal() {
     Cell cell = Cell.formed();
     cell.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
     cell.run(Duration.ofSeconds(10));
@@ -70,7 +70,7 @@ class L3LogTest {
 
   @Test
   @DisplayName("L6: that a genesis was refused, both formations named")
-  void refusedGenesis() {
+  void logsARefusedGenesisWithBothFormations() {
     Cell cell = Cell.blank();
     cell.cut(envelope -> true);
     var vector = List.of(Given.voter(Given.W), Given.voter(Given.A), Given.voter(Given.B));

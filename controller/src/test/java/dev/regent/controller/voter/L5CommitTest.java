@@ -63,7 +63,7 @@ class L5CommitTest {
 
   @Test
   @DisplayName("L3: one event at a time: nothing is proposed while a proposal is on its way")
-  void oneEventAtATime() {
+  void onlyOneEventIsProposedAtATime() {
     Cell cell = Cell.formed();
     cell.cut(envelope -> true);
     report(cell);
@@ -89,7 +89,7 @@ class L5CommitTest {
 
   @Test
   @DisplayName("L6: a voter that answers beats but lacks the last entry is sent it with each beat")
-  void whoLagsIsSentItAgain() {
+  void aLaggingVoterIsSentTheLastEntryAgain() {
     Cell cell = Cell.formed();
     cell.run(BEAT);
     cell.cut(envelope -> isAccept(envelope, Given.B));
@@ -105,7 +105,7 @@ class L5CommitTest {
 
   @Test
   @DisplayName("L6: a proposal on its way is not sent again to a voter that acked it")
-  void whoAckedIsNotSentItAgain() {
+  void aProposalIsNotResentToAVoterThatAcknowledgedIt() {
     Cell cell = Cell.formed();
     cell.cut(envelope ->
         isAccept(envelope, Given.B)

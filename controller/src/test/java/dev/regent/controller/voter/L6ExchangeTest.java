@@ -21,7 +21,7 @@ class L6ExchangeTest {
 
   @Test
   @DisplayName("L6: the first in order starts an exchange once it heard everybody lately")
-  void theFirstStartsOnceItHeardAll() {
+  void theFirstVoterStartsAnExchangeOnceItHasHeardAll() {
     Cell cell = silent();
     assertThat(asked(hello(cell, Given.W, Given.A, 0))).isEmpty();
     List<Message.ConfirmVector> all = asked(hello(cell, Given.W, Given.B, 7));
@@ -44,7 +44,7 @@ class L6ExchangeTest {
 
   @Test
   @DisplayName("L6: a hello of long ago is none")
-  void anOldHelloIsNone() {
+  void aStaleHelloIsIgnored() {
     Cell cell = silent();
     hello(cell, Given.W, Given.A, 0);
     cell.now = cell.now.plus(PATIENCE).plus(Duration.ofMillis(1));
@@ -54,7 +54,7 @@ class L6ExchangeTest {
 
   @Test
   @DisplayName("L6: nobody but the first in order starts an exchange")
-  void onlyTheFirstStarts() {
+  void onlyTheFirstVoterStartsAnExchange() {
     Cell cell = silent();
     hello(cell, Given.A, Given.W, 0);
     assertThat(asked(hello(cell, Given.A, Given.B, 0))).isEmpty();
@@ -149,7 +149,7 @@ class L6ExchangeTest {
 
   @Test
   @DisplayName("L6: an exchange that was not answered is followed by another, without a new hello")
-  void timeAloneStartsTheNext() {
+  void anUnansweredExchangeIsFollowedByAnother() {
     Cell cell = silent();
     hello(cell, Given.W, Given.A, 0);
     assertThat(asked(hello(cell, Given.W, Given.B, 0)).getFirst().exchange()).isEqualTo(1);
@@ -163,7 +163,7 @@ class L6ExchangeTest {
 
   @Test
   @DisplayName("L6: a confirmation of the same vector in another exchange does not count")
-  void anotherExchangesConfirmationIsNone() {
+  void aConfirmationOfAnotherExchangeIsIgnored() {
     Cell cell = silent();
     hello(cell, Given.W, Given.A, 0);
     Message.ConfirmVector asked = asked(hello(cell, Given.W, Given.B, 0)).getFirst();

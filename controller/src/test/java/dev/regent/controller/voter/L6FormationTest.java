@@ -31,7 +31,7 @@ class L6FormationTest {
 
   @Test
   @DisplayName("L6: all three form the same formation")
-  void allFormTheSame() {
+  void allVotersAgreeOnOneFormation() {
     Cell cell = Cell.formed();
     assertThat(
             cell.voters.values().stream()
@@ -53,7 +53,7 @@ class L6FormationTest {
   @Test
   @DisplayName(
       "L6: a confirmation of another vector does not count, whatever its exchange (trace 23)")
-  void aConfirmationOfAnotherVectorIsNone() {
+  void aConfirmationOfAnotherVectorIsIgnored() {
     Cell cell = Cell.blank();
     cell.cut(envelope ->
         !(envelope.message() instanceof Message.Hello) && !envelope.from().equals(envelope.to()));
@@ -151,7 +151,7 @@ class L6FormationTest {
 
   @Test
   @DisplayName("L6: replacing a voter takes both others: the newcomer is not counted (trace 9)")
-  void theOldSetDecides() {
+  void theOldVoterSetDecidesAReplacement() {
     Cell cell = Cell.formed();
     cell.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
     cell.cut(envelope ->

@@ -26,7 +26,7 @@ class L6WentBackTest {
 
   @Test
   @DisplayName("L6: below its mark it begins anew, is replaced by event, and votes again")
-  void belowItsMarkItIsALearner() {
+  void aVoterBehindItsMarkBecomesALearner() {
     Cell cell = Cell.formed();
     Replica old = cell.of(Given.B).replica();
     elect(cell, Given.A);
@@ -45,7 +45,7 @@ class L6WentBackTest {
 
   @Test
   @DisplayName("L6: a journal that is as far as its mark, or has none or another's, is as it was")
-  void aWholeJournalIsTakenAsItIs() {
+  void aJournalThatReachesItsMarkIsAccepted() {
     Cell cell = Cell.formed();
     Replica old = cell.of(Given.B).replica();
     HighWaterMark mark = cell.of(Given.B).mark().orElseThrow();
@@ -61,7 +61,7 @@ class L6WentBackTest {
 
   @Test
   @DisplayName("L6: a promise alone is remembered too")
-  void aForgottenPromiseIsEnough() {
+  void aLostPromiseAloneCountsAsARollback() {
     Cell cell = Cell.formed();
     Replica old = cell.of(Given.B).replica();
     cell.cut(envelope -> true);
@@ -72,7 +72,7 @@ class L6WentBackTest {
 
   @Test
   @DisplayName("L6: its leader sees a state directory that went back as a whole")
-  void theLeaderSeesWhatTheVoterCannot() {
+  void theLeaderDetectsARollbackOfTheWholeStateDirectory() {
     Cell cell = Cell.formed();
     Replica old = cell.of(Given.B).replica();
     cell.give(Given.W, new VoterInput.Wake());
@@ -88,7 +88,7 @@ class L6WentBackTest {
 
   @Test
   @DisplayName("I4: who comes back with a committed entry that the others have lost says so")
-  void aLostEntryIsTold() {
+  void aCommittedEntryThatTheOthersLostIsReported() {
     Cell cell = Cell.formed();
     Entry common = cell.of(Given.W).replica().accepted().orElseThrow();
     Entry lost = next(common, common.revision().term(), new LedgerEvent.BootstrapStarted(Given.A));

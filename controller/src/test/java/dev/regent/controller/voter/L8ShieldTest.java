@@ -34,7 +34,7 @@ class L8ShieldTest {
 
   @Test
   @DisplayName("L8: after the election timeout without its leader it promises")
-  void afterTheTimeoutItPromises() {
+  void aVoterPromisesAfterTheElectionTimeout() {
     Cell cell = Cell.formed();
     cell.cut(envelope -> true);
     cell.now = cell.now.plus(Given.TIMEOUT);
@@ -72,7 +72,7 @@ class L8ShieldTest {
   @DisplayName(
       "L8: a leader without a majority for one election timeout stops leading and beating (trace"
           + " 28)")
-  void aLonelyLeaderStops() {
+  void aLeaderWithoutAMajorityStops() {
     Cell cell = Cell.formed();
     cell.isolate(Given.W);
     cell.run(Given.TIMEOUT.plus(Given.ELECTION.beatInterval().multipliedBy(2)));
@@ -225,7 +225,7 @@ class L8ShieldTest {
 
   @Test
   @DisplayName("R7: who hands over stops first, and does not stand for three election timeouts")
-  void whoHandsOverStopsFirst() {
+  void aLeaderStopsBeforeItHandsOver() {
     Cell cell = handedOver();
     cell.cut(envelope -> true);
     assertThat(asksWithin(cell, REST.minusMillis(2))).isFalse();

@@ -46,7 +46,7 @@ class M14SettingsTest {
 
   @Test
   @DisplayName("M14: each data node that reports is asked, and the last good answer decides")
-  void everybodyIsAskedFirst() {
+  void everyDataNodeIsAskedBeforeAChange() {
     List<Message.TrySettings> asked = ask(SET);
     assertThat(asked)
         .hasSize(2)
@@ -96,7 +96,7 @@ class M14SettingsTest {
 
   @Test
   @DisplayName("M14: what breaks a promise is refused without asking anybody")
-  void promisesAreKept() {
+  void anUnsafeOrInvalidSettingIsRefusedAtOnce() {
     for (Command command :
         List.of(
             set("synchronous_standby_names", "x"),

@@ -17,7 +17,7 @@ class MilestoneTest {
   private static final Duration TTL = Given.LEASE.ttl();
 
   @Test
-  void aFailoverIsToldStepByStep() {
+  void aFailoverIsRecordedStepByStep() {
     Cell cell = new Cell();
     for (NodeId node : Cell.ORDER) {
       cell.start(
@@ -38,7 +38,7 @@ class MilestoneTest {
   }
 
   @Test
-  void aFirstGrantIsToldWhenItIsCommitted() {
+  void aFirstGrantIsRecordedWhenItIsCommitted() {
     Cell cell = Cell.formed();
     cell.reports(ReportBuilder.standby(Given.A).build());
     cell.reports(ReportBuilder.standby(Given.B).build());

@@ -21,7 +21,7 @@ class R1SilenceTest {
 
   @Test
   @DisplayName("V3: a slot that ran out is empty, and its leader is told at once, and once")
-  void aSlotThatRanOutIsTold() {
+  void anExpiredGrantIsReportedToTheLeader() {
     Cell cell = voting();
     MonotonicTime end = cell.now.plus(TTL);
     cell.now = end.minus(Duration.ofMillis(1));
@@ -36,7 +36,7 @@ class R1SilenceTest {
 
   @Test
   @DisplayName("R1: silence is told once, when it passes the suspect time and there is an opinion")
-  void silenceIsToldOnce() {
+  void silenceIsReportedOnce() {
     Cell cell = voting();
     MonotonicTime opinion = cell.now.plus(TTL).plus(SUSPECT);
     cell.now = opinion.minus(Duration.ofMillis(1));
@@ -55,7 +55,7 @@ class R1SilenceTest {
 
   @Test
   @DisplayName("R1: a renewal makes silence news again, one suspect time after it")
-  void aRenewalMakesSilenceNewsAgain() {
+  void silenceIsReportedAgainAfterARenewal() {
     Cell cell = voting();
     cell.now = cell.now.plus(TTL).plus(SUSPECT);
     beat(cell);
@@ -72,7 +72,7 @@ class R1SilenceTest {
 
   @Test
   @DisplayName("V4: a release is told to the leader at once, and acked")
-  void aReleaseIsTold() {
+  void aReleaseIsReportedToTheLeader() {
     Cell cell = voting();
     cell.now = cell.now.plus(TTL);
     beat(cell);

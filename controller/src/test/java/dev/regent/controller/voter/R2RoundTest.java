@@ -34,7 +34,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("S2: the wait over, every known node is asked under the revocation's revision")
-  void allAreAskedTogether() {
+  void everyNodeIsAskedForAReportAfterTheWait() {
     Cell cell = revoked();
     LeaderMemory.ReportRound round = cell.of(Given.W).leaderMemory().round().orElseThrow();
     assertThat(round.revision()).isEqualTo(cell.leading(Given.W).committed().revision());
@@ -46,7 +46,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("S2: they are asked the moment that the slots are free, not with the next beat")
-  void theyAreAskedAtOnce() {
+  void reportsAreRequestedAsSoonAsTheGrantsAreFree() {
     Cell cell = primary();
     cell.cut(envelope -> envelope.message() instanceof Message.BeatReply);
     giveUp(cell);
@@ -73,7 +73,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("S2: with each beat, and only then, whoever has not answered is asked again")
-  void whoHasNotAnsweredIsAskedAgain() {
+  void aNodeThatHasNotAnsweredIsAskedAgain() {
     Cell cell = revoked();
     LeaderMemory.ReportRound round = cell.of(Given.W).leaderMemory().round().orElseThrow();
     cell.toAgents.clear();
@@ -92,7 +92,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("L5: whoever obeys an older revision is told again with each beat, others are not")
-  void whoObeysAnOlderOneIsToldAgain() {
+  void aNodeWithAnOlderInstructionIsInstructedAgain() {
     Cell cell = primary();
     cell.toAgents.clear();
     cell.run(BEAT);
@@ -108,7 +108,7 @@ class R2RoundTest {
   @Test
   @DisplayName(
       "R7: whoever obeys is told again four times a suspect time, so as to hear its leader")
-  void whoObeysIsToldAgainBeforeItMissesItsLeader() {
+  void anUpToDateNodeIsInstructedAgainBeforeItMissesItsLeader() {
     Cell cell = primary();
     Entry committed = cell.leading(Given.W).committed();
     Term term = cell.leading(Given.W).term();
@@ -142,7 +142,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("S1: a server that did not answer, or is another's, says nothing of its standbys")
-  void noWordIsNoLoss() {
+  void anUnusableReportDoesNotMarkAStandbyAsLost() {
     Cell cell = primary();
     reportTo(cell, serving().status(PostgresStatus.STARTING).sequence(++sequence).build());
     reportTo(cell, serving().inconsistent().sequence(++sequence).build());
@@ -154,7 +154,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("S1: a report that repeats a look does not judge the standbys a second time")
-  void aRepeatedLookIsNotJudgedAgain() {
+  void aRepeatedProbeIsNotJudgedAgain() {
     Cell cell = primary();
     reportTo(cell, behind(500).look(1).build());
     reportTo(cell, behind(590).look(2).build());
@@ -193,7 +193,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("R7: who answered no beat for an election timeout is no contact")
-  void aContactOfLongAgoIsNone() {
+  void aStaleContactDoesNotCount() {
     Cell cell = primary();
     cell.run(BEAT);
     cell.deliver();
@@ -209,7 +209,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("R7: the leader notes when the primary's agent last heard it")
-  void theLastTouchIsNoted() {
+  void theLeaderNotesWhenThePrimaryLastHeardIt() {
     Cell cell = primary();
     Term term = cell.leading(Given.W).term();
     cell.run(Duration.ofMillis(50));
@@ -220,7 +220,7 @@ class R2RoundTest {
 
   @Test
   @DisplayName("R2: a commit that changes no phase leaves the time of the last change")
-  void phaseSinceIsOfTheLastChange() {
+  void aCommitWithinAPhaseKeepsItsStartTime() {
     Cell cell = primary();
     LeaderMemory before = cell.of(Given.W).leaderMemory();
     cell.run(Duration.ofMillis(20));

@@ -59,7 +59,7 @@ class R4CommandTest {
 
   @Test
   @DisplayName("L5: a command is accepted when its event is committed, not when it is proposed")
-  void itIsAcceptedWhenCommitted() {
+  void aCommandIsAcceptedWhenItsEventIsCommitted() {
     Cell cell = granted();
     VoterStep proposed = cell.give(Given.W, new VoterInput.Asked(2, FAILOVER));
     assertThat(answered(proposed)).isEmpty();
@@ -74,7 +74,7 @@ class R4CommandTest {
 
   @Test
   @DisplayName("R4: who knows no living leader refuses and says how many are needed")
-  void withoutALeaderItIsRefused() {
+  void aCommandIsRefusedWithoutALeader() {
     Cell cell = Cell.formed();
     cell.cut(envelope -> true);
     cell.now = cell.now.plus(Given.TIMEOUT);
@@ -183,7 +183,7 @@ class R4CommandTest {
 
   @Test
   @DisplayName("M17: a release that knows some tags of nodes is asked for no others")
-  void whoKnowsSomeTagsIsAskedForNoOthers() {
+  void tagsThatAnOlderReleaseCannotReadAreRefused() {
     Cell cell = Cell.formed();
     cell.run(Given.ELECTION.beatInterval().multipliedBy(2));
     cell.deliver();
@@ -226,7 +226,7 @@ class R4CommandTest {
 
   @Test
   @DisplayName("R4: the leader's answer reaches the person who asked this node")
-  void theReplyIsAnAnswer() {
+  void theLeadersReplyReachesTheClient() {
     Cell cell = Cell.formed();
     CommandResult result = new CommandResult.Accepted(Given.REVISION);
     VoterStep step = cell.tell(Given.W, Given.A, new Message.CommandReply(7, result));

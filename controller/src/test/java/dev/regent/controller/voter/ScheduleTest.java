@@ -73,7 +73,7 @@ class ScheduleTest {
   }
 
   @Test
-  void itWaitsForItsTimeAndOutlivesItsLeader() {
+  void aScheduledCommandWaitsForItsTimeAndOutlivesItsLeader() {
     Revision operation = schedule(PAUSE);
     cell.isolate(Given.W);
     cell.wall = AT.minusMillis(1);
@@ -89,7 +89,7 @@ class ScheduleTest {
   }
 
   @Test
-  void theNextLeaderDoesNotGiveAgainWhatTheLastOneDiedOver() {
+  void theNextLeaderDoesNotRepeatACommandThatTheLastOneBegan() {
     Revision operation = schedule(RELOAD);
     cell.cut(envelope -> envelope.from().equals(Given.W) && tasks() > 0);
     cell.wall = AT;
@@ -103,7 +103,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whatIsCancelledMissedOrRefusedAtItsTimeIsNotDone() {
+  void aCanceledMissedOrRefusedCommandDoesNotRun() {
     Revision cancelled = schedule(PAUSE);
     ask(Given.A, new Command.Cancel(cancelled, "bob"));
     assertThat(refusal(new Command.Cancel(cancelled, "bob"))).isEqualTo(Kind.UNKNOWN);
@@ -121,7 +121,7 @@ class ScheduleTest {
   }
 
   @Test
-  void whatWaitingCannotMendIsRefusedAtOnce() {
+  void aCommandThatCanNeverSucceedIsRefusedAtOnce() {
     var stranger = new Command.Switchover(Optional.of(new NodeId("x")), false, "ann");
     var failover = new Command.Failover(Optional.empty(), true, "ann");
 

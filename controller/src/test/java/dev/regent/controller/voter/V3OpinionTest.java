@@ -43,7 +43,7 @@ class V3OpinionTest {
 
   @Test
   @DisplayName("V3: only a daemon's first voter counts its wait from the opening of the journal")
-  void onlyTheFirstLifeCountsFromTheOpeningOfTheJournal() {
+  void onlyTheFirstStartCountsFromTheOpeningOfTheJournal() {
     Cell cell = restarted();
     VoterSetup setup = cell.of(Given.B).setup();
     Replica kept = journal(Given.B, Given.primary());
@@ -141,7 +141,7 @@ class V3OpinionTest {
 
   @Test
   @DisplayName("V2: a voter that the accepted state does not name gives nothing")
-  void aStrangerGivesNothing() {
+  void aVoterThatTheStateDoesNotNameGrantsNothing() {
     Cell cell = restarted();
     Replica lost =
         new Replica(
@@ -171,7 +171,7 @@ class V3OpinionTest {
 
   @Test
   @DisplayName("V2: a leader keeps a voter's word on its slot with what the voter had accepted")
-  void aSlotIsKeptWithWhatWasAccepted() {
+  void aReportedGrantIsKeptWithTheVotersAcceptedRevision() {
     Cell cell = Cell.formed();
     Term term = cell.leading(Given.W).term();
     SlotReport free =

@@ -39,7 +39,7 @@ class AgentEffectRunnerTest {
   }
 
   @Test
-  void aJobThatEndsByAnErrorHasEnded() {
+  void aJobThatThrowsAnErrorIsReportedAsEnded() {
     carryOut(
         new Nowhere(),
         engine(job -> {

@@ -29,7 +29,7 @@ class ProbeRunnerTest {
   }
 
   @Test
-  void aLookThatThrowsSawAServerThatDoesNotAnswerAndAnotherFollows() {
+  void aProbeThatThrowsReportsAnUnresponsiveServerAndIsRepeated() {
     Iterator<Supplier<Observation>> answers =
         List.<Supplier<Observation>>of(
                 () -> {

@@ -57,7 +57,7 @@ class DuplicateAddressProbeTest {
   }
 
   @Test
-  void whatANeighbourHasIsNotFreeAndTheRestIs() {
+  void anAddressIsFreeUnlessANeighborHasIt() {
     VirtualAddress taken = new VirtualAddress("198.51.100.2/24", OURS);
     VirtualAddress takenToo = new VirtualAddress("2001:db8:6::2/64", OURS);
     VirtualAddress free = new VirtualAddress("198.51.100.77/24", OURS);

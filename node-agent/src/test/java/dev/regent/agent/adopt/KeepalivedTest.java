@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KeepalivedTest {
   @Test
-  void aScriptThatPromotesStandsInTheWayAndOneThatLooksDoesNot(@TempDir Path directory)
+  void aScriptThatPromotesIsAnObstacleAndOneThatChecksIsNot(@TempDir Path directory)
       throws IOException {
     Path promotes = directory.resolve("failover.sh");
     Files.writeString(promotes, "if true; then\n  pg_ctl promote -D $PGDATA\nfi\n");

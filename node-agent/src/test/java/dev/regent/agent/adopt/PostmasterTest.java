@@ -12,7 +12,7 @@ class PostmasterTest {
   @TempDir Path data;
 
   @Test
-  void oneWhoseProgramWasUpgradedUnderItIsFound() throws IOException {
+  void aPostmasterWhoseBinaryWasReplacedIsFound() throws IOException {
     Path program = data.resolve("postgres");
     // Copy in another process. A child that this JVM forks meanwhile would keep the file open for
     // writing.

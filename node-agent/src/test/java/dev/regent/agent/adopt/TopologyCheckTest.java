@@ -32,7 +32,7 @@ class TopologyCheckTest {
   }
 
   @Test
-  void whoDoesNotAnswerIsNamed() {
+  void aServerThatDoesNotAnswerIsNamed() {
     Neighbour silent = new Neighbour(B, false, "", 0, Optional.of("connection refused"));
     assertThat(of(facts(false, 1), silent))
         .singleElement()

@@ -47,7 +47,7 @@ class CommandLineTest {
   }
 
   @Test
-  void aCommandThatIsNotThereIsGuessed() {
+  void anUnknownCommandGetsASuggestion() {
     Cli.Run run = Cli.run("swichover");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);

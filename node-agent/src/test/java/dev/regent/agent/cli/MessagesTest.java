@@ -40,7 +40,7 @@ class MessagesTest {
   }
 
   @Test
-  void noHelpOrExplanationContainsIt() {
+  void noHelpOrExplanationContainsJavaNotation() {
     SubCommands.all()
         .list()
         .forEach(command -> assertThat(JavaLeaks.in(command.usage())).isEmpty());
@@ -78,7 +78,7 @@ class MessagesTest {
   }
 
   @Test
-  void aFailureWithoutWordsGetsSome() {
+  void aFailureWithoutAMessageGetsOne() {
     assertThat(Failure.describe(new AccessDeniedException("/a")))
         .isEqualTo("/a: permission denied");
     assertThat(Failure.describe(new UnknownHostException("db1")))

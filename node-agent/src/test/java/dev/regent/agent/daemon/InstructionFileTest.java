@@ -58,19 +58,19 @@ class InstructionFileTest {
   }
 
   @Test
-  void anInstructionWhoseSettingsAreLostIsNothing() throws IOException {
+  void anInstructionWhoseSettingsAreLostIsIgnored() throws IOException {
     file().keep(instruction(11, rules(10)));
     Files.delete(directory.resolve("agent.settings"));
     assertThat(file().read()).isEmpty();
   }
 
   @Test
-  void nothingKeptIsNothing() {
+  void aMissingFileYieldsNoInstruction() {
     assertThat(file().read()).isEmpty();
   }
 
   @Test
-  void whatCannotBeReadIsNothing() throws IOException {
+  void anUnreadableFileYieldsNoInstruction() throws IOException {
     Files.write(directory.resolve("agent.order"), new byte[] {1, 2, 3});
     assertThat(file().read()).isEmpty();
   }

@@ -20,7 +20,7 @@ class ApplyDelayTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
   @Test
-  void itHoldsForThatNodeThroughChangesOfThePrimary() {
+  void aNodesDelaySurvivesChangesOfThePrimary() {
     for (Desired desired :
         List.of(Node.follow(Remedy.REWIND), new Desired.Stand(), new Desired.Observe())) {
       assertThat(ApplyDelay.of(told(desired), Node.A)).as("%s", desired).isEqualTo(HOUR);
@@ -29,7 +29,7 @@ class ApplyDelayTest {
   }
 
   @Test
-  void whoIsToBeThePrimaryAppliesAllAtOnce() {
+  void aNodeThatIsToBePromotedAppliesItsWalAtOnce() {
     assertThat(ApplyDelay.of(told(Node.lead(Node.T1)), Node.A)).isEqualTo(Duration.ZERO);
     assertThat(ApplyDelay.of(told(Node.serve(Node.T1)), Node.A)).isEqualTo(Duration.ZERO);
   }

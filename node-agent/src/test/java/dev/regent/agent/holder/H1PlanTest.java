@@ -34,7 +34,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("H1: before the first Instruction only a stopped server is started, in recovery")
-  void withoutAnOrderOnlyAStoppedOneIsStarted() {
+  void withoutAnInstructionOnlyAStoppedServerIsStarted() {
     for (PostgresStatus status : PostgresStatus.values()) {
       boolean starts = status == PostgresStatus.STOPPED;
       assertThat(new Node().sees(status).started())
@@ -45,7 +45,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("H1: not to be primary: in recovery, or nothing; what may write is killed")
-  void inRecoveryOrNothing() {
+  void aNodeThatIsNotToBePrimaryRunsOnlyInRecovery() {
     Map<PostgresStatus, Job> jobs = new EnumMap<>(PostgresStatus.class);
     jobs.put(PostgresStatus.STOPPED, new Job.Start());
     jobs.put(PostgresStatus.PRIMARY, new Job.Kill());
@@ -71,7 +71,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("H1: a standby follows whatever it is, unless it may write or does not answer")
-  void aFollowerFollows() {
+  void aServerFollowsUnlessItIsWritableOrUnresponsive() {
     Map<PostgresStatus, Job> jobs = new EnumMap<>(PostgresStatus.class);
     for (PostgresStatus status : PostgresStatus.values()) {
       jobs.put(status, followJob(Remedy.REWIND));
@@ -98,7 +98,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("H1: under a live lease the grantee promotes, and again until it is promoted")
-  void theGranteePromotesUntilItIs() {
+  void theGranteeRepeatsThePromotionUntilItSucceeds() {
     for (PostgresStatus status : List.of(PostgresStatus.STANDBY, PostgresStatus.PRIMARY)) {
       Node node = new Node().sees(status).told(11, Node.lead(Node.T1)).leased();
       assertThat(node.started()).as("%s", status).containsExactly(PROMOTE);
@@ -113,7 +113,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("S5: promoted onto another timeline, or under another token, is not promoted")
-  void anotherPromotionIsNotThisOne() {
+  void aPromotionWithAnotherTokenOrTimelineDoesNotCount() {
     for (JobResult other :
         List.of(
             new JobResult.Promoted(Node.T1, new TimelineId(9), Node.END),
@@ -201,7 +201,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("R6: after a promotion of this daemon's there is one checkpoint, once it is open")
-  void oneCheckpointAfterAPromotion() {
+  void aPromotionIsFollowedByOneCheckpoint() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.ends(new JobResult.Promoted(Node.T1, Node.TL2, Node.END));
     node.told(12, Node.serve(Node.T1)).after(Duration.ofMillis(1)).sees(PostgresStatus.PRIMARY);
@@ -236,7 +236,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName("S2: a standby is settled while it streams from the primary that it was told")
-  void aSettledStandbyIsLetBe() {
+  void aStandbyThatStreamsAsInstructedIsLeftAlone() {
     Node node = settled();
     assertThat(node.started()).isEmpty();
     assertThat(node.copy().looks(streaming(Node.TL2, false)).started())

@@ -47,7 +47,7 @@ class H2FenceTest {
 
   @Test
   @DisplayName("H2: a fence without a job under way ends none")
-  void aFenceWithoutAJob() {
+  void aFenceCancelsNothingIfNoJobRuns() {
     Node node = Node.serving();
     node.now = node.state.lease().validUntil();
     assertThat(node.wake().of(AgentEffect.Cancel.class)).isEmpty();
@@ -83,7 +83,7 @@ class H2FenceTest {
 
   @Test
   @DisplayName("V5: the first arming is noted, but not reported during a promotion")
-  void onlyTheFirstArmingIsNews() {
+  void onlyTheFirstArmingIsNoted() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     node.after(Duration.ofMillis(1)).leased();
     assertThat(notes(node)).contains("lease held token=" + Node.T1);
@@ -147,7 +147,7 @@ class H2FenceTest {
 
   @Test
   @DisplayName("V5: the agent wakes for its next round, and for the moment to fence")
-  void itWakesForTheLease() {
+  void theAgentWakesForTheNextRoundAndForTheFence() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     node.after(Duration.ofMillis(10)).told(11, Node.lead(Node.T1));
     node.after(Duration.ofMillis(10)).give(new AgentInput.GuardFired());
@@ -183,7 +183,7 @@ class H2FenceTest {
 
   @Test
   @DisplayName("R5: a holder that is to become writable is given the time for it from then on")
-  void timeIsGivenFromTheOrderOn() {
+  void theTimeToBecomeWritableCountsFromTheInstruction() {
     List<Desired> writable =
         List.of(
             Node.lead(Node.T1), Node.serve(Node.T1), new Desired.HandOff(Node.T1, Node.B, true));

@@ -28,7 +28,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("R7: at once on a change, else with each renewal interval, in rising order")
-  void onAChangeAndInTime() {
+  void reportsOnEachChangeAndAtEachRenewalInterval() {
     Node node = new Node().wake();
     assertThat(reports(node)).as("nothing is known before a look").isEmpty();
     node.after(Duration.ofMillis(1)).sees(PostgresStatus.STANDBY);
@@ -67,7 +67,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("S1: reports of one look have its number, another look has a higher one")
-  void eachLookHasItsOwnNumber() {
+  void eachProbeHasItsOwnNumber() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     long first = looked(node);
     assertThat(looked(node.after(Duration.ofMillis(1)).wake())).isEqualTo(first);
@@ -80,7 +80,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("S1: the numbers of a session's looks rise over its daemons")
-  void aNewDaemonsLooksAreLater() {
+  void aNewDaemonsProbesHaveHigherNumbers() {
     Node node = new Node().sees(PostgresStatus.STANDBY).after(Duration.ofMillis(1));
     long former = looked(node);
     Node next = new Node();
@@ -90,7 +90,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("R7: without a look an agent waits for one and does not wake without end")
-  void withoutALookItWaits() {
+  void theAgentDoesNotSpinWhileItWaitsForAProbe() {
     Node node = new Node().wake();
     assertThat(Agent.nextWake(node.state)).isEqualTo(node.now.plus(Node.LEASE.renewInterval()));
     node.after(Node.LEASE.renewInterval()).wake();
@@ -99,7 +99,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("R7: positions alone wait for the beat; everything else is told at once")
-  void positionsWait() {
+  void aChangeOfPositionAloneWaitsForTheNextReport() {
     Observation seen = look(Node.view(PostgresStatus.PRIMARY, SENDER));
     Node node = new Node().looks(seen);
     PostgresView.WalSender further =
@@ -171,7 +171,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("V5: a lease is told only while it is live")
-  void onlyALiveLeaseIsTold() {
+  void onlyALiveLeaseIsReported() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     assertThat(node.report().lease()).isEmpty();
     node.leased();
@@ -182,7 +182,7 @@ class I12ReportTest {
 
   @Test
   @DisplayName("V7: of two dead tokens the newer is told")
-  void theNewestDeadTokenIsTold() {
+  void theNewestDeadTokenIsReported() {
     Node node =
         new Node(new Agent.TakeOver(Node.SESSION, Revision.NONE, false, List.of(Node.T2, Node.T1)))
             .sees(PostgresStatus.STANDBY);

@@ -122,7 +122,7 @@ class L5ObedienceTest {
 
   @Test
   @DisplayName("L5: the revision is stored with the session before the first effect (trace 24)")
-  void itIsStoredBeforeTheFirstEffect() {
+  void theRevisionIsStoredBeforeTheFirstEffect() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, new Desired.Stand());
     assertThat(node.effects.getFirst())
         .isInstanceOfSatisfying(
@@ -156,7 +156,7 @@ class L5ObedienceTest {
 
   @Test
   @DisplayName("H6: a node that is to be taken over stays paused until its formation says more")
-  void theFirstWordEndsNoPause() {
+  void theFirstInstructionDoesNotEndThePauseOfAnAdoption() {
     Node node =
         new Node(new Agent.TakeOver(Node.SESSION, Revision.NONE, true, List.of()))
             .sees(PostgresStatus.PRIMARY)

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class MilestoneTest {
 
   @Test
-  void aPromotionIsToldStepByStep() {
+  void aPromotionIsRecordedStepByStep() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     assertThat(reached(node)).isEmpty();
 
@@ -30,7 +30,7 @@ class MilestoneTest {
   }
 
   @Test
-  void clientsAreToldOfOnceTheyMayComeIn() {
+  void theAdmissionOfClientsIsRecorded() {
     Node node = Node.serving();
     node.told(12, new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END));
     node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
@@ -42,7 +42,7 @@ class MilestoneTest {
   }
 
   @Test
-  void aStopForASwitchoverIsTold() {
+  void aStopForASwitchoverIsRecorded() {
     Node node = Node.serving().told(12, new Desired.HandOff(Node.T1, Node.B, false));
     assertThat(reached(node)).isEmpty();
     node.ends(new JobResult.Stopped(new Lsn(900)));

@@ -121,7 +121,7 @@ class R5ReplayTest {
 
   @Test
   @DisplayName("the report says how quick replay is, and for how long it has stood still")
-  void theReportTellsThePace() {
+  void theReportHasTheReplayRate() {
     Node node = new Node().looks(replaying(LEFT));
     assertThat(node.report().replayTime()).isEmpty();
     for (int second = 1; second <= 4; second++) {

@@ -23,7 +23,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("R5: a job that failed is tried again after a pause that doubles up to 8 s")
-  void thePauseDoubles() {
+  void thePauseBeforeARetryDoubles() {
     Node node = standing();
     for (long pause : List.of(250L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 8_000L)) {
       node.ends(FAILED).after(Duration.ofMillis(1)).sees(PostgresStatus.STOPPED);
@@ -39,7 +39,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("R5: the agent wakes for the retry, unless a look since the failure is missing")
-  void itWakesForTheRetry() {
+  void theAgentWakesForTheRetry() {
     Node node = standing().after(Duration.ofMillis(1)).ends(FAILED);
     assertThat(Agent.nextWake(node.state)).isEqualTo(node.now.plus(Node.LEASE.renewInterval()));
     node.after(Duration.ofMillis(1)).sees(PostgresStatus.STOPPED);
@@ -48,7 +48,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("R5: what a retry cannot mend is tried again after half a minute")
-  void whatARetryCannotMendWaits() {
+  void aLastingFailureIsRetriedAfterHalfAMinute() {
     Node node = standing().ends(new JobResult.Failed(ProblemCode.SQL_FAILED, "message", false));
     assertThat(node.state.work().notBefore()).isEqualTo(node.now.plus(Duration.ofSeconds(30)));
   }
@@ -90,7 +90,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("L5: the failure of a job that was told to end is no problem")
-  void aCancelledJobsFailureIsNone() {
+  void aCanceledJobsFailureIsIgnored() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(21, Node.follow(Remedy.REWIND));
     node.told(22, Node.follow(Remedy.NONE)).ends(FAILED);
     assertThat(node.report().problem()).isEmpty();
@@ -110,7 +110,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("L5: after a job ended nothing is planned before a look that began after it")
-  void nothingIsPlannedBeforeALook() {
+  void nothingIsPlannedBeforeTheNextProbe() {
     Node node = standing();
     var before = node.now;
     node.after(Duration.ofMillis(5)).ends(new JobResult.Done());
@@ -122,7 +122,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("L5: a look that began before the last one says nothing any more")
-  void anOvertakenLookIsDropped() {
+  void anOvertakenProbeIsDropped() {
     Node node = new Node();
     var early = node.now;
     node.after(Duration.ofMillis(5)).sees(PostgresStatus.STANDBY);
@@ -132,7 +132,7 @@ class R5RetryTest {
 
   @Test
   @DisplayName("L5: one job at a time, each with its own number")
-  void oneJobAtATime() {
+  void onlyOneJobRunsAtATime() {
     Node node = standing();
     long first = node.state.work().running().orElseThrow().number();
     assertThat(node.sees(PostgresStatus.STOPPED).started()).isEmpty();

@@ -43,7 +43,7 @@ class R5StalledDiskTest {
 
   @Test
   @DisplayName("I12: a disk that is slow, but flushes, is none that stalls")
-  void everyFlushBeginsAnew() {
+  void aSlowDiskThatFlushesIsNotStalled() {
     looks(500, true);
     for (int flushed = 501; flushed < 520; flushed++) {
       node.after(SUSPECT.minusMillis(1));
@@ -54,7 +54,7 @@ class R5StalledDiskTest {
 
   @Test
   @DisplayName("I12: a primary that nobody writes to waits for nothing")
-  void nobodyWaiting() {
+  void anIdlePrimaryIsNotStalled() {
     looks(500, true);
     node.after(LOOK);
     looks(500, false);
@@ -67,7 +67,7 @@ class R5StalledDiskTest {
 
   @Test
   @DisplayName("R5: the first flush makes it writable again")
-  void aFlushMendsIt() {
+  void aFlushEndsTheStall() {
     stall();
     looks(501, false);
     assertThat(status()).isEqualTo(PostgresStatus.PRIMARY);
@@ -76,7 +76,7 @@ class R5StalledDiskTest {
 
   @Test
   @DisplayName("H1: who is to stand or to follow ends it, who serves leaves it to its leader")
-  void onlyAnInstructionEndsIt() {
+  void aStalledServerIsEndedOnlyOnAnInstruction() {
     stall();
     assertThat(node.started()).isEmpty();
     node.told(12, new Desired.Yield(Node.T1)).wake();

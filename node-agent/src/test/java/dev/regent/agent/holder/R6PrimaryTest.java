@@ -44,7 +44,7 @@ class R6PrimaryTest {
   @Test
   @DisplayName(
       "H1: whoever is not to lead and is writable is killed; a stopped one starts in recovery")
-  void whoeverMayNotWriteIsKilled() {
+  void aWritableServerThatIsNotToBePrimaryIsKilled() {
     for (Desired desired :
         List.of(new Desired.Observe(), new Desired.Stand(), Node.follow(Remedy.REWIND))) {
       assertThat(new Node().told(11, desired).sees(PostgresStatus.PRIMARY).started())
@@ -57,7 +57,7 @@ class R6PrimaryTest {
   @Test
   @DisplayName(
       "R6: clients come in when k members of S flushed past the end of recovery (trace 12)")
-  void clientsComeInWhenKMembersHaveIt() {
+  void clientsAreAdmittedOnceKMembersHaveTheEndOfRecovery() {
     assertThat(opened(Node.serving(), 299)).isEmpty();
     assertThat(opened(Node.serving(), 300)).containsExactly(new Job.Open());
   }
@@ -92,7 +92,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName("R6: k = 0 committed lets clients in at once")
-  void aloneLetsClientsIn() {
+  void clientsAreAdmittedAtOnceIfKIsZero() {
     Node node = Node.serving();
     node.told(12, new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END));
     node.ends(new JobResult.SyncInForce(Node.revision(12), Node.B1.rule(), new Lsn(400)));
@@ -102,7 +102,7 @@ class R6PrimaryTest {
   @Test
   @DisplayName(
       "S1: the rule is put in force before clients come in, and reported with its revision and x")
-  void theRuleComesFirst() {
+  void theSynchronousRuleIsAppliedBeforeClientsAreAdmitted() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
     assertThat(node.started())
         .containsExactly(new Job.ApplySync(Node.revision(11), Node.B1.rule()));
@@ -159,7 +159,7 @@ class R6PrimaryTest {
   @Test
   @DisplayName(
       "V4, V7: the revoked holder marks its token dead, is harmless, and only then releases")
-  void itReleasesWhenItIsHarmless() {
+  void theLeaseIsReleasedOnlyWhenTheServerCannotWrite() {
     Node node = Node.serving().told(12, new Desired.Yield(Node.T1));
     assertThat(node.of(AgentEffect.MarkDead.class)).hasSize(1);
     assertThat(node.sent(Message.Release.class)).isEmpty();
@@ -223,14 +223,14 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName("S2: who stands cuts its receiver at once, without waiting to be asked for a report")
-  void theCutComesWithTheOrder() {
+  void aCandidateStopsItsReceiverAsSoonAsItIsInstructed() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     assertThat(node.started()).containsExactly(new Job.Cut(Node.revision(12)));
   }
 
   @Test
   @DisplayName("S2: a report that answers is a promise: the receiver is cut and on disk before it")
-  void theCutComesBeforeTheAnswer() {
+  void aCandidateStopsItsReceiverBeforeItAnswers() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.hears(REQUEST);
     assertThat(node.report().cut()).isEmpty();
@@ -244,7 +244,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName("S2: a look that began before the report was asked for does not answer")
-  void anEarlierLookIsNoAnswer() {
+  void aProbeFromBeforeTheRequestIsNoAnswer() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.ends(new JobResult.Done()).after(Duration.ofMillis(5));
     MonotonicTime early = node.now;
@@ -292,7 +292,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName("S2: while it stands or leads nothing follows, so nothing is rewound")
-  void whileItStandsNothingIsRewound() {
+  void aCandidateIsNeverRewound() {
     for (PostgresStatus status : PostgresStatus.values()) {
       Node node = new Node().told(12, new Desired.Stand()).sees(status);
       assertThat(node.started()).noneMatch(Job.Follow.class::isInstance);
@@ -302,7 +302,7 @@ class R6PrimaryTest {
   @Test
   @DisplayName(
       "S2: a member of S follows without leave to rewind, and a job with leave is cancelled")
-  void leaveToRewindEndsWithMembership() {
+  void aMemberOfTheSynchronousSetMayNotRewind() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(21, Node.follow(Remedy.REWIND));
     assertThat(((Job.Follow) node.started().getFirst()).remedy()).isEqualTo(Remedy.REWIND);
     node.told(22, Node.follow(Remedy.NONE));

@@ -47,7 +47,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("S2: a new round takes the place of the one that waits, the same does not")
-  void aNewRoundTakesThePlace() {
+  void aNewRoundReplacesThePendingOne() {
     Node node = standing().hears(REQUEST);
     assertThat(node.after(Duration.ofMillis(5)).hears(REQUEST).effects).isEmpty();
     node.hears(new Message.ReportRequest(Node.SESSION, Node.revision(12), 8));
@@ -56,7 +56,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("S2: only who stands between primaries promises; another session's is not asked")
-  void onlyWhoStandsPromises() {
+  void onlyACandidatePromises() {
     Node following = new Node().sees(PostgresStatus.STANDBY).told(12, Node.follow(Remedy.NONE));
     assertThat(following.hears(REQUEST).state.request()).isEmpty();
     assertThat(following.of(AgentEffect.Look.class)).as("R3: it looks").hasSize(1);
@@ -79,7 +79,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("S2: leading or following ends a promise, standing on keeps it")
-  void thePromiseEnds() {
+  void leadingOrFollowingEndsThePromise() {
     assertThat(promised().report().cut()).isPresent();
     assertThat(promised().told(13, new Desired.Stand()).report().cut()).isPresent();
     assertThat(promised().told(13, new Desired.Observe()).report().cut()).isPresent();
@@ -89,7 +89,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("H6: the guard is told of a pause, and of its end, once each")
-  void thePauseIsToldOnce() {
+  void theGuardIsToldOfAPauseOnce() {
     Node node = Node.serving().told(12, new Desired.Pause(Node.revision(12)));
     assertThat(node.of(AgentEffect.Pause.class)).containsExactly(new AgentEffect.Pause(true));
     node.told(13, new Desired.Pause(Node.revision(13)));
@@ -132,7 +132,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("V4: a look that began before the last job ended does not end a promotion")
-  void anEarlierLookEndsNoPromotion() {
+  void anEarlierProbeEndsNoPromotion() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     var before = node.now;
     node.after(Duration.ofMillis(5)).ends(FAILED);
@@ -166,7 +166,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("L5: a job that the new order does not want is told to end, once")
-  void whatIsNotWantedIsCancelled() {
+  void aJobThatTheNewInstructionDoesNotWantIsCanceled() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.told(12, Node.lead(Node.T1));
     assertThat(node.of(AgentEffect.Cancel.class)).as("the same").isEmpty();
@@ -210,7 +210,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("L5: jobs that harm nobody are let be: a start, a cut, a kill")
-  void harmlessJobsAreLetBe() {
+  void harmlessJobsAreNotCanceled() {
     Node starting = new Node().told(11, new Desired.Stand()).sees(PostgresStatus.STOPPED);
     assertCancelled(starting, new Desired.Observe(), false);
     Node cutting = new Node().told(11, new Desired.Stand()).sees(PostgresStatus.STANDBY);
@@ -224,7 +224,7 @@ class S2AnswerTest {
 
   @Test
   @DisplayName("S1: what follows a rule in force needs no look first")
-  void aRuleNeedsNoLook() {
+  void theJobAfterASynchronousRuleNeedsNoProbe() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
     node.after(Duration.ofMillis(5));
     Desired alone = new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END);

@@ -96,7 +96,7 @@ class V5LeaseTest {
 
   @Test
   @DisplayName("V5: a round is the boot clock of its sending, so that none repeats")
-  void aRoundIsTheBootClock() {
+  void aRoundIsNumberedByTheBootClock() {
     assertThat(seeking().state.lease().round().bootTimeNanos()).isEqualTo(new Node().now.nanos());
   }
 
@@ -183,7 +183,7 @@ class V5LeaseTest {
   @Test
   @DisplayName(
       "H2: not renewed in time, the holder fences before validUntil ends, VIP and PostgreSQL")
-  void itFencesInTime() {
+  void theHolderFencesBeforeItsLeaseEnds() {
     Node node = Node.serving();
     MonotonicTime valid = node.state.lease().validUntil();
     assertThat(Agent.nextWake(node.state).compareTo(valid)).isLessThanOrEqualTo(0);
@@ -196,7 +196,7 @@ class V5LeaseTest {
 
   @Test
   @DisplayName("V7: the token is marked dead in the guard before fencing starts")
-  void itIsMarkedDeadBeforeTheFence() {
+  void theTokenIsMarkedDeadBeforeTheFence() {
     Node node = Node.serving();
     node.now = node.state.lease().validUntil();
     node.wake();

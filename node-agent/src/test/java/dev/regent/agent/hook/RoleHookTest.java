@@ -108,7 +108,7 @@ class RoleHookTest {
   }
 
   @Test
-  void itHearsOfEachRoleOnceAndOfAPrimaryWhenClientsMayCome() throws Exception {
+  void theHookRunsOncePerRoleAndForAPrimaryOnceClientsAreAdmitted() throws Exception {
     RoleHook hook = hook("echo \"$@\" >> " + directory.resolve("told"), Duration.ofSeconds(30));
     hook.report(report(PostgresStatus.STANDBY, false));
     hook.report(report(PostgresStatus.STANDBY, true));
@@ -122,7 +122,7 @@ class RoleHookTest {
   }
 
   @Test
-  void whatFailsOrHangsIsAWarningAndTheNextOneRuns() throws Exception {
+  void aHookThatFailsOrHangsIsAWarningAndTheNextOneRuns() throws Exception {
     RoleHook hook =
         hook("case $2 in replica) exit 3;; stopped) sleep 60;; esac", Duration.ofMillis(300));
     hook.report(report(PostgresStatus.STANDBY, true));

@@ -126,7 +126,7 @@ class EndingTest {
   }
 
   @Test
-  void aQuestionForASessionLeavesNobodyWaiting() throws Exception {
+  void aLoginProbeLeavesNoProcessWaiting() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();

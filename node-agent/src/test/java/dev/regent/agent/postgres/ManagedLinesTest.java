@@ -16,7 +16,7 @@ class ManagedLinesTest {
   }
 
   @Test
-  void theyAreReplacedAndNeverRepeated() {
+  void managedLinesAreReplacedAndNeverRepeated() {
     String twice = ManagedLines.first(ManagedLines.first(OWN, "old\n"), "new\n");
     assertThat(twice).isEqualTo(ManagedLines.first(OWN, "new\n")).doesNotContain("old");
     String last = ManagedLines.last(OWN, "old\n");

@@ -34,7 +34,7 @@ class SupervisorTest {
   }
 
   @Test
-  void hearsEachWord() throws IOException {
+  void receivesEachNotification() throws IOException {
     String socket = directory.resolve("notify").toString();
     Process listener =
         new ProcessBuilder("perl", "-MIO::Socket::UNIX", "-e", LISTENER, socket).start();

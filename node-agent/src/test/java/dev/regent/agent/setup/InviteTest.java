@@ -264,7 +264,7 @@ class InviteTest {
   }
 
   @Test
-  void whatKeepsItFromStartingLeavesTheSharedFileAsItWas() throws Exception {
+  void anObstacleOnTheNewMachineLeavesTheSharedFileUnchanged() throws Exception {
     String before = Files.readString(cellFile("a"));
     Files.createDirectories(directory.resolve("c-data/base"));
 

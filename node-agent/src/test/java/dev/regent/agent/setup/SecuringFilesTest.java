@@ -38,7 +38,7 @@ class SecuringFilesTest {
   @TempDir Path directory;
 
   @Test
-  void allOrNoneAndNoAuthorityForTheWitness() throws Exception {
+  void allMachinesOrNoneAreSecuredAndTheWitnessGetsNoAuthority() throws Exception {
     for (String name : NODES) {
       Files.createDirectories(file(name, "state/secrets"));
       Files.writeString(file(name, "cell.conf"), CELL);

@@ -112,7 +112,7 @@ class SetupTest {
   }
 
   @Test
-  void allGetWhatTheyNeedAtOnce() throws Exception {
+  void everyMachineGetsItsFilesInOneRun() throws Exception {
     Future<Boolean> b = join("b", 2, token(NodeRole.DATA));
     awaitSaid("b is there");
     assertThat(Files.exists(files("b").node())).as("before all are there").isFalse();
@@ -171,7 +171,7 @@ class SetupTest {
   }
 
   @Test
-  void whatKeepsOneOfThemKeepsAll() throws Exception {
+  void anObstacleOnOneMachineStopsTheSetupOfAll() throws Exception {
     Files.createDirectories(directory.resolve("b-data/base"));
     Future<Boolean> b = join("b", 2, token(NodeRole.DATA));
     Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
@@ -186,7 +186,7 @@ class SetupTest {
   }
 
   @Test
-  void onlyWhoIsMeantMayWait() throws Exception {
+  void aWrongTokenRoleOrNameIsRefused() throws Exception {
     JoinToken data = token(NodeRole.DATA);
     assertThat(result(join("b", 2, new JoinToken(data.role(), data.issuer(), "0".repeat(32)))))
         .contains("not one of those");
@@ -198,7 +198,7 @@ class SetupTest {
   }
 
   @Test
-  void whoWentAwayComesAgain() throws Exception {
+  void aMachineThatDisconnectedCanJoinAgain() throws Exception {
     JoinToken data = token(NodeRole.DATA);
     Future<Boolean> gone = join("b", 2, data);
     awaitSaid("b is there");
@@ -221,7 +221,7 @@ class SetupTest {
   }
 
   @Test
-  void aTokenHasItsTime() throws Exception {
+  void aJoinTokenExpires() throws Exception {
     JoinToken data = token(NodeRole.DATA);
     ClusterMachine self =
         own("a").describe(NodeRole.DATA, InetAddress.getByName(FIRST), files("a").state());

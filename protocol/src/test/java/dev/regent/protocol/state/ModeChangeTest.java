@@ -55,7 +55,7 @@ class ModeChangeTest {
   }
 
   @Test
-  void whatWasPromisedBeforePerformanceIsRememberedUntilASaferModeIsInForce() {
+  void theLastProtectedPositionIsRememberedUntilASaferModeIsInForce() {
     DatabaseState ordered =
         order(state(ProtectionMode.AVAILABILITY, ONE), ProtectionMode.PERFORMANCE, 1);
     DatabaseState relaxed = apply(ordered, new LedgerEvent.ModeRelaxed(REACHED));

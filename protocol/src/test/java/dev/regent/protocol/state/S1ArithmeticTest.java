@@ -20,7 +20,7 @@ class S1ArithmeticTest {
   @Test
   @DisplayName(
       "S1: k + |P \\ S| <= j is admitted, and then any j of P hold at least k of S (trace 1)")
-  void whatIsAdmittedKeepsThePromise() {
+  void anAdmittedRuleKeepsThePromise() {
     for (SyncSet promise : promises()) {
       for (List<NodeId> standbys : subsets()) {
         for (int required = 0; required <= standbys.size(); required++) {
@@ -39,7 +39,7 @@ class S1ArithmeticTest {
 
   @Test
   @DisplayName("S1: whoever leaves takes one confirmation along: what is left is as true")
-  void aSmallerPromiseIsAsTrue() {
+  void thePromiseHoldsWhenAMemberLeavesWithOneConfirmation() {
     for (SyncSet promise : promises()) {
       for (List<NodeId> leaving : subsets()) {
         SyncSet left = promise.without(leaving);

@@ -53,7 +53,7 @@ class StateChangeTest {
 
   @Test
   @DisplayName("R4: nobody is granted while a token is leasable")
-  void aGrantFollowsTheEndOfTheLast() {
+  void noNodeIsGrantedWhileATokenIsLeasable() {
     for (Phase phase : PHASES) {
       assertThat(follows(phase, grant(TL3))).isEqualTo(phase.leasable().isEmpty());
     }

@@ -20,7 +20,7 @@ class VoterSetTest {
 
   @Test
   @DisplayName("M2: any majority shares a voter with any of the set before, while and after")
-  void majoritiesMeet() {
+  void majoritiesOfSuccessiveSetsOverlap() {
     for (int size = 3; size < ALL.size(); size++) {
       VoterSet before = new VoterSet(NOW, ALL.subList(0, size));
       VoterSet open = before.joinedBy(ALL.get(size), NOW);
@@ -36,7 +36,7 @@ class VoterSetTest {
 
   @Test
   @DisplayName("M4: while one joins, nobody else leaves")
-  void oneAtATime() {
+  void noOtherVoterLeavesWhileOneJoins() {
     VoterSet open = new VoterSet(NOW, ALL.subList(0, 3)).joinedBy(ALL.get(3), NOW);
     assertThat(open.mayLeave(new NodeId("d"))).isTrue();
     assertThat(open.mayLeave(new NodeId("a"))).isFalse();
@@ -46,7 +46,7 @@ class VoterSetTest {
 
   @Test
   @DisplayName("M3: whoever left is known by its journal's life")
-  void whoLeftIsRemembered() {
+  void aRemovedVoterIsRememberedByItsIncarnation() {
     VoterSet after = new VoterSet(NOW, ALL.subList(0, 4)).leftBy(new NodeId("b"), NOW);
     assertThat(after.hasLeft(voter("b"))).isTrue();
     assertThat(after.hasLeft(new Voter(new NodeId("b"), new Incarnation(99), "m"))).isFalse();

@@ -48,7 +48,7 @@ class X1SitesTest {
 
   @Test
   @DisplayName("X2: planned moves never make two active, and each one ends")
-  void plannedMoves() {
+  void plannedMovesNeverMakeTwoSitesActive() {
     assertThat(explore(false))
         .hasSizeGreaterThan(EPOCHS)
         .allMatch(world -> world.active() <= 1)
@@ -57,7 +57,7 @@ class X1SitesTest {
 
   @Test
   @DisplayName("X3: after forced moves one exchange leaves exactly one active")
-  void forcedMoves() {
+  void afterForcedMovesOneExchangeLeavesOneSiteActive() {
     Set<World> worlds = explore(true);
 
     assertThat(worlds.stream().filter(world -> world.active() == 2).count()).isPositive();
@@ -67,7 +67,7 @@ class X1SitesTest {
 
   @Test
   @DisplayName("X3: a deposed site follows the primary that tells it so")
-  void deposed() {
+  void aDeposedSiteFollowsTheNewPrimary() {
     SiteReport forced = report(SiteState.first(2, true).forced());
     assertThat(SiteState.first(1, false).hearing(forced).upstream())
         .isPresent()

@@ -25,7 +25,7 @@ class DeterminismTest {
 
   /** Failed writes make voters restart after a pause. */
   @Test
-  void soItIsWhenDisksFailOften() {
+  void aSeedGivesTheSameRunWhenDisksFailOften() {
     assertThat(run(9, 100)).isEqualTo(run(9, 100));
   }
 

@@ -17,7 +17,7 @@ class FuzzTest {
   private static final int SOMETIMES = 20;
 
   @Test
-  void everySeedIsSafeAndComesGood() {
+  void everySeedIsSafeAndRecovers() {
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       ActorFidelity actors = new ActorFidelity(seed % 2 == 0 ? SOMETIMES : 0);
       Trial.Outcome outcome = Trial.run(Variants.of(seed).at(actors), TROUBLE, false);

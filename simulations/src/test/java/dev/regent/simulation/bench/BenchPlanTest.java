@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class BenchPlanTest {
   @Test
-  void allAsShippedWhenNothingIsSaid() throws CommandWords.Wrong {
+  void everyProductRunsAsShippedByDefault() throws CommandWords.Wrong {
     BenchPlan plan = plan();
     assertThat(plan.runs()).isEqualTo(5);
     assertThat(plan.entries().stream().map(ComparedSystem::label))
@@ -61,12 +61,12 @@ class BenchPlanTest {
   }
 
   @Test
-  void nobodyElseWhenToldSo() throws CommandWords.Wrong {
+  void againstNoneMeasuresOnlyRegent() throws CommandWords.Wrong {
     assertThat(plan("--against", "none").entries()).hasSize(1);
   }
 
   @Test
-  void oneOfThemAloneWhenToldSo() throws CommandWords.Wrong {
+  void systemsSelectsASingleProduct() throws CommandWords.Wrong {
     assertThat(plan("--systems", "patroni").entries().stream().map(ComparedSystem::label))
         .containsExactly("patroni default sync");
     assertThatThrownBy(() -> plan("--against", "none", "--systems", "patroni"))
@@ -74,7 +74,7 @@ class BenchPlanTest {
   }
 
   @Test
-  void saysWhatItDoesNotKnow() {
+  void anUnknownChoiceIsRefused() {
     assertThatThrownBy(() -> plan("--against", "repmgr"))
         .hasMessage("--against takes [patroni, pg_auto_failover], got: repmgr");
     assertThatThrownBy(() -> plan("--runs", "0")).hasMessage("--runs must be 1 to 100, got: 0");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class CostPlanTest {
   @Test
-  void everythingOnceWhenNothingIsSaid() throws CommandWords.Wrong {
+  void everythingIsMeasuredOnceByDefault() throws CommandWords.Wrong {
     assertThat(plan())
         .isEqualTo(new CostPlan(1, true, true, Duration.ofSeconds(60), List.of(1, 10, 100, 1000)));
   }
@@ -24,7 +24,7 @@ class CostPlanTest {
   }
 
   @Test
-  void saysWhatItDoesNotKnow() {
+  void anUnknownChoiceIsRefused() {
     assertThatThrownBy(() -> plan("--databases", "10,0"))
         .hasMessage("--databases takes numbers from 1 to 2000, got: 0");
     assertThatThrownBy(() -> plan("--rest", "9")).hasMessage("--rest must be 10 to 3600, got: 9");

@@ -28,7 +28,7 @@ class ProgressTest {
   }
 
   @Test
-  void saysHowFarHowFastAndHowLongStill() {
+  void showsTheProgressTheRateAndTheTimeLeft() {
     var stand = new ProgressText.Stand("seeds", 2_500, 10_000, 100 * SECOND, 90_000 * SECOND, 3);
 
     assertThat(ProgressText.of(stand))
@@ -36,7 +36,7 @@ class ProgressTest {
   }
 
   @Test
-  void atTheBeginningNothingIsDividedByNothing() {
+  void doesNotDivideByZeroAtTheStart() {
     assertThat(ProgressText.of(new ProgressText.Stand("seeds", 0, 10, 0, 0, 0)))
         .isEqualTo("[--------------] 0/10 seeds, 0.0/s, 0 failed");
   }
@@ -65,7 +65,7 @@ class ProgressTest {
   }
 
   @Test
-  void isTakenAwayBeforeOtherWords() {
+  void isErasedBeforeOtherOutput() {
     ProgressBar bar = bar(true);
     bar.stands("seeds", new ProgressBar.Count(1, 2, 0, 0));
     bar.clear();
@@ -75,7 +75,7 @@ class ProgressTest {
   }
 
   @Test
-  void whereNobodyLooksThereIsNone() {
+  void isNotShownWithoutATerminal() {
     ProgressBar bar = bar(false);
     bar.stands("seeds", new ProgressBar.Count(1, 2, 0, 0));
     bar.clear();

@@ -36,7 +36,7 @@ class CascadingCellTest {
   private static final NodeId WITNESS = new NodeId("w");
 
   @Test
-  void aStandbyFollowsAnotherWheneverThatCanBe(@TempDir Path directory) throws Exception {
+  void aStandbyFollowsAnotherWheneverThatIsAvailable(@TempDir Path directory) throws Exception {
     ClusterPlan plan = UpgradeTest.withNewNode(DemoCellTest.plan(directory));
     try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
       cell.start(false, DaemonCommand.own(Optional.empty()));

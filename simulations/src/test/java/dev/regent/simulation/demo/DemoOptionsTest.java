@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DemoOptionsTest {
   @Test
-  void withoutAnyItShows() throws CommandWords.Wrong {
+  void theDefaultModeIsShow() throws CommandWords.Wrong {
     DemoOptions options = good();
     assertThat(options.mode()).isEqualTo(DemoOptions.Mode.SHOW);
     assertThat(options.profile()).isEqualTo("default");

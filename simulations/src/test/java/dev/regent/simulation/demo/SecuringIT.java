@@ -73,7 +73,7 @@ class SecuringIT {
   }
 
   @Test
-  void withoutAnOutageAndWhateverTheClocksSay() throws Exception {
+  void aClusterIsSecuredWithoutAnOutageAndSurvivesWrongClocks() throws Exception {
     assumeTrue(Files.exists(DATEFUDGE) && Browser.isHere(), "datefudge and chromium are needed");
     cell.start(false, DAEMON);
     cell.awaitReady();

@@ -29,7 +29,7 @@ class HistoryCheckTest {
           read(95, 99, List.of(1, 3, 2)));
 
   @Test
-  void aSoundHistoryHasNone() {
+  void aSoundHistoryHasNoViolation() {
     assertThat(check(SOUND, 1, 3, 2)).isEmpty();
   }
 
@@ -87,7 +87,7 @@ class HistoryCheckTest {
   }
 
   @Test
-  void keysDoNotMeet() {
+  void keysAreCheckedIndependently() {
     List<Operation> history =
         with(SOUND, new Operation(3, 8, new Append(9), time(1), time(2), new Done(List.of(9))));
     assertThat(HistoryCheck.check(history, Map.of(KEY, List.of(1, 3, 2), 8, List.of(9)))).isEmpty();

@@ -77,7 +77,7 @@ class DumpReaderTest {
   }
 
   @Test
-  void whatIsNoHistoryIsRefused() {
+  void inputThatIsNoHistoryIsRefused() {
     assertThat(refusal("")).contains("line 1: the file is empty; expected");
     assertThat(refusal("[1, 2]")).contains("not a history");
     assertThat(refusal("AT (UTC)  REVISION")).contains("line 1, column ").contains("not JSON");
@@ -87,7 +87,7 @@ class DumpReaderTest {
   }
 
   @Test
-  void aCellThatNoScenarioCanHaveIsRefused() {
+  void aClusterThatNoScenarioCanDescribeIsRefused() {
     assertThatThrownBy(() -> Incident.read("h.json", GOOD.replace("[\"w\"]", "[]")))
         .isInstanceOf(BadDump.class)
         .hasMessage(

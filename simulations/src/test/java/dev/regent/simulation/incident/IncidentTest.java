@@ -89,7 +89,7 @@ class IncidentTest {
   }
 
   @Test
-  void whoWasPrimaryIsPrimaryAgain() throws Exception {
+  void theReplayHasTheRecordedPrimary() throws Exception {
     String whole = Histories.of(scenario("5s switchover to b; 25s power off b; 45s power on b"));
 
     String from = ",\\{\"revision\":\"[^\"]*\",\"event\":\"promoted\",\"node\":\"b\".*";
@@ -116,7 +116,7 @@ class IncidentTest {
   }
 
   @Test
-  void whatHasNoCauseIsSaid() throws Exception {
+  void aTransitionWithoutAKnownCauseIsReported() throws Exception {
     String history =
         Histories.of(scenario("5s power off primary; 40s power on primary"))
             .replace("\"reason\":\"silent\"", "\"reason\":\"promotion-failed\"");

@@ -13,7 +13,7 @@ class LabCommandTest {
   private final Typed terminal = new Typed();
 
   @Test
-  void wrongWordsAreSaid() {
+  void wrongArgumentsAreReported() {
     refuses(
         "specify up, down, shell, run, table, torture, soak, change, sites, upgrade or list", "");
     refuses("sites takes no --profile", "sites", "--profile", "fast");

@@ -47,7 +47,7 @@ class LabFilesTest {
   }
 
   @Test
-  void halfAStateIsNone() {
+  void anIncompleteStateIsIgnored() {
     assertThat(LabState.parse(List.of("12 34", "/somewhere"))).isEmpty();
     assertThat(LabState.parse(List.of("", "/somewhere", "a"))).isEmpty();
   }
@@ -77,7 +77,7 @@ class LabFilesTest {
   }
 
   @Test
-  void everyBlowHasItsHand() {
+  void everyHostOperationIsImplemented() {
     Topology topology = ClusterShape.usual().topology("one");
     ClusterPlan plan =
         ClusterShape.usual()

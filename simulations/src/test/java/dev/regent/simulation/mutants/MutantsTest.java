@@ -82,14 +82,14 @@ class MutantsTest {
 
   @Test
   @Tag("search")
-  void whatHarmsNobodySurvives() {
+  void aHarmlessMutantSurvives() {
     Mutant harmless = mutant("restsUntil()));", "restsUntil() /* as before */));");
 
     assertThat(RUNNER.judge(harmless).outcome()).isEqualTo(new MutantVerdict.Outcome.Survived());
   }
 
   @Test
-  void whatDoesNotFitIsSaidWithItsFile() {
+  void aMutantThatDoesNotMatchIsReportedWithItsFile() {
     MutantVerdict verdict = RUNNER.judge(mutant("no such text", ""));
 
     assertThat(verdict.outcome())
@@ -100,7 +100,7 @@ class MutantsTest {
 
   @Test
   @Tag("search")
-  void whatDoesNotCompileIsSaid() {
+  void aMutantThatDoesNotCompileIsReported() {
     MutantVerdict verdict = RUNNER.judge(mutant("restsUntil()));", "restsUntil()"));
 
     assertThat(verdict.outcome())

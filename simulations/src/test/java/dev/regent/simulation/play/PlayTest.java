@@ -29,7 +29,7 @@ class PlayTest {
   }
 
   @Test
-  void whatIsExpectedAndComesIsPassed() throws BadScenario {
+  void aMetExpectationPasses() throws BadScenario {
     Play.Outcome outcome = Play.run(failover("standby is primary within 8s"));
 
     assertThat(outcome.passed()).isTrue();
@@ -37,7 +37,7 @@ class PlayTest {
   }
 
   @Test
-  void whatIsExpectedAndDoesNotComeIsNot() throws BadScenario {
+  void anUnmetExpectationFails() throws BadScenario {
     assertThat(Play.run(failover("primary stays primary")).passed()).isFalse();
   }
 

@@ -117,7 +117,7 @@ class ScenarioReaderTest {
   }
 
   @Test
-  void whatIsNoHoconIsSaidWithItsLine() {
+  void aSyntaxErrorIsReportedWithItsLine() {
     assertThatThrownBy(() -> ScenarioReader.read("bad.conf", "title = \"x\"\nsteps = [\n"))
         .isInstanceOf(BadScenario.class)
         .hasMessageContaining("bad.conf: 3");
@@ -132,7 +132,7 @@ class ScenarioReaderTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAsTheSame() throws BadScenario {
+  void aWrittenScenarioIsReadBackUnchanged() throws BadScenario {
     Scenario scenario = ScenarioReader.read("x.conf", GOOD.replaceFirst("scheme .*\n.*", ""));
 
     assertThat(ScenarioReader.read("x.conf", ScenarioWriter.text(scenario))).isEqualTo(scenario);

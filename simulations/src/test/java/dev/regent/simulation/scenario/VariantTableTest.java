@@ -59,7 +59,7 @@ class VariantTableTest {
           late   standby      | early  standby      | mine.conf:4: early again
           name   node         | node                | mine.conf:1: no table
           """)
-  void aTableThatIsNoneIsRefused(String right, String wrong, String message) throws IOException {
+  void aMalformedTableIsRefused(String right, String wrong, String message) throws IOException {
     Files.writeString(directory.resolve("mine.conf"), FILE.replace(right, wrong));
 
     assertThatThrownBy(() -> Scenarios.find("mine.conf", directory))

@@ -19,7 +19,7 @@ class ByHandTest {
   }
 
   @Test
-  void whatIsStartedByHandCanOnlyRead() {
+  void aServerThatIsStartedByHandIsReadOnly() {
     Cluster cluster = Nodes.usual(1);
     NodeId old = cluster.primary();
     cluster.powerOff(old).expectPrimaryOtherThan(old, Duration.ofSeconds(6));
@@ -34,7 +34,7 @@ class ByHandTest {
   }
 
   @Test
-  void whatIsPromotedByHandAcknowledgesNothingAndIsEnded() {
+  void aServerThatIsPromotedByHandAcknowledgesNothingAndIsKilled() {
     Cluster cluster = Nodes.usual(2);
     NodeId standby = cluster.standby();
 
@@ -46,7 +46,7 @@ class ByHandTest {
   }
 
   @Test
-  void whereNobodyEndsItThatIsFound() {
+  void aManualPromotionUnderAFrozenGuardViolatesI1() {
     Cluster cluster = Nodes.usual(3);
     NodeId standby = cluster.standby();
     cluster.node(standby).guard().orElseThrow().life().freeze(cluster.world().now());
@@ -73,7 +73,7 @@ class ByHandTest {
   }
 
   @Test
-  void aStandbyWhoseWalIsGoneIsCopiedAnew() {
+  void aStandbyWhoseWalIsGoneIsReinitialized() {
     Cluster cluster = Nodes.usual(5);
     NodeId standby = cluster.standby();
     cluster.isolate(standby).runFor(Duration.ofSeconds(8));
@@ -110,7 +110,7 @@ class ByHandTest {
   }
 
   @Test
-  void whatWaitsForADeadDiskCannotBeKilledAndBlocksTheNextStart() {
+  void aProcessOnADeadDiskCannotBeKilledAndBlocksTheNextStart() {
     Cluster cluster = Nodes.usual(8);
     NodeId primary = cluster.primary();
     var server = cluster.world().server(primary);

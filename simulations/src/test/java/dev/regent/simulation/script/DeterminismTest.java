@@ -21,7 +21,7 @@ class DeterminismTest {
    * them.
    */
   @Test
-  void inAnotherJvmAndWithOtherJobs() throws Exception {
+  void aSeedGivesTheSameTraceInAnotherJvmAndWithOtherJobs() throws Exception {
     List<String> here = TraceDigests.of(FIRST, COUNT, 1);
 
     assertThat(here).hasSize((int) COUNT).doesNotHaveDuplicates();

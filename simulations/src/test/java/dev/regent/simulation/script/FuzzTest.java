@@ -14,7 +14,7 @@ class FuzzTest {
   private static final long TROUBLE = 60 * Nanos.SECOND;
 
   @Test
-  void everySeedIsSafeAndComesGood() {
+  void everySeedIsSafeAndRecovers() {
     assertThat(failures(Long.getLong("regent.seed", 1), Long.getLong("regent.seeds", 300)))
         .isEmpty();
   }

@@ -25,7 +25,7 @@ class PartitionTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void nobodyIsCutOff(long seed) {
+  void serviceContinuesWithoutAPartition(long seed) {
     Cluster cluster = Nodes.usual(seed);
 
     cluster.runFor(LONG);
@@ -36,7 +36,7 @@ class PartitionTest {
   /** {P} | {S, W}: the standby takes over. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void primaryAlone(long seed) {
+  void theStandbyReplacesAnIsolatedPrimary(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 
@@ -49,7 +49,7 @@ class PartitionTest {
   /** S6: the clients cancel their commits in every test, and only the library makes that safe. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void primaryAloneWithoutTheCommitLibrary(long seed) {
+  void anIsolatedPrimaryLosesRowsWithoutTheCommitLibrary(long seed) {
     Cluster cluster = Nodes.usual(seed);
     NodeId primary = cluster.primary();
     new ByHand(cluster.world().server(primary)).unprotectCommits();
@@ -60,7 +60,7 @@ class PartitionTest {
   /** {S} | {P, W}: the primary continues without a synchronous standby. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void standbyAlone(long seed) {
+  void thePrimaryContinuesWithoutAnIsolatedStandby(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 
@@ -74,7 +74,7 @@ class PartitionTest {
   /** {W} | {P, S}: the primary continues. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void witnessAlone(long seed) {
+  void thePrimaryContinuesWithoutAnIsolatedWitness(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 
@@ -87,7 +87,7 @@ class PartitionTest {
   /** {P} | {S} | {W}: no node serves. After the partition heals, a node with every row does. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void everybodyAlone(long seed) {
+  void noNodeServesWhileAllAreIsolated(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 
@@ -105,7 +105,7 @@ class PartitionTest {
    */
   @ParameterizedTest
   @MethodSource("seeds")
-  void oneWay(long seed) {
+  void serviceSurvivesEveryOneWayCut(long seed) {
     for (NodeId from : List.of(Nodes.A, Nodes.B, Nodes.W)) {
       for (NodeId to : List.of(Nodes.A, Nodes.B, Nodes.W)) {
         if (!from.equals(to)) {
@@ -121,7 +121,7 @@ class PartitionTest {
   /** R7: the primary sees the standby but not the witness; the witness sees both. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void partial(long seed) {
+  void serviceSurvivesACutBetweenPrimaryAndWitness(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 
@@ -133,7 +133,7 @@ class PartitionTest {
   /** The two data nodes do not see each other; the witness sees both. */
   @ParameterizedTest
   @MethodSource("seeds")
-  void dataNodesApart(long seed) {
+  void serviceSurvivesACutBetweenTheDataNodes(long seed) {
     Cluster cluster = Nodes.usual(seed);
     Roles roles = rolesOf(cluster);
 

@@ -21,7 +21,7 @@ class WitnessScriptTest {
   @Tag("seeds")
   @ParameterizedTest
   @EnumSource(names = {"CUT_REPLICATION", "RESTORE", "UPGRADE", "ONLINE_UPGRADE"})
-  void soAreThoseWithOtherOperations(FaultKind other) {
+  void randomSchedulesWithOtherOperationsAreSafeAndConverge(FaultKind other) {
     assertThat(failures(Long.getLong("regent.seeds", 10), other)).isEmpty();
   }
 

@@ -20,27 +20,27 @@ class SearchNoticesTest {
   private static final long MOST = 3_000_000;
 
   @Test
-  void aLowerTermThatIsPromised() {
+  void findsAPromiseOfALowerTerm() {
     assertThat(found(ledger(2, 0), BrokenCores.promisingLowerTerms())).startsWith("L1");
   }
 
   @Test
-  void anEntryThatIsAcceptedBelowThePromise() {
+  void findsAnEntryThatIsAcceptedBelowThePromise() {
     assertThat(found(ledger(2, 0), BrokenCores.acceptingBelowThePromise())).startsWith("L1");
   }
 
   @Test
-  void aPromiseThatDoesNotOutliveACrash() {
+  void findsAPromiseThatDoesNotOutliveACrash() {
     assertThat(found(ledger(2, 1), BrokenCores.forgettingPromisesInACrash())).startsWith("L1");
   }
 
   @Test
-  void aLeaderThatCommitsWithoutAMajority() {
+  void findsALeaderThatCommitsWithoutAMajority() {
     assertThat(found(ledger(2, 0), BrokenCores.committingWithoutAMajority())).startsWith("I4");
   }
 
   @Test
-  void halfOfFourVotersThatDecide() {
+  void findsADecisionByHalfOfFourVoters() {
     LedgerBounds bounds = new LedgerBounds(VoterChange.LEAVES, 2, 0, 0, 0, false, MOST);
 
     assertThat(found(bounds, BrokenCores.committingWithHalfOfFour())).startsWith("I4");
@@ -59,40 +59,40 @@ class SearchNoticesTest {
   }
 
   @Test
-  void aTakenSlotThatIsGiven() {
+  void findsAGrantThatIsGivenWhileItIsTaken() {
     assertThat(found(lease(GrantSequence.FAILOVER, 0, 0), BrokenCores.givingTakenSlots()))
         .startsWith("V1");
   }
 
   @Test
-  void aBootWaitThatIsSkipped() {
+  void findsASkippedWaitAfterARestart() {
     assertThat(found(lease(GrantSequence.FAILOVER, 0, 1), BrokenCores.skippingTheBootWait()))
         .startsWith("V1");
   }
 
   @Test
-  void aLearnerThatIsAdmittedWithAnEmptySlot() {
+  void findsALearnerThatIsAdmittedWithAFreeGrant() {
     assertThat(
             found(lease(GrantSequence.REPLACEMENT, 0, 0), BrokenCores.admittingWithAnEmptySlot()))
         .startsWith("V1");
   }
 
   @Test
-  void anAckOfAnEarlierRound() {
+  void findsAnAcknowledgmentThatCountsForALaterRound() {
     LeaseBounds bounds =
         new LeaseBounds(GrantSequence.FAILOVER, 1, 1, 2, 0, LeaseBounds.SLOWER, MOST);
     assertThat(found(bounds, BrokenCores.countingAcksOfAnyRound())).startsWith("V1");
   }
 
   @Test
-  void clocksThatDifferByMoreThanRho() {
+  void findsClocksThatDifferByMoreThanRho() {
     LeaseBounds bounds = new LeaseBounds(GrantSequence.FAILOVER, 1, 1, 1, 0, 0, MOST);
     assertThat(found(bounds, DecisionFunctions.REAL)).startsWith("V1");
   }
 
   @ParameterizedTest
   @EnumSource(GrantSequence.class)
-  void thatAPlotIsPlayedToItsEnd(GrantSequence plot) {
+  void theSearchReachesAPromotion(GrantSequence plot) {
     int crashes = plot == GrantSequence.FENCED ? 1 : 0;
 
     assertThat(

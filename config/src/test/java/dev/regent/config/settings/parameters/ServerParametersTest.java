@@ -25,7 +25,8 @@ class ServerParametersTest {
     "superuser_reserved_connections, 0, recommended: 2 or more",
     "wal_receiver_timeout, 0ms, recommended: a time",
   })
-  void whatBreaksAPromiseIsNamedWithWhatCountsInstead(String name, String value, String instead) {
+  void anUnsafeSettingIsReportedWithTheValueThatAppliesInstead(
+      String name, String value, String instead) {
     assertThat(ServerParameters.finding(name, value, "here", 2))
         .hasValueSatisfying(text ->
             assertThat(text)
@@ -48,12 +49,12 @@ class ServerParametersTest {
     "default_transaction_isolation, serializable",
     "work_mem, 1GB",
   })
-  void whatIsHarmlessIsAPersonsOwn(String name, String value) {
+  void harmlessSettingsAreLeftToTheOperator(String name, String value) {
     assertThat(ServerParameters.finding(name, value, "here", 2)).isEmpty();
   }
 
   @Test
-  void eachVersionHasOnlyWhatItKnows() {
+  void eachVersionGetsOnlyTheSettingsThatItKnows() {
     assertThat(ServerParameters.fixed(13)).containsKeys("promote_trigger_file", "track_activities");
     assertThat(ServerParameters.fixed(15)).containsKey("db_user_namespace");
     assertThat(ServerParameters.fixed(16)).doesNotContainKey("promote_trigger_file");

@@ -41,14 +41,14 @@ class LeaseTimingRulesTest {
 
   @ParameterizedTest
   @MethodSource("borders")
-  void tellsEveryRelationThatDoesNotHold(LeaseTimingRules.Lease lease, List<String> blamed) {
+  void reportsEveryViolatedTimingRule(LeaseTimingRules.Lease lease, List<String> blamed) {
     assertThat(LeaseTimingRules.violations(lease))
         .map(violation -> violation.keys().getFirst())
         .containsExactlyElementsOf(blamed.stream().map("regent.cell.lease."::concat).toList());
   }
 
   @Test
-  void constructorTellsAllOfThemToo() {
+  void theConstructorReportsEveryViolatedRule() {
     assertThatThrownBy(() -> lease("1000 900 1000 5 600 600").timings())
         .isInstanceOf(InvalidSettings.class)
         .hasMessageContaining("lease.suspect-time")
@@ -57,7 +57,7 @@ class LeaseTimingRulesTest {
 
   /** The first round after a lost one is acknowledged an interval later, before H2 fences. */
   @Test
-  void oneLostRoundFencesInNoProfile() {
+  void noProfileFencesAfterOneLostRound() {
     for (Profile profile : List.of(Profile.DEFAULT, Profile.FAST)) {
       LeaseTimings lease = profile.lease();
       assertThat(lease.renewInterval().multipliedBy(3)).isLessThan(lease.fenceAfter());

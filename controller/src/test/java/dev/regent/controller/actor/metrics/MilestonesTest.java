@@ -19,7 +19,7 @@ class MilestonesTest {
   }
 
   @Test
-  void onlyTheFirstTimeCounts() {
+  void onlyTheFirstTimeOfAMilestoneIsKept() {
     milestones.add(Milestone.VIP_UP, revision(4));
     milestones.add(Milestone.VIP_UP, revision(4));
     milestones.add(Milestone.VIP_UP, revision(9));
@@ -30,7 +30,7 @@ class MilestonesTest {
   }
 
   @Test
-  void theOldestMakesRoom() {
+  void theOldestMilestoneIsDroppedToMakeRoom() {
     for (int i = 0; i < 1_000; i++) {
       milestones.add(Milestone.GRANTED, revision(i));
     }

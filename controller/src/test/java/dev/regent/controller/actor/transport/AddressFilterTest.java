@@ -23,7 +23,7 @@ class AddressFilterTest {
   private static final int PATIENCE_MILLIS = 400;
 
   @Test
-  void onlyTheCellsMachinesGetToASocket() throws IOException {
+  void onlyTheClustersMachinesReachASocket() throws IOException {
     AddressFilter filter = new AddressFilter(() -> List.of("127.0.77.2", "127.0.77.3"));
     filter.resolve();
     try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("127.0.77.1"))) {
@@ -55,7 +55,7 @@ class AddressFilterTest {
   }
 
   @Test
-  void whileANodeIsNotFoundNobodyIsKeptOut() {
+  void nothingIsFilteredWhileANodesNameDoesNotResolve() {
     AddressFilter filter =
         new AddressFilter(
             () -> List.of("127.0.77.2", "b"),
@@ -70,7 +70,7 @@ class AddressFilterTest {
   }
 
   @Test
-  void whoIsTakenOutIsNotAdmittedAnyMore() {
+  void aRemovedNodeIsNoLongerAdmitted() {
     List<String> hosts = new ArrayList<>(List.of("127.0.77.2", "127.0.77.3"));
     AddressFilter filter = new AddressFilter(() -> hosts);
     filter.resolve();

@@ -29,7 +29,7 @@ class EnvelopeSenderTest {
   private final EnvelopeSender gathering = new EnvelopeSender.Gathering(road::add, departures::add);
 
   @Test
-  void aPromptOneTakesEachAlone() {
+  void aPromptSenderSendsEachMessageSeparately() {
     EnvelopeSender prompt = EnvelopeSender.prompt(Runnable::run, road::add);
     prompt.send(letter(1));
     prompt.send(letter(2));
@@ -37,7 +37,7 @@ class EnvelopeSenderTest {
   }
 
   @Test
-  void whatComesBeforeTheDepartureGoesTogetherInItsOrder() {
+  void messagesThatAreQueuedBeforeASendAreBundledInOrder() {
     gathering.send(letter(1));
     gathering.send(letter(2));
     assertThat(road).isEmpty();
@@ -47,7 +47,7 @@ class EnvelopeSenderTest {
   }
 
   @Test
-  void whatComesAfterItHasADepartureOfItsOwn() {
+  void aLaterMessageGoesInTheNextBundle() {
     gathering.send(letter(1));
     departures.remove().run();
     gathering.send(letter(2));

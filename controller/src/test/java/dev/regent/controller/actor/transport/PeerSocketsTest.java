@@ -48,7 +48,7 @@ class PeerSocketsTest {
   }
 
   @Test
-  void oneThatWasNotConnectedYetIsFoundOnceItIs() throws IOException {
+  void aSocketIsFoundOnceItHasConnected() throws IOException {
     try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         SocketChannel near = SocketChannel.open()) {
       PeerSockets sockets = new PeerSockets(Set.of(peer.getLocalPort()), Optional.empty());

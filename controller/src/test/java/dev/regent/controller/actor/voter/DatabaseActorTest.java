@@ -74,7 +74,7 @@ class DatabaseActorTest {
   }
 
   @Test
-  void theSecondPlaceKnowsWhatIsPromisedBeforeTheReplyLeaves() {
+  void theHighWaterMarkIsStoredBeforeTheReplyIsSent() {
     Script script =
         new Script(input ->
             switch (input) {
@@ -98,7 +98,7 @@ class DatabaseActorTest {
   }
 
   @Test
-  void aPromiseThatCannotBeStoredIsNeverSpoken() {
+  void aPromiseThatCannotBeStoredIsNeverSent() {
     Script script = new Script(input -> onMessage(input, PROMISE));
     var voter = spawn(script);
     journal.failNextPersisted(ID);
@@ -125,7 +125,7 @@ class DatabaseActorTest {
   }
 
   @Test
-  void aFailedWriteEndsTheLifeAndTheNextOneTakesTheSlotAsTaken() {
+  void aFailedWriteRestartsTheVoterWithItsLeaseGrantTaken() {
     Script script = new Script(input -> onMessage(input, ENTRY));
     var voter = spawn(script);
     voter.tell(message());
@@ -139,7 +139,7 @@ class DatabaseActorTest {
   }
 
   @Test
-  void everyLifeBeginsWithRecoveredWhateverCameFirst() {
+  void recoveredIsTheFirstInputAfterEveryStart() {
     Script script = new Script(input -> Answer.NOTHING);
     var voter = spawn(script);
     voter.tell(message());
@@ -165,7 +165,7 @@ class DatabaseActorTest {
   }
 
   @Test
-  void aCommandIsAnsweredToWhoeverAsked() {
+  void theAnswerToACommandGoesToItsSender() {
     CommandResult refusal = new CommandResult.Refused(CommandResult.Kind.NO_QUORUM, "alone");
     var voter =
         spawn(

@@ -19,7 +19,7 @@ class VoterTimerTest {
   final ActorSystemExtension actors = new ActorSystemExtension(ConfigFactory.empty());
 
   @Test
-  void oneWhoseRingWasDroppedIsSetAgainForTheSameTime() {
+  void aTimerWhoseMessageWasDroppedCanBeSetAgainForTheSameTime() {
     TestProbe<DatabaseCommand> probe = actors.kit().createTestProbe(DatabaseCommand.class);
     ActorRef<DatabaseCommand> deaf = actors.kit().spawn(deaf(probe.ref()));
     deaf.tell(SET);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class HttpTransportTest {
   @Test
-  void anAnswerIsWhole() throws IOException {
+  void aResponseIsReadCompletely() throws IOException {
     assertThat(answer("HTTP/1.1 503 Busy\r\nContent-Length: 3\r\n\r\nö!"))
         .isInstanceOfSatisfying(
             NodeReply.Answered.class,
@@ -27,7 +27,7 @@ class HttpTransportTest {
 
   /** The command may have been carried out although no valid response arrived. */
   @Test
-  void whoeverSaysNothingOfUseIsSilent() throws IOException {
+  void anUnusableResponseCountsAsNoAnswer() throws IOException {
     assertThat(why("")).isEqualTo("the node closed the connection");
     assertThat(why("SSH-2.0-OpenSSH_9.2\r\n")).isEqualTo("the response is not HTTP");
     assertThat(why("HTTP/1.1 fine\r\n\r\n")).isEqualTo("the response is not HTTP");

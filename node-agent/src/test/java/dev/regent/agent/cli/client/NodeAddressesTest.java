@@ -69,7 +69,7 @@ class NodeAddressesTest {
   }
 
   @Test
-  void addressesThatSomebodyNamesComeFirst() {
+  void explicitAddressesTakePrecedence() {
     Cli.Run run = status(Map.of("REGENT_CONFIG", "/no/such/file", "REGENT_URL", node.url()));
 
     assertThat(run.out()).contains("a is primary");

@@ -95,7 +95,7 @@ class SecuredCommandsTest {
   }
 
   @Test
-  void whoHasNothingIsToldWhatItTakes() {
+  void aUserWithoutCredentialsIsToldWhichAreNeeded() {
     Cli.Run run = status(Map.of());
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);
     assertThat(run.err()).contains("the cluster is secured", "root", "~/.config/regent/token");
@@ -134,7 +134,7 @@ class SecuredCommandsTest {
   }
 
   @Test
-  void onAMachineOfTheCellItsKeyIsEnough() throws IOException {
+  void onANodeOfTheClusterItsKeyIsEnough() throws IOException {
     Files.createDirectory(directory.resolve("state"));
     Files.copy(keys.resolve("w"), directory.resolve("state").resolve(MemberKey.FILE));
     assertThat(status(Map.of()).out()).contains("a is primary");
@@ -142,7 +142,7 @@ class SecuredCommandsTest {
   }
 
   @Test
-  void whoeverPosesAsANodeLearnsNoToken() throws IOException {
+  void aServerThatPosesAsANodeGetsNoToken() throws IOException {
     write(new KeyDigest("a".repeat(64)));
     Files.writeString(directory.resolve("mine"), "secret");
     assertThat(status(Map.of(Credentials.ENVIRONMENT, "mine")).code())

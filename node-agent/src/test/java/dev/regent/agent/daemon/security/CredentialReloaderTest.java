@@ -41,7 +41,7 @@ class CredentialReloaderTest {
   }
 
   @Test
-  void theFileOfTheMomentCountsAndABrokenOneChangesNothing() throws IOException {
+  void theCurrentFileAppliesAndAnInvalidOneChangesNothing() throws IOException {
     Path file = write("");
     LoadResult.Loaded started = (LoadResult.Loaded) ConfigLoader.load(file);
     CredentialReloader cell = new CredentialReloader(file, started.cell());

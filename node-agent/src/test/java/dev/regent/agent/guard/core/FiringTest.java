@@ -93,7 +93,7 @@ class FiringTest {
   }
 
   @Test
-  void killsItsOwnStandbyOnceItLeftRecoveryByAnotherHand() {
+  void killsItsOwnStandbyOnceItWasPromotedByHand() {
     GuardPlay guard = GuardPlay.begin().started().scanned(false, POSTMASTER);
 
     assertThat(guard.only(GuardEffect.KillAll.class).spare()).isEmpty();
@@ -107,7 +107,7 @@ class FiringTest {
   }
 
   @Test
-  void takesAFindingFromBeforeAStartForNothing() {
+  void ignoresAScanFromBeforeAStart() {
     GuardPlay guard = GuardPlay.begin().tick();
     long epoch = guard.only(GuardEffect.Scan.class).epoch();
 
@@ -143,7 +143,7 @@ class FiringTest {
   }
 
   @Test
-  void takesTheEndOfAnotherProcessForNothing() {
+  void ignoresTheEndOfAnotherProcess() {
     GuardPlay guard = GuardPlay.begin().started();
 
     guard.input(new GuardInput.PostgresExited(POSTMASTER + 1));

@@ -141,7 +141,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: required refuses a promotion until it is fed under that token")
-  void requiredRefusesToPromoteUntilFed() {
+  void aRequiredWatchdogMustBeFedBeforeAPromotion() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().ask(arm(1, 10));
     GuardEffect.FeedWatchdog feed = guard.only(GuardEffect.FeedWatchdog.class);
 
@@ -154,7 +154,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: required counts no feed of an older token")
-  void requiredWantsAFeedUnderTheNewToken() {
+  void aRequiredWatchdogMustBeFedUnderTheNewToken() {
     GuardPlay guard = primary(REQUIRED).ask(arm(2, 12));
     GuardEffect.FeedWatchdog feed = guard.only(GuardEffect.FeedWatchdog.class);
 
@@ -165,7 +165,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: required refuses with the device's own reason, and tries again")
-  void requiredSaysWhyThereIsNone() {
+  void aRequiredWatchdogThatIsUnavailableGivesTheReason() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().ask(arm(1, 10));
 
     guard.input(new GuardInput.WatchdogFailed("/dev/watchdog does not exist"));
@@ -176,7 +176,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: automatic goes on without a device")
-  void automaticPromotesWithoutOne() {
+  void automaticModePromotesWithoutAWatchdog() {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).started().ask(arm(1, 10));
 
     guard.input(new GuardInput.WatchdogFailed("/dev/watchdog does not exist"));
@@ -225,7 +225,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: what cannot be stopped is stopped again")
-  void restsUntilThatWorked() {
+  void aFailedStopIsRepeated() {
     GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Pause(true)).stored();
     guard.only(GuardEffect.RestWatchdog.class);
 
@@ -236,7 +236,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: terms that cannot be kept, and one that acts without terms, are refused")
-  void hasTermsThatCanBeKept() {
+  void anImpossiblePolicyIsRefused() {
     assertThatThrownBy(() -> new WatchdogPolicy(true, Duration.ZERO, millis(300)))
         .hasMessageContaining("timeout");
     assertThatThrownBy(() -> new WatchdogPolicy(true, millis(1), millis(-1)))
@@ -251,7 +251,7 @@ class H4WatchdogTest {
 
   @Test
   @DisplayName("H4: the log says the same of one feed and the next")
-  void isLoggedByWhatChanges() {
+  void repeatedFeedsHaveTheSameLogText() {
     assertThat(new WatchdogState.Resting().text()).isEqualTo("resting");
     assertThat(new WatchdogState.Fed(token(1), second(1)).text())
         .isEqualTo(new WatchdogState.Fed(token(1), second(2)).text())

@@ -105,7 +105,7 @@ class PauseTest {
   }
 
   @Test
-  void isNeverArmed() {
+  void aPausedGuardIsNeverArmed() {
     GuardState armed = GuardPlay.primary().state();
 
     assertThatThrownBy(() -> armed.withPaused(true)).hasMessageContaining("H6");

@@ -57,7 +57,7 @@ class VipStateTest {
   }
 
   @Test
-  void isDroppedUntilThatWorked() {
+  void aFailedRemovalIsRepeated() {
     GuardPlay guard = GuardPlay.primary().ask(add(1, 5)).at(10).tick();
     GuardEffect.DropVip drop = guard.only(GuardEffect.DropVip.class);
 
@@ -87,7 +87,7 @@ class VipStateTest {
   }
 
   @Test
-  void ofAnEarlierGuardThatAPauseKeptGoesWithTheTokenOfTheResume() {
+  void aVipThatAPauseKeptIsDroppedWithTheTokenOfTheResume() {
     GuardState paused = GuardPlay.begin(true).state().withVip(VipState.UNWANTED);
     GuardPlay guard = GuardPlay.from(paused).ask(arm(1, 10)).stored();
 
@@ -132,7 +132,7 @@ class VipStateTest {
   }
 
   @Test
-  void isAnsweredForWhenItsChangeEnded() {
+  void theDaemonIsAnsweredWhenTheChangeHasEnded() {
     GuardPlay guard = GuardPlay.primary().ask(add(1, 5));
     GuardEffect.AddVip add = guard.only(GuardEffect.AddVip.class);
     guard.input(new GuardInput.VipEnded(add, Optional.of("ip failed"))).refused("ip failed");

@@ -96,7 +96,7 @@ class GuardDeadlineTest {
   }
 
   @Test
-  void killsAServerThatAHandStarted() {
+  void killsAServerThatWasStartedByHand() {
     node.attach();
 
     Process byHand = node.startByHand();

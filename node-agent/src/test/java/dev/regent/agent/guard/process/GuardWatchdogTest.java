@@ -99,7 +99,7 @@ class GuardWatchdogTest {
 
   @Test
   @DisplayName("H4: no watchdog: required promotes nothing, and says why")
-  void requiredPromotesNothingWithoutOne() {
+  void requiredModePromotesNothingWithoutAWatchdog() {
     try (GuardedNode bare =
         GuardedNode.create(new WatchdogSettings(Path.of("/dev/null"), true, TIMEOUT, BUDGET))) {
       GuardClient guard = bare.attach();
@@ -114,7 +114,7 @@ class GuardWatchdogTest {
 
   @Test
   @DisplayName("H4: no watchdog: automatic says so once and promotes")
-  void automaticPromotesWithoutOne() {
+  void automaticModePromotesWithoutAWatchdog() {
     try (GuardedNode bare =
         GuardedNode.create(new WatchdogSettings(Path.of("/dev/null"), false, TIMEOUT, BUDGET))) {
       bare.startPrimary(bare.attach(), token(1), Duration.ofSeconds(30));

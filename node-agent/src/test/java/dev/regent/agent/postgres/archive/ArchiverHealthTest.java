@@ -10,7 +10,7 @@ class ArchiverHealthTest {
   private static final Optional<String> SEGMENT = Optional.of("000000010000000000000007");
 
   @Test
-  void aFailureThatTheNextTryMendsIsNoProblem() {
+  void aFailureIsNoProblemIfTheNextTrySucceeds() {
     ArchiverHealth failing = ArchiverHealth.of(look(0, 3, SEGMENT, 1));
     assertThat(failing.problem()).isEmpty();
     assertThat(failing.next(look(10, 4, Optional.empty(), 0)).problem()).isEmpty();
@@ -38,7 +38,7 @@ class ArchiverHealthTest {
   }
 
   @Test
-  void withoutACommandWhatWaitsIsAProblemAtOnce() {
+  void waitingWalWithoutACommandIsAProblemAtOnce() {
     ArchiverHealth health =
         ArchiverHealth.of(new ArchiverHealth.Look(Duration.ZERO, 0, Optional.empty(), false, 2));
     assertThat(health.problem().orElseThrow()).contains("there is no archive_command");

@@ -32,13 +32,13 @@ class BackupStorageTest {
   @RegisterExtension final ArchivingPair pair = new ArchivingPair();
 
   @Test
-  void azure() throws Exception {
+  void anAzureRepositoryIsUsable() throws Exception {
     pair.start("azure://backups/eu", pair.servers.azureOptions(pair.servers.startAzure()));
     assertUsable();
   }
 
   @Test
-  void sftp() throws Exception {
+  void anSftpRepositoryIsUsable() throws Exception {
     Assumptions.assumeTrue(
         PgBackRestVersion.installed(pair.a.settings).isAtLeast(48), "pgBackRest 2.48 is needed");
     pair.start(

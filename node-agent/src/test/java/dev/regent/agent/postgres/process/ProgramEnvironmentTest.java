@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class ProgramEnvironmentTest {
   @Test
-  void whatTheServiceHasIsPassedOnAndWhatLeadsElsewhereIsNot() {
+  void theServicesVariablesArePassedOnExceptThoseThatRedirectAProgram() {
     Map<String, String> daemon =
         Map.of(
             "PATH", "/opt/bin:/usr/bin",
@@ -45,7 +45,7 @@ class ProgramEnvironmentTest {
   }
 
   @Test
-  void withoutAPathWhatWasInstalledByHandIsFound() {
+  void aManuallyInstalledProgramIsFoundWithoutAPath() {
     assertThat(ProgramEnvironment.of(Map.of(), Optional.empty()).get("PATH"))
         .contains("/usr/local/bin");
   }

@@ -166,7 +166,7 @@ class StarterTest {
   }
 
   @Test
-  void aLockFileWhoseNumberIsAnothersByNowHoldsUpNoStart() throws Exception {
+  void aLockFileWithAReusedProcessIdDoesNotBlockAStart() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.must(new Job.Bootstrap());

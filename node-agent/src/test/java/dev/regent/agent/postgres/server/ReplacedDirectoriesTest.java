@@ -92,7 +92,7 @@ class ReplacedDirectoriesTest {
 
   @Test
   @DisplayName("D1: it goes after that time, and not before")
-  void itGoesAfterTheTime() throws IOException {
+  void aKeptDirectoryIsDeletedAfterItsRetention() throws IOException {
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).minus(MINUTE))).isFalse();
     assertThat(layout.sibling("kept")).exists();
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).plus(MINUTE))).isTrue();
@@ -115,7 +115,7 @@ class ReplacedDirectoriesTest {
 
   @Test
   @DisplayName("D1: it stays while the directory in place is not whole")
-  void itStaysWithoutAWholeOne() throws IOException {
+  void aKeptDirectoryStaysWhileTheLiveOneIsIncomplete() throws IOException {
     Files.writeString(layout.notIntactMarker(), "copied\n");
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK.multipliedBy(2)))).isFalse();
     Files.delete(layout.notIntactMarker());
@@ -126,7 +126,7 @@ class ReplacedDirectoriesTest {
 
   @Test
   @DisplayName("D1: the older one of two goes first, each after its own time")
-  void theOlderOneGoesFirst() throws IOException {
+  void theOlderOfTwoKeptDirectoriesIsDeletedFirst() throws IOException {
     Files.createDirectories(layout.sibling("kept_before"));
     Instant late = Instant.now().plus(WEEK).plus(MINUTE);
     assertThat(copies.expire(WEEK, late)).isTrue();

@@ -193,7 +193,7 @@ class ServerSettingsTest {
   }
 
   @Test
-  void whatBreaksAPromiseOrTheNextStartIsNamedWithItsLine() throws Exception {
+  void aSettingThatIsUnsafeOrBreaksTheNextStartIsNamedWithItsLine() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       TestFiles.give(Files.writeString(a.settings.logFile(), ""));

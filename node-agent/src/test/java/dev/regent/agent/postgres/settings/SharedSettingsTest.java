@@ -29,7 +29,7 @@ class SharedSettingsTest {
   private static final String RULES = "host all all 127.0.0.1/32 ";
 
   @Test
-  void theServerJudgesThemFirstAndThenHasThemAtOnce() throws Exception {
+  void settingsAreValidatedByTheServerAndThenAppliedAtOnce() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class RolesTest {
   @Test
-  void rolesThatSomebodyChangedArePutRightWhileTheAgentIsStillIn() throws Exception {
+  void changedRolesAreRepairedWhileTheAgentIsStillConnected() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();
@@ -52,7 +52,7 @@ class RolesTest {
   }
 
   @Test
-  void anAgentThatIsRefusedMendsItsRolesByTheSocket() throws Exception {
+  void aRefusedAgentRepairsItsRolesThroughTheUnixSocket() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       a.becomeFirstPrimary();

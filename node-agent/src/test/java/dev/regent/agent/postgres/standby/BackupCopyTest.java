@@ -119,7 +119,7 @@ class BackupCopyTest {
   }
 
   @Test
-  void whateverIsWrongWithItTheCopyComesFromThePrimary() throws Exception {
+  void anyFailureOfTheProgramFallsBackToThePrimary() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       backedUp(cluster);
       TestNode b = cluster.get(1);
@@ -155,7 +155,7 @@ class BackupCopyTest {
   }
 
   @Test
-  void howItGetsOnIsSeenWhileItIsMade() throws Exception {
+  void theCopysProgressIsReported() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       backedUp(cluster);
       TestNode b = cluster.get(1);

@@ -152,7 +152,7 @@ class BaseBackupTest {
   }
 
   @Test
-  void aStandbyIsCopiedAnewFromAnotherOneWhateverItHas() throws Exception {
+  void aStandbyIsReinitializedFromAnotherStandbyWhateverItsState() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b", "c")) {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);

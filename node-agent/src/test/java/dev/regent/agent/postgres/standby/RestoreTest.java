@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class RestoreTest {
   @Test
-  void hasEveryRowAlsoAfterNumbersOfTimelinesThatNobodyTook() throws Exception {
+  void aRestoreHasEveryRowAcrossSkippedTimelines() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
       Path archive = ReservedTimelinesTest.archiving(a, "on");

@@ -6,14 +6,14 @@ import org.junit.jupiter.api.Test;
 
 class SourceChoiceTest {
   @Test
-  void aStandbyGoesToAnotherThatIsOfUseForSomeTime() {
+  void aStandbySwitchesToAnUpstreamThatHasBeenUsableForAWhile() {
     assertThat(after("+++").isThrough()).isFalse();
     assertThat(after("++++").isThrough()).isTrue();
     assertThat(after("+++-+++").isThrough()).as("in a row").isFalse();
   }
 
   @Test
-  void itLeavesAStandbyThatIsOfNoUseSooner() {
+  void aStandbyLeavesAnUnusableUpstreamSooner() {
     assertThat(after("++++-").isThrough()).isTrue();
     assertThat(after("++++--").isThrough()).isFalse();
     assertThat(after("++++-+-").isThrough()).as("in a row").isTrue();

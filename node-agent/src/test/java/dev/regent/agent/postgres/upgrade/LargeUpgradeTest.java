@@ -39,12 +39,12 @@ class LargeUpgradeTest {
           + " BY relname LIMIT 1000";
 
   @Test
-  void inPlace() throws Exception {
+  void anUpgradeInPlaceFitsASmallHeap() throws Exception {
     runInSmallHeap("in-place");
   }
 
   @Test
-  void online() throws Exception {
+  void anOnlineUpgradeFitsASmallHeap() throws Exception {
     runInSmallHeap("online");
   }
 

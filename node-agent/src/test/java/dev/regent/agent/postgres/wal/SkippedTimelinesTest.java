@@ -36,7 +36,7 @@ class SkippedTimelinesTest {
   }
 
   @Test
-  void onlyOneBelowAFullHistoryIsOffered() throws IOException {
+  void onlyASkippedTimelineBelowAUsedOneIsOfferedToTheArchive() throws IOException {
     skipped.offer();
     assertThat(archive.isWaiting(SKIPPED)).isTrue();
     assertThat(archive.isKnown(FULL)).isFalse();
@@ -51,7 +51,7 @@ class SkippedTimelinesTest {
   }
 
   @Test
-  void anUnusedOneGoesWithItsOffer() throws IOException {
+  void anUnusedHistoryFileIsDeletedWithItsOffer() throws IOException {
     archive.offer(UNUSED);
     skipped.removeUnused();
     assertThat(wal.resolve(UNUSED)).doesNotExist();

@@ -15,7 +15,7 @@ class FleetFilesTest {
       new FleetFiles.Addresses("192.0.2.11", "192.0.2.13", "192.0.2.31");
 
   @Test
-  void aDaemonTakesThem(@TempDir Path root) throws IOException {
+  void aDaemonAcceptsTheFiles(@TempDir Path root) throws IOException {
     LoadResult.Loaded loaded = load(root, 40);
     assertThat(loaded.cell().databases()).hasSize(40);
     assertThat(loaded.local().self()).isEqualTo(new NodeId("w"));

@@ -17,7 +17,7 @@ class SpreadTest {
   }
 
   @Test
-  void nothingFromNothing() {
+  void noValuesGiveNoSpread() {
     assertThat(Spread.of(List.of())).isEmpty();
   }
 

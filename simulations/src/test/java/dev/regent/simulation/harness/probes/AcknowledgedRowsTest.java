@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class AcknowledgedRowsTest {
   @Test
-  void whatWasGivenUpIsNotMissedAgainAndWhatIsPromisedLaterIs() {
+  void anAcceptedLossIsNotReportedAgainButALaterLossIs() {
     AcknowledgedRows rows = new AcknowledgedRows();
     rows.add(List.of(commit(1, 1), commit(1, 2), commit(2, 1)));
     Map<Integer, BitSet> found = Map.of(1, bits(1));

@@ -49,7 +49,7 @@ class DualWritesTest {
   }
 
   @Test
-  void nothingHappened() {
+  void anEmptyHistoryHasNoDualWrites() {
     assertThat(millis(new History())).isZero();
   }
 

@@ -131,7 +131,7 @@ class LabStepsTest {
   }
 
   @Test
-  void everyVerbHasADeed() {
+  void everyVerbHasAnAction() {
     for (StepVerb verb : StepVerb.values()) {
       List<String> places =
           Stream.of(verb.form().split(" "))

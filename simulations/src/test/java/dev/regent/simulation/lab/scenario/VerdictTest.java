@@ -25,26 +25,26 @@ class VerdictTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void whatIsAsExpectedPassesOnABusyMachineToo() throws BadScenario {
+  void anExpectedOutcomePassesOnABusyMachineToo() throws BadScenario {
     assertThat(outcome("outage at most 2s", BUSY).verdict()).isEqualTo(Verdict.PASSED);
     assertThat(outcome("outage at most 2s", BUSY).why()).isEmpty();
   }
 
   @Test
-  void whatIsLateFailsUnlessTheMachineStoodStill() throws BadScenario {
+  void aLateOutcomeFailsUnlessTheMachineStalled() throws BadScenario {
     assertThat(outcome("outage at most 500ms", QUIET).verdict()).isEqualTo(Verdict.FAILED);
     assertThat(outcome("outage at most 500ms", BUSY).verdict()).isEqualTo(Verdict.DISTURBED);
     assertThat(outcome("outage at most 500ms", BUSY).why()).isEqualTo("outage at most 500ms: 1s");
   }
 
   @Test
-  void whatIsNotSafeFailsAlways() throws BadScenario {
+  void anUnsafeOutcomeAlwaysFails() throws BadScenario {
     assertThat(outcome("never two primaries", BUSY).verdict()).isEqualTo(Verdict.FAILED);
     assertThat(outcome("nothing lost", BUSY).verdict()).isEqualTo(Verdict.FAILED);
   }
 
   @Test
-  void whatBrokeOrDidNotComeGoodFailsAlways() throws BadScenario {
+  void aRunThatBrokeOrDidNotRecoverAlwaysFails() throws BadScenario {
     LabOutcome good = outcome("outage at most 2s", BUSY);
     var unsettled =
         new LabOutcome(

@@ -50,7 +50,7 @@ class MembershipChangeTest {
   }
 
   @Test
-  void noMoreMayBeNoticedThanTheServersDo() {
+  void aClientsOutageMustFitTheEffectOfTheStep() {
     Duration handover = Duration.ofMillis(3400);
     assertThat(seen(Effect.NONE, 500, 0).trouble(handover)).isEmpty();
     assertThat(seen(Effect.NONE, 0, 501).trouble(handover))

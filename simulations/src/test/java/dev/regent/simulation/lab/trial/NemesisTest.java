@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class NemesisTest {
   @Test
-  void theSameSeedThinksTheSame() {
+  void theSameSeedChoosesTheSameFaults() {
     assertThat(episodes(5)).isEqualTo(episodes(5)).isNotEqualTo(episodes(6));
   }
 
   @Test
-  void everyKindOfDeedComesAndPostgresIsHurtOnDataNodesOnly() {
+  void everyKindOfFaultOccursAndPostgresFaultsHitOnlyDataNodes() {
     List<LabStep> actions =
         episodes(1).stream()
             .flatMap(each -> each.acts().stream())

@@ -23,14 +23,14 @@ class VolumeTest {
   }
 
   @Test
-  void aSoundOneIsWrittenAtOnce() {
+  void aHealthyVolumeIsWrittenAtOnce() {
     write("a");
 
     assertThat(written).containsExactly("a");
   }
 
   @Test
-  void whatWaitsIsWrittenInOrderOnceItAnswers() {
+  void stalledWritesCompleteInOrderOnceTheVolumeAnswers() {
     volume.stall();
     write("a");
     write("b");
@@ -44,7 +44,7 @@ class VolumeTest {
   }
 
   @Test
-  void whoDiedMeanwhileWritesNothing() {
+  void aProcessThatDiedMeanwhileWritesNothing() {
     volume.stall();
     write("a");
     life.end();
@@ -56,7 +56,7 @@ class VolumeTest {
   }
 
   @Test
-  void aFullOneHasRoomAgainWhenItIsMended() {
+  void aFullVolumeHasRoomAgainAfterItsRepair() {
     volume.fill();
     assertThat(volume.isFull()).isTrue();
 

@@ -47,7 +47,7 @@ class SegmentTest {
   }
 
   @Test
-  void whoHeardNothingGoesOnSendingToTheOldOneForAMinute() {
+  void aClientThatMissedTheAnnouncementUsesTheOldHolderForAMinute() {
     segment.lose(B);
     goesToB();
 
@@ -59,7 +59,7 @@ class SegmentTest {
   }
 
   @Test
-  void whoAnswersIsBelievedForEver() {
+  void aClientStaysWithAnOldHolderThatStillAnswers() {
     segment.lose(B);
     segment.card(B).holdVip(Long.MAX_VALUE);
     segment.announce(B);
@@ -97,7 +97,7 @@ class SegmentTest {
   }
 
   @Test
-  void theKernelTakesItAwayWhenItsTimeIsUp() {
+  void theKernelRemovesTheAddressWhenItsLifetimeEnds() {
     segment.card(A).holdVip(agenda.now() + Nanos.SECOND);
 
     pass(Nanos.SECOND);

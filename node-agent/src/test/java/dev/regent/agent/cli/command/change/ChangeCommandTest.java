@@ -113,7 +113,7 @@ class ChangeCommandTest {
 
   /** The phases of an ordinary change are short, so their reasons for waiting are not shown. */
   @Test
-  void whatAPhaseWaitsForIsToldWhenItLasts() {
+  void theReasonForWaitingIsShownOnlyInALongPhase() {
     String waiting =
         REVOKED.replace("\"waitingForText\":null", "\"waitingForText\":\"a lease runs out\"");
     AtomicLong now = new AtomicLong();
@@ -139,7 +139,7 @@ class ChangeCommandTest {
 
   /** An operator who waits for a failover must learn at once that it needs their decision. */
   @Test
-  void aFailoverThatOnlyAPersonCanEndSaysHow() {
+  void aFailoverThatNeedsTheOperatorSaysWhatToDo() {
     String stuck =
         REVOKED.replace(
             "\"problems\":[]",
@@ -223,7 +223,7 @@ class ChangeCommandTest {
   }
 
   @Test
-  void whatIsNotFinishedInTimeGoesOn() {
+  void anOperationContinuesAfterTheCommandTimesOut() {
     node.withOrders(BEFORE, SWITCHING).onCommand("switchover", 202, Bodies.accepted("3.18"));
 
     Cli.Run run = Cli.run("switchover", "--timeout", "300ms", "--url", node.url());
@@ -233,7 +233,7 @@ class ChangeCommandTest {
   }
 
   @Test
-  void jsonTellsTheWholeCourse() {
+  void theJsonOutputHasTheWholeOperation() {
     node.withOrders(BEFORE, SWITCHING, ON_B).onCommand("switchover", 202, Bodies.accepted("3.18"));
 
     Cli.Run run = Cli.run("switchover", "--json", "--url", node.url());
@@ -273,7 +273,7 @@ class ChangeCommandTest {
   }
 
   @Test
-  void aMinorityIsPassedOver() {
+  void aNodeInTheMinorityIsSkipped() {
     node.leadingOrders(BEFORE)
         .onCommand("pause", 503, Bodies.error("no-quorum", "no leader is heard"));
     try (ScriptedNode other =

@@ -82,7 +82,7 @@ class RestartCommandTest {
 
   /** Each step needs a standby that could take over meanwhile. */
   @Test
-  void itStopsWhereTheDatabaseDoesNotComeBack() {
+  void aRollingRestartStopsIfRedundancyDoesNotReturn() {
     String alone = revised(ON_A, "3.20").replace("\"redundant\":true", "\"redundant\":false");
     allowPlan()
         .withOperation("3.18", "done")
@@ -97,7 +97,7 @@ class RestartCommandTest {
   }
 
   @Test
-  void pendingOnesOnlyAndNothingInADryRun() {
+  void pendingSelectsOnlyNodesThatNeedARestartAndADryRunChangesNothing() {
     allowPlan().withOrders(ON_A.replaceFirst("(\"node\":\"b\",)", "$1" + PENDING));
 
     Cli.Run run = Cli.run("restart", "--pending", "--dry-run", "--url", node.url());

@@ -71,7 +71,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void whatIsMissingIsSaidWithItsMend() {
+  void eachMissingRequirementIsReportedWithItsFix() {
     Cli.Run run = doctor();
 
     assertThat(run.code()).as(run.err()).isEqualTo(ExitCodes.FAILED);
@@ -85,7 +85,7 @@ class DoctorCommandTest {
   }
 
   @Test
-  void aMachineThatHasAllIsFitForTheNode() throws IOException {
+  void aMachineThatMeetsEveryRequirementPasses() throws IOException {
     install("17.6");
     makePasswords();
 

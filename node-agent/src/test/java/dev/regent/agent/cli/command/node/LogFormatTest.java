@@ -32,7 +32,7 @@ class LogFormatTest {
   }
 
   @Test
-  void aLineOfTextHasThem() {
+  void aLineOfTextHasLevelLoggerAndMessage() {
     assertThat(line("logback.xml")).contains("WARN  dev.regent.Any it \"says\" 7");
   }
 

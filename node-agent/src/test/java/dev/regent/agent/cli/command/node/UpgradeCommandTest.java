@@ -49,7 +49,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void whatIsDoneStaysInTheListAndTheOthersFollow() {
+  void upgradedNodesStayInTheListBeforeTheOthers() {
     cell(SERVING, "0.0.9", OURS, OURS);
 
     assertThat(Cli.run("upgrade", "--check", "--json", "--url", a.url()).out())
@@ -60,7 +60,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void allAreDoneWhenTheirGuardsAre() {
+  void theUpgradeIsCompleteOnceEveryGuardIsUpgraded() {
     cell(SERVING, OURS, OURS, OURS);
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
         .startsWith(OURS + ": all nodes run this release\n");
@@ -119,7 +119,7 @@ class UpgradeCommandTest {
   }
 
   @Test
-  void withoutAMajorityNobodyCanSay() {
+  void withoutAMajorityThereIsNoUpgradeAdvice() {
     cell(SERVING.replace("\"quorum\":true", "\"quorum\":false"), OURS, OURS, OURS);
 
     Cli.Run run = Cli.run("upgrade", "--check", "--url", a.url());

@@ -38,7 +38,7 @@ class SettingsCommandsTest {
   }
 
   @Test
-  void theyAreShownAsTheyAreWritten() {
+  void settingsAreShownAsTheyAreWritten() {
     assertThat(Cli.run("settings", "show", "--url", node.url()).out())
         .isEqualTo("jit = off%nwork_mem = 8MB%n".formatted());
     assertThat(Cli.run("hba", "show", "--url", node.url()).out())

@@ -44,7 +44,7 @@ class KeyCommandTest {
   private String port = "7400";
 
   @Test
-  void aKeyIsMadeOnceAlsoWhereTheSectionForItIsNotWholeYet() throws IOException {
+  void aKeyIsCreatedOnceEvenIfTheSecuritySectionIsIncomplete() throws IOException {
     Cli.Run first = run("a", "key", "security { keys { b = what } }");
     assertThat(first.code()).as(first.err()).isEqualTo(ExitCodes.OK);
     assertThat(first.out()).matches("a = \"[0-9a-f]{64}\"\\R");
@@ -53,7 +53,7 @@ class KeyCommandTest {
   }
 
   @Test
-  void aFileThatIsNoKeyIsLeftAloneAndSaidWhatToDoWith() throws IOException {
+  void anInvalidKeyFileIsLeftAloneAndGetsAdvice() throws IOException {
     Path file = Files.createDirectory(directory.resolve("state-a")).resolve(MemberKey.FILE);
     Files.writeString(file, "a shopping list");
     Cli.Run run = run("a", "key", "");
@@ -63,7 +63,7 @@ class KeyCommandTest {
   }
 
   @Test
-  void theDoctorSaysWhichKeyIsMissingOrAnother() throws IOException {
+  void theDoctorReportsAMissingOrDifferentKey() throws IOException {
     String ownsMissing =
         "security { keys { a = %s1, b = %s2, w = %s3 } }".replace("%s", NOBODYS.substring(1));
     assertThat(run("a", "doctor", ownsMissing).out())

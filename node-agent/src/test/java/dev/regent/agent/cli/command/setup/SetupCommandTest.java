@@ -37,13 +37,13 @@ class SetupCommandTest {
   }
 
   @Test
-  void whereNobodyAnswersTheOptionIsNamed() {
+  void anUnansweredQuestionNamesItsOption() {
     assertRefused("--database NAME is required", "", "--name=a");
     assertRefused("--vip ADDRESS is required", "orders\n", "--name=a");
   }
 
   @Test
-  void wrongAnswersAreToldWithWhatIsExpected() {
+  void aWrongAnswerIsRefusedWithWhatIsExpected() {
     assertRefused("database name", "my orders!\n", "--name=a");
     assertRefused("as 10.0.0.100/24, or none; got: 10.0.0.100", "orders\n10.0.0.100\n", "--name=a");
     assertRefused("or none; got: 10.0.0.300/24", "orders\n10.0.0.300/24\n", "--name=a", NOT_HERE);
@@ -92,7 +92,7 @@ class SetupCommandTest {
   }
 
   @Test
-  void theMachinesOwnPostgresGoesOnWhenItComesToNothing() throws IOException {
+  void theMachinesOwnPostgresKeepsRunningIfSetupFails() throws IOException {
     Path units = directory.resolve("etc/systemd/system/multi-user.target.wants");
     Files.createFile(Files.createDirectories(units).resolve("postgresql.service"));
     Path cluster = Files.createDirectories(directory.resolve("etc/postgresql/0/test"));

@@ -42,7 +42,7 @@ class ExplanationsTest {
   }
 
   @Test
-  void theDocumentSaysTheSame() throws IOException {
+  void theManualMatchesTheExplanations() throws IOException {
     if (Boolean.getBoolean("regent.update-docs")) {
       Files.writeString(DOCUMENT, Explanations.document());
     }
@@ -62,7 +62,7 @@ class ExplanationsTest {
   }
 
   @Test
-  void aCodeThatIsNoneIsGuessed() {
+  void anUnknownCodeGetsASuggestion() {
     Cli.Run run = Cli.run("explain", "archivng");
 
     assertThat(run.code()).isEqualTo(ExitCodes.USAGE);

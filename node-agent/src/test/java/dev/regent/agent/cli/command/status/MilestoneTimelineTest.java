@@ -55,7 +55,7 @@ class MilestoneTimelineTest {
   }
 
   @Test
-  void whatTheNodesToldIsPutTogetherForEachChange() {
+  void theNodesMilestonesAreMergedForEachChange() {
     tell();
 
     Cli.Run run = Cli.run("history", "--spans", "--url", leader.url(), "--url", holder.url());

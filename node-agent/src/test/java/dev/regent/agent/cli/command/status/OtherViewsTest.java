@@ -17,7 +17,7 @@ class OtherViewsTest {
   @AutoClose private final ScriptedNode node = new ScriptedNode();
 
   @Test
-  void aStandbyStandsBelowItsSource() {
+  void theTreeShowsAStandbyBelowItsUpstream() {
     node.withOrders(SERVING);
 
     assertThat(Cli.run("topology", "--url", node.url()).out())
@@ -31,7 +31,7 @@ class OtherViewsTest {
   }
 
   @Test
-  void aSilentStandbyStandsBelowNobody() {
+  void theTreeShowsASilentStandbyWithoutAnUpstream() {
     node.withOrders(SERVING.replace("90,\"reportFresh\":true", "9000"));
 
     assertThat(Cli.run("topology", "--url", node.url()).out())
@@ -39,7 +39,7 @@ class OtherViewsTest {
   }
 
   @Test
-  void whoCouldTakeOverIsAskedByADryRun() {
+  void aDryRunFindsTheNodesThatCouldTakeOver() {
     node.withOrders(SERVING)
         .onCommand("switchover", 412, Bodies.error("unfit", "it lags"))
         .onCommand("switchover", 200, "{}");
@@ -50,7 +50,7 @@ class OtherViewsTest {
   }
 
   @Test
-  void whatAFailoverWaitsForComesWithItsMend() {
+  void aBlockedFailoverIsExplainedWithItsFix() {
     node.withOrders(
         Bodies.status("revoked", "a", "3.18", "2.9")
             .replace("\"waitingFor\":null", "\"waitingFor\":\"waiting-for-slots\""));

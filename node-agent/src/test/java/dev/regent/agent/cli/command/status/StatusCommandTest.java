@@ -58,14 +58,14 @@ class StatusCommandTest {
   }
 
   @Test
-  void aCellThatStrangersMayReachIsCalledOpen() {
+  void anUnsecuredClusterOnTheNetworkIsCalledOpen() {
     assertThat(StatusCommand.isOpen(URI.create("http://10.0.0.1:7480"))).isTrue();
     assertThat(StatusCommand.isOpen(URI.create("https://10.0.0.1:7481"))).isFalse();
     assertThat(StatusCommand.isOpen(URI.create("http://127.0.0.11:7480"))).isFalse();
   }
 
   @Test
-  void whatIsWrongIsSaid() {
+  void problemsAreShown() {
     node.withOrders(
         SERVING
             .replace("\"redundant\":true", "\"redundant\":false")
@@ -175,7 +175,7 @@ class StatusCommandTest {
 
   /** The old reports of a silent node or voter must not look like the current state. */
   @Test
-  void whatIsOldIsNotShownAsPresent() {
+  void staleReportsAreNotShownAsCurrent() {
     node.leadingOrders(
         SERVING
             .replace("\"reportFresh\":true", "\"reportFresh\":false")
@@ -201,7 +201,7 @@ class StatusCommandTest {
 
   /** Only the leader knows what a failover waits for, and the other voters' lease grants. */
   @Test
-  void theLeaderIsBelievedBeforeWhoAnswersFirst() {
+  void theLeadersAnswerIsPreferredToTheFirstAnswer() {
     node.withOrders(SERVING);
     String waiting = SERVING.replace("\"waitingForText\":null", "\"waitingForText\":\"a lease\"");
     try (ScriptedNode leader = new ScriptedNode().leadingOrders(waiting)) {
@@ -274,7 +274,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void aDatabaseThatIsNotThereIsGuessed() {
+  void anUnknownDatabaseGetsASuggestion() {
     node.withOrders(SERVING);
 
     Cli.Run run = Cli.run("status", "--url", node.url(), "--database", "order");

@@ -242,7 +242,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void soMustOneThatOnlyNewerVersionsHave() throws Exception {
+  void aGrantThatOnlyNewerVersionsKnowMustBeRepeatedOnTheCopy() throws Exception {
     try (CopiedNode newer = new CopiedNode(16, Math.max(17, TO))) {
       newer.onLive("CREATE ROLE ann; CREATE ROLE reader IN ROLE ann");
       newer.replicate();

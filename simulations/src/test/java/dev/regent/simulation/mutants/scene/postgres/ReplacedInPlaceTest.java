@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 class ReplacedInPlaceTest {
   @Test
   @DisplayName("D1, S2: a standby that is being overwritten is not promoted, and recovers later")
-  void thePrimaryIsLostInTheMiddle() {
+  void aStandbyThatIsBeingOverwrittenIsNotPromoted() {
     new ReplacedInPlace().play();
   }
 }
