@@ -59,7 +59,7 @@ class ReferenceTest {
         "include required(file(\"%s\"))\n%s"
             .formatted(
                 Path.of("examples/three-nodes/a.conf").toAbsolutePath(),
-                manual.split("```hocon|```", -1)[1]));
+                manual.split("```hocon", -1)[1].split("```", -1)[0]));
 
     assertThat(ConfigLoader.load(file))
         .isInstanceOfSatisfying(
