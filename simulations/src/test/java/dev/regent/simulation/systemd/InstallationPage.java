@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * The lines in the code blocks of the installation page's numbered steps, with the lab's addresses.
- * A test takes them in order, so it fails if the page gains, loses or moves a line.
+ * A test takes them in order, so it fails if the page gains, loses or moves a line. Blocks that are
+ * marked as text show output, and are left out.
  */
 final class InstallationPage {
   private static final Pattern BLOCK = Pattern.compile("(?s)```\\w*\\n(.*?)```");
@@ -30,6 +31,7 @@ final class InstallationPage {
     BLOCK
         .matcher(steps)
         .results()
+        .filter(block -> !block.group().startsWith("```text"))
         .flatMap(block -> block.group(1).lines())
         .map(String::strip)
         .filter(line -> !line.isEmpty())
