@@ -128,7 +128,14 @@ final class DumpReader {
           case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED, WITNESS_WAL_CHANGED ->
               List.of();
           case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> List.of();
-          case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> List.of();
+          case VOTER_ADDED,
+              VOTERS_SETTLED,
+              VOTER_REMOVED,
+              NODE_TAGGED,
+              ZONE_CHANGED,
+              NODES_DRAINED,
+              NODES_UNDRAINED ->
+              List.of();
           case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> List.of();
           case COMMAND_SCHEDULED, SITE_CHANGED, HOOK_RAN -> List.of();
           case WEBHOOK_ADDED,

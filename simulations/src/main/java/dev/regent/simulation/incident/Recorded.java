@@ -81,7 +81,14 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
       case SYNC_PLANNED, SYNC_SET_CHANGED, VOTER_REPLACED -> true;
       case MODE_ORDERED, MODE_RELAXED, PROFILE_CHANGED, POOLER_CHANGED, WITNESS_WAL_CHANGED -> true;
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING, NODE_REMOVED -> true;
-      case VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED, NODE_TAGGED -> true;
+      case VOTER_ADDED,
+          VOTERS_SETTLED,
+          VOTER_REMOVED,
+          NODE_TAGGED,
+          ZONE_CHANGED,
+          NODES_DRAINED,
+          NODES_UNDRAINED ->
+          true;
       case TASK_ORDERED, TASK_ENDED, PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> true;
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN ->
           first.phase().equals("primary");
@@ -130,7 +137,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
           Optional.empty();
       case MEMBERS_RECORDED, NODE_ADDED, VOTE_ORDERED, NODE_LEAVING -> Optional.empty();
       case NODE_REMOVED, VOTER_ADDED, VOTERS_SETTLED, VOTER_REMOVED -> Optional.empty();
-      case NODE_TAGGED, TASK_ORDERED, TASK_ENDED -> Optional.empty();
+      case NODE_TAGGED, ZONE_CHANGED, NODES_DRAINED, NODES_UNDRAINED, TASK_ORDERED, TASK_ENDED ->
+          Optional.empty();
       case PARAMETERS_CHANGED, ACCESS_RULES_CHANGED -> Optional.empty();
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN -> Optional.empty();
       case WEBHOOK_ADDED,

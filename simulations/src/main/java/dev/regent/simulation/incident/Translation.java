@@ -176,12 +176,10 @@ final class Translation {
           remark(moment, "not replayed, because it concerns only PostgreSQL on single nodes");
       case COMMAND_SCHEDULED, SITE_CHANGED, SCHEDULE_ENDED, HOOK_RAN, POOLER_CHANGED ->
           remark(moment, "not replayed");
-      case WEBHOOK_ADDED,
-          WEBHOOK_REMOVED,
-          NOTIFICATIONS_RECORDED,
-          PROTECTIVE_ACTION,
-          ACCESS_CHANGED ->
-          remark(moment, "not replayed");
+      case WEBHOOK_ADDED, WEBHOOK_REMOVED, NOTIFICATIONS_RECORDED -> remark(moment, "not replayed");
+      case PROTECTIVE_ACTION, ACCESS_CHANGED -> remark(moment, "not replayed");
+      case ZONE_CHANGED, NODES_DRAINED, NODES_UNDRAINED ->
+          remark(moment, "not replayed; the replay's cluster has no zones and no drained nodes");
       case VOTER_REPLACED -> replaced(moment);
       case PAUSED -> cause(moment, step(moment, Duration.ZERO, StepVerb.PAUSE));
       case RESUME_REQUESTED -> cause(moment, step(moment, Duration.ZERO, StepVerb.RESUME));

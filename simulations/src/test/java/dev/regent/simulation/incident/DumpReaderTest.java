@@ -3,6 +3,7 @@ package dev.regent.simulation.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -101,6 +102,7 @@ class DumpReaderTest {
         Stream.of(
                 LedgerEvent.class,
                 LedgerEvent.OfMembers.class,
+                DrainEvent.class,
                 LedgerEvent.OfSettings.class,
                 LedgerEvent.OfSchedule.class)
             .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
@@ -122,6 +124,7 @@ class DumpReaderTest {
       case "notify-changed" ->
           Stream.of("webhook-added", "webhook-removed", "notifications-recorded");
       case "hook-ran" -> Stream.of(event, "protective-action", "access-changed");
+      case "drained", "undrained" -> Stream.of("nodes-" + event);
       default -> Stream.of(event);
     };
   }
