@@ -122,6 +122,7 @@ class UpgradeTest {
       assertThat(primary(cluster)).isEqualTo(upgraded);
 
       restart(cluster, WITNESS, present);
+      assertZonesAndDrainsAreRefused(cluster);
       drill(drills, "postmaster-killed");
       assertThat(primary(cluster)).isNotEqualTo(upgraded);
       drill(drills, "switchover");
@@ -168,6 +169,19 @@ class UpgradeTest {
     } finally {
       new ClusterFiles(plan).clear();
     }
+  }
+
+  private static void assertZonesAndDrainsAreRefused(LocalCluster cluster) {
+    Map<String, Map<String, Object>> commands =
+        Map.of(
+            "set-node", Map.of("node", WITNESS.name(), "zone", "north"),
+            "drain", Map.of("node", WITNESS.name()));
+    commands.forEach((command, fields) ->
+        Await.result(
+            LIMIT,
+            command + " is refused for the older node's sake (M17)",
+            () -> cluster.ask(WITNESS, command, fields).text(),
+            answer -> answer.contains("cannot read this change")));
   }
 
   private static String refusalOfWitnessWal(ClusterPlan plan, NodeId asked) {
