@@ -17,10 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Test nodes on free ports, in one temporary directory. Closing the cluster stops them all. */
 public final class TestCluster implements AutoCloseable {
-  /** The range lies below the kernel's ephemeral ports. */
-  private static final int FIRST_PORT = 20_000;
+  /**
+   * The range lies below the kernel's ephemeral ports, and so do the ports of restored and upgraded
+   * copies, which are 10,000 and 20,000 higher.
+   */
+  private static final int FIRST_PORT = 10_000;
 
-  private static final int PORT_COUNT = 12_000;
+  private static final int PORT_COUNT = 2_700;
 
   /** Two test runs on one machine begin at different ports. */
   private static final AtomicInteger PORTS =
