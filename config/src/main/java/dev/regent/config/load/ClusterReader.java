@@ -40,37 +40,37 @@ final class ClusterReader {
           name, nodes, clockwork.lease(), clockwork.election(), databases, security);
     }
 
-    LocalRules.Cell forLocalRules() {
-      return new LocalRules.Cell(nodes, databases);
+    LocalRules.Cluster forLocalRules() {
+      return new LocalRules.Cluster(nodes, databases);
     }
   }
 
   /** Reads the shared section, and reports its problems to the findings. */
-  Draft read(Section cell, ProfileName profile) {
+  Draft read(Section cluster, ProfileName profile) {
     List<NodeSettings> nodes =
-        cell.elements("nodes", defaults.element(Schema.NODE, "node")).stream()
+        cluster.elements("nodes", defaults.element(Schema.NODE, "node")).stream()
             .map(ClusterReader::node)
             .toList();
     DatabaseReader databaseReader = new DatabaseReader(defaults, profile, nodes);
     List<DatabaseSettings> databases =
-        cell.elements("databases", defaults.element(Schema.DATABASE, "database")).stream()
+        cluster.elements("databases", defaults.element(Schema.DATABASE, "database")).stream()
             .map(databaseReader::read)
             .toList();
     Draft draft =
         new Draft(
-            cell.value("name", Forms.CELL_NAME),
+            cluster.value("name", Forms.CLUSTER_NAME),
             nodes,
-            new TimingsReader(defaults, profile, findings).read(cell),
+            new TimingsReader(defaults, profile, findings).read(cluster),
             databases,
-            cell.has("security") ? Optional.of(security(cell)) : Optional.empty());
+            cluster.has("security") ? Optional.of(security(cluster)) : Optional.empty());
     findings.refuseAll(ClusterRules.violations(nodes, databases, draft.clockwork, draft.security));
     findings.refuseAll(ClusterRules.ofSize(databases));
     return draft;
   }
 
   /** Even an empty security section counts, so that an oversight cannot leave a cluster open. */
-  private ClusterSecurity security(Section cell) {
-    Section section = cell.section("security", Defaults.none(Schema.SECURITY));
+  private ClusterSecurity security(Section cluster) {
+    Section section = cluster.section("security", Defaults.none(Schema.SECURITY));
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>();
     named(section, "keys", Forms.KEY, keys::put);
     TreeMap<String, AccessToken> tokens = new TreeMap<>();

@@ -74,21 +74,21 @@ public final class ConfigLoader {
     Findings findings = new Findings(start);
     Defaults defaults = Defaults.fromReference();
     Section regent = Section.file(root, start, findings).section("regent", defaults.regent());
-    Section cellSection = regent.section("cell", Defaults.none(Schema.CELL));
-    ClusterReader.Draft cell =
+    Section clusterSection = regent.section("cell", Defaults.none(Schema.CLUSTER));
+    ClusterReader.Draft cluster =
         new ClusterReader(defaults, findings)
-            .read(cellSection, regent.value("profile", Forms.PROFILE));
+            .read(clusterSection, regent.value("profile", Forms.PROFILE));
     LocalSettings local = new LocalReader(defaults).read(regent);
     Optional<ClusterSettings> changed = Optional.empty();
     Optional<Path> list =
-        TrustFile.find(local, file).filter(_ -> !withTrustList || cell.security().isPresent());
+        TrustFile.find(local, file).filter(_ -> !withTrustList || cluster.security().isPresent());
     if (list.isEmpty()) {
-      findings.refuseAll(LocalRules.violations(cell.forLocalRules(), local));
+      findings.refuseAll(LocalRules.violations(cluster.forLocalRules(), local));
     } else if (withTrustList && findings.problems().isEmpty()) {
       ClusterSettings now =
-          new TrustOverlay(cell.settings(), TrustFile.read(list.get()), local.self()).settings();
+          new TrustOverlay(cluster.settings(), TrustFile.read(list.get()), local.self()).settings();
       findings.refuseAll(
-          LocalRules.violations(new LocalRules.Cell(now.nodes(), now.databases()), local));
+          LocalRules.violations(new LocalRules.Cluster(now.nodes(), now.databases()), local));
       changed = Optional.of(now);
     }
     if (!findings.problems().isEmpty()) {
@@ -97,7 +97,7 @@ public final class ConfigLoader {
               .map(problem -> usesOldName ? problem : problem.withClusterKeys())
               .toList());
     }
-    ClusterSettings written = cell.settings();
+    ClusterSettings written = cluster.settings();
     return new LoadResult.Loaded(changed.orElse(written), local, SettingsHash.of(written));
   }
 }

@@ -61,8 +61,8 @@ final class Forms {
   static final Form<ProfileName> PROFILE = Form.word(ProfileName.values());
   static final Form<JournalKind> JOURNAL = Form.word(JournalKind.values());
 
-  static final Form<String> CELL_NAME =
-      Form.text(ValueFormats.CELL_NAME_ALLOWED, "unknown", ValueFormats::isCellName);
+  static final Form<String> CLUSTER_NAME =
+      Form.text(ValueFormats.CLUSTER_NAME_ALLOWED, "unknown", ValueFormats::isClusterName);
   static final Form<String> HOST =
       new Form<>(
           ValueFormats.HOST_ALLOWED,

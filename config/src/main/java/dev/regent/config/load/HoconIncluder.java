@@ -38,7 +38,7 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
   private Optional<ConfigIncluder> standard = Optional.empty();
   private final Set<Path> sources = new LinkedHashSet<>();
   private boolean mayIncludeUrl;
-  private boolean saysCell;
+  private boolean usesFormerSection;
   private boolean saysCluster;
 
   /** Parses the main file and resolves its substitutions. */
@@ -54,7 +54,7 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
   }
 
   boolean usesOldName() {
-    return saysCell && !saysCluster;
+    return usesFormerSection && !saysCluster;
   }
 
   @Override
@@ -127,7 +127,7 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
   private String prepare(Path file) {
     HoconScanner.Prepared prepared = HoconScanner.prepare(file.toString(), read(file), limits);
     mayIncludeUrl |= URL.matcher(prepared.text()).find();
-    saysCell |= prepared.saysCell();
+    usesFormerSection |= prepared.usesFormerSection();
     saysCluster |= prepared.saysCluster();
     return prepared.text();
   }

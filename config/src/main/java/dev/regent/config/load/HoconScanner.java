@@ -42,7 +42,7 @@ final class HoconScanner {
   private static final Pattern CLUSTER_REFERENCE =
       Pattern.compile("^(\\$\\{\\??\\s*regent\\.)cluster(?=[.\\s}])");
   private static final List<String> CLUSTER = List.of("regent", "cluster");
-  private static final List<String> CELL = List.of("regent", "cell");
+  private static final List<String> FORMER_SECTION = List.of("regent", "cell");
 
   private final String file;
   private final String text;
@@ -54,7 +54,7 @@ final class HoconScanner {
   private Expecting expecting = Expecting.KEY;
   private int keyStart;
   private int line = 1;
-  private boolean saysCell;
+  private boolean usesFormerSection;
   private boolean saysCluster;
 
   private HoconScanner(String file, String text, HoconLimits limits) {
@@ -64,7 +64,7 @@ final class HoconScanner {
   }
 
   /** The text for the parser, and which names the file uses for the shared section. */
-  record Prepared(String text, boolean saysCell, boolean saysCluster) {}
+  record Prepared(String text, boolean usesFormerSection, boolean saysCluster) {}
 
   private enum Expecting {
     KEY,
@@ -87,7 +87,7 @@ final class HoconScanner {
     while (position < text.length() && token.find(position)) {
       position = scanner.take(token);
     }
-    return new Prepared(scanner.output.toString(), scanner.saysCell, scanner.saysCluster);
+    return new Prepared(scanner.output.toString(), scanner.usesFormerSection, scanner.saysCluster);
   }
 
   /** Returns the position of the next token. */
@@ -192,7 +192,7 @@ final class HoconScanner {
   }
 
   private void renameCluster(List<String> section) {
-    saysCell |= section.equals(CELL);
+    usesFormerSection |= section.equals(FORMER_SECTION);
     int start = output.indexOf("cluster", keyStart);
     if (section.equals(CLUSTER) && start >= 0) {
       saysCluster = true;

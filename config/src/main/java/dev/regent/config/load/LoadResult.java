@@ -13,7 +13,7 @@ public sealed interface LoadResult {
    * @param settingsHash the hash of the shared files, without the trust list; it must be equal on
    *     all nodes (L6)
    */
-  record Loaded(ClusterSettings cell, LocalSettings local, String settingsHash)
+  record Loaded(ClusterSettings cluster, LocalSettings local, String settingsHash)
       implements LoadResult {}
 
   /**

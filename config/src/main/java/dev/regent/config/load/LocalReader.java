@@ -44,16 +44,17 @@ final class LocalReader {
             node.path("fence-program"),
             node.path("notify-program"),
             node.optional("hook-user", Forms.USER)),
-        otherCells(node));
+        otherClusters(node));
   }
 
-  private static List<OtherCluster> otherCells(Section node) {
+  private static List<OtherCluster> otherClusters(Section node) {
     return Stream.of("other-clusters", "other-cells")
         .filter(node::has)
-        .flatMap(key -> node.elements(key, Defaults.none(Schema.OTHER_CELL)).stream())
-        .map(cell ->
+        .flatMap(key -> node.elements(key, Defaults.none(Schema.OTHER_CLUSTER)).stream())
+        .map(cluster ->
             new OtherCluster(
-                cell.value("name", Forms.CELL_NAME), cell.oneOrMore("nodes", Forms.ENDPOINT)))
+                cluster.value("name", Forms.CLUSTER_NAME),
+                cluster.oneOrMore("nodes", Forms.ENDPOINT)))
         .toList();
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 record Schema(String where, String nameKey, List<String> keys) {
   static final Schema FILE = section("", "regent");
   static final Schema REGENT = section("regent", "self", "profile", "cluster", "node");
-  static final Schema CELL =
+  static final Schema CLUSTER =
       section("regent.cell", "name", "nodes", "lease", "election", "databases", "security");
   static final Schema NODE =
       element(
@@ -79,7 +79,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           "watchdog",
           "secrets",
           "postgres");
-  static final Schema OTHER_CELL =
+  static final Schema OTHER_CLUSTER =
       element("regent.node.other-clusters[]", List.of("name", "nodes"));
   static final Schema SQLITE = section("regent.node.journal", "kind", "file");
   static final Schema POSTGRESQL =
@@ -115,7 +115,7 @@ record Schema(String where, String nameKey, List<String> keys) {
   static final List<Schema> ALL =
       List.of(
           REGENT,
-          CELL,
+          CLUSTER,
           NODE,
           LEASE,
           ELECTION,
@@ -125,7 +125,7 @@ record Schema(String where, String nameKey, List<String> keys) {
           VIP,
           TIMINGS,
           LOCAL,
-          OTHER_CELL,
+          OTHER_CLUSTER,
           SITE,
           OTHER_NODE,
           SQLITE,

@@ -27,10 +27,11 @@ final class TimingsReader {
    * Reads both sections. One that is inconsistent in itself is reported, and is replaced by that of
    * the default profile.
    */
-  ClusterRules.Clockwork read(Section cell) {
+  ClusterRules.Clockwork read(Section cluster) {
     return new ClusterRules.Clockwork(
-        lease(cell.section("lease", defaults.profile(profile, Schema.LEASE, "lease"))),
-        election(cell.section("election", defaults.profile(profile, Schema.ELECTION, "election"))));
+        lease(cluster.section("lease", defaults.profile(profile, Schema.LEASE, "lease"))),
+        election(
+            cluster.section("election", defaults.profile(profile, Schema.ELECTION, "election"))));
   }
 
   private LeaseTimings lease(Section section) {

@@ -31,8 +31,8 @@ public record ClusterSettings(
     Optional<ClusterSecurity> security) {
   public ClusterSettings {
     Invariants.require(
-        ValueFormats.isCellName(name),
-        "the cluster's name is " + ValueFormats.CELL_NAME_ALLOWED + ", got: " + name);
+        ValueFormats.isClusterName(name),
+        "the cluster's name is " + ValueFormats.CLUSTER_NAME_ALLOWED + ", got: " + name);
     nodes = nodes.stream().sorted(Comparator.comparing(NodeSettings::id)).toList();
     databases =
         databases.stream()

@@ -22,24 +22,24 @@ public final class SettingsHash {
   private SettingsHash() {}
 
   /** Returns the SHA-256 digest of the canonical text, in hexadecimal. */
-  public static String of(ClusterSettings cell) {
-    byte[] text = canonicalText(cell).getBytes(StandardCharsets.UTF_8);
+  public static String of(ClusterSettings cluster) {
+    byte[] text = canonicalText(cluster).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(sha256().digest(text));
   }
 
   /**
    * Returns the text that is hashed. No single value contains its separators, newline and comma.
    */
-  static String canonicalText(ClusterSettings cell) {
+  static String canonicalText(ClusterSettings cluster) {
     return String.join(
         "\n",
         FORM,
-        cell.name(),
-        text(cell.lease()),
-        text(cell.election()),
-        cell.nodes().stream().map(SettingsHash::text).collect(Collectors.joining("\n")),
-        cell.databases().stream().map(SettingsHash::text).collect(Collectors.joining("\n"))
-            + cell.security().map(security -> text(cell, security)).orElse(""));
+        cluster.name(),
+        text(cluster.lease()),
+        text(cluster.election()),
+        cluster.nodes().stream().map(SettingsHash::text).collect(Collectors.joining("\n")),
+        cluster.databases().stream().map(SettingsHash::text).collect(Collectors.joining("\n"))
+            + cluster.security().map(security -> text(cluster, security)).orElse(""));
   }
 
   private static String text(LeaseTimings lease) {
@@ -84,8 +84,8 @@ public final class SettingsHash {
   }
 
   /** Only a secured cluster has this part. Tokens are left out, because they change over time. */
-  private static String text(ClusterSettings cell, ClusterSecurity security) {
-    return cell.nodes().stream()
+  private static String text(ClusterSettings cluster, ClusterSecurity security) {
+    return cluster.nodes().stream()
         .map(node ->
             "\nkey %s,%s,%d".formatted(node.id(), security.keys().get(node.id()), node.httpsPort()))
         .collect(Collectors.joining());

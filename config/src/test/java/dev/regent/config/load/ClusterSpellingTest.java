@@ -25,7 +25,7 @@ class ClusterSpellingTest {
   void theLaterAssignmentWinsWhicheverNameItUses(String first, String second) {
     String appended = "regent.%s.name = ${regent.%<s.name}-two".formatted(second);
     NodeFile file = new NodeFile(directory, named(first).text() + appended);
-    assertThat(file.loaded().cell().name()).isEqualTo("shop-two");
+    assertThat(file.loaded().cluster().name()).isEqualTo("shop-two");
   }
 
   @ParameterizedTest
@@ -41,7 +41,7 @@ class ClusterSpellingTest {
   void aFileThatIsIncludedInsideRegentMayUseTheNewName() throws IOException {
     Files.writeString(directory.resolve("more.conf"), "cluster.name = other");
     NodeFile file = named("cell").with("  node {", "  include \"more.conf\"\n  node {");
-    assertThat(file.loaded().cell().name()).isEqualTo("other");
+    assertThat(file.loaded().cluster().name()).isEqualTo("other");
   }
 
   @Test
@@ -58,7 +58,7 @@ class ClusterSpellingTest {
     NodeFile file =
         named("cluster")
             .with("  node {", "  node {\n%s = [{ name = b, nodes = \"h:1\" }]".formatted(key));
-    assertThat(file.loaded().local().otherCells()).hasSize(1);
+    assertThat(file.loaded().local().otherClusters()).hasSize(1);
   }
 
   private NodeFile named(String name) {

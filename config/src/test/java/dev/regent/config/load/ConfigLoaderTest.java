@@ -86,9 +86,9 @@ class ConfigLoaderTest {
             .with("election { beat-interval = 200 ms }", "")
             .with("timings { standby-grace = 400 ms }", "")
             .loaded();
-    assertThat(slow.cell().lease()).isEqualTo(Profile.DEFAULT.lease());
-    assertThat(slow.cell().election()).isEqualTo(Profile.DEFAULT.election());
-    assertThat(slow.cell().databases().getFirst().timings()).isEqualTo(Profile.DEFAULT.roles());
+    assertThat(slow.cluster().lease()).isEqualTo(Profile.DEFAULT.lease());
+    assertThat(slow.cluster().election()).isEqualTo(Profile.DEFAULT.election());
+    assertThat(slow.cluster().databases().getFirst().timings()).isEqualTo(Profile.DEFAULT.roles());
 
     LoadResult.Loaded fast =
         NodeFile.good(directory)
@@ -97,9 +97,9 @@ class ConfigLoaderTest {
             .with("election { beat-interval = 200 ms }", "")
             .with("timings { standby-grace = 400 ms }", "")
             .loaded();
-    assertThat(fast.cell().lease()).isEqualTo(Profile.FAST.lease());
-    assertThat(fast.cell().election()).isEqualTo(Profile.FAST.election());
-    assertThat(fast.cell().databases().getFirst().timings()).isEqualTo(Profile.FAST.roles());
+    assertThat(fast.cluster().lease()).isEqualTo(Profile.FAST.lease());
+    assertThat(fast.cluster().election()).isEqualTo(Profile.FAST.election());
+    assertThat(fast.cluster().databases().getFirst().timings()).isEqualTo(Profile.FAST.roles());
   }
 
   @Test
@@ -184,21 +184,23 @@ class ConfigLoaderTest {
   }
 
   private static VipSettings vip(NodeFile file) {
-    return file.loaded().cell().databases().getFirst().vip().orElseThrow();
+    return file.loaded().cluster().databases().getFirst().vip().orElseThrow();
   }
 
   @Test
   void theRelaxedProfileOfTheReferenceIsTheOneThatSetProfileUses() {
-    ClusterSettings cell =
+    ClusterSettings cluster =
         NodeFile.good(directory)
             .with("profile = default", "profile = relaxed")
             .with("lease { renew-interval = 500 ms }", "")
             .with("election { beat-interval = 200 ms }", "")
             .with("timings { standby-grace = 400 ms }", "")
             .loaded()
-            .cell();
+            .cluster();
 
-    assertThat(new Profile(cell.lease(), cell.election(), cell.databases().getFirst().timings()))
+    assertThat(
+            new Profile(
+                cluster.lease(), cluster.election(), cluster.databases().getFirst().timings()))
         .isEqualTo(Profile.RELAXED);
   }
 }

@@ -19,7 +19,8 @@ class HttpAddressesTest {
     NodeFile file = NodeFile.good(directory).with(B, "host = db-2.example.org, http-port = 81 }");
 
     assertThat(HttpAddresses.read(written(file)))
-        .contains(file.loaded().cell().nodes().stream().map(NodeSettings::httpEndpoint).toList());
+        .contains(
+            file.loaded().cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList());
   }
 
   /** A command that only asks another node does not need a complete, valid configuration. */

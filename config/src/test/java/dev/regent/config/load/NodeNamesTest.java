@@ -12,7 +12,7 @@ class NodeNamesTest {
 
   @Test
   void acceptsCommonNodeNames() {
-    assertThat(renamed("DB1", "pg-2").loaded().cell().nodes())
+    assertThat(renamed("DB1", "pg-2").loaded().cluster().nodes())
         .extracting(node -> node.id().slotPart())
         .containsExactly("db1", "pg_2", "w");
   }
@@ -30,7 +30,7 @@ class NodeNamesTest {
     var plain = NodeFile.good(directory).loaded();
     var zoned = zoned("eu-1a", "eu-1b").loaded();
 
-    assertThat(zoned.cell().members(zoned.cell().databases().getFirst()))
+    assertThat(zoned.cluster().members(zoned.cluster().databases().getFirst()))
         .extracting(member -> member.zone().map(Zone::name).orElse("-"))
         .containsExactly("eu-1a", "eu-1b", "-");
     assertThat(zoned.settingsHash()).isEqualTo(plain.settingsHash());

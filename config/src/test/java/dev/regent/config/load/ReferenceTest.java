@@ -64,7 +64,7 @@ class ReferenceTest {
     assertThat(ConfigLoader.load(file))
         .isInstanceOfSatisfying(
             LoadResult.Loaded.class,
-            loaded -> assertThat(longestPause(loaded.cell().lease())).hasSeconds(11));
+            loaded -> assertThat(longestPause(loaded.cluster().lease())).hasSeconds(11));
     assertThat(longestPause(Profile.DEFAULT.lease())).hasMillis(2450);
     assertThat(longestPause(Profile.RELAXED.lease())).hasMillis(8150);
     assertThat(manual).contains("ride out 11 s", "up to 2.4 s", "up to 8.1 s");

@@ -30,7 +30,7 @@ class SecurityTest {
   @Test
   void readsTheKeyOfEachNode() {
     LoadResult.Loaded loaded = with("a = %s, b = %s, w = \"%s\"".formatted(A, B, W)).loaded();
-    assertThat(loaded.cell().security())
+    assertThat(loaded.cluster().security())
         .contains(
             new ClusterSecurity(
                 new TreeMap<>(
@@ -39,12 +39,12 @@ class SecurityTest {
                         new NodeId("b"), new KeyDigest(B),
                         new NodeId("w"), new KeyDigest(W))),
                 new TreeMap<>()));
-    assertThat(loaded.cell().nodes().getFirst().httpsPort()).isEqualTo(7481);
+    assertThat(loaded.cluster().nodes().getFirst().httpsPort()).isEqualTo(7481);
   }
 
   @Test
   void withoutTheSectionTheClusterIsOpen() {
-    assertThat(NodeFile.good(directory).loaded().cell().security()).isEmpty();
+    assertThat(NodeFile.good(directory).loaded().cluster().security()).isEmpty();
   }
 
   @Test
@@ -83,7 +83,7 @@ class SecurityTest {
   void tokensComeAndGoWithoutMakingNodesDiffer() {
     LoadResult.Loaded without = with(ALL).loaded();
     LoadResult.Loaded with = with(ALL + " }, tokens { ann = \"operator %s\"".formatted(A)).loaded();
-    assertThat(with.cell().security().orElseThrow().tokens())
+    assertThat(with.cluster().security().orElseThrow().tokens())
         .containsExactly(Map.entry("ann", new AccessToken(AccessRole.OPERATOR, A)));
     assertThat(with.settingsHash()).isEqualTo(without.settingsHash());
   }
@@ -93,7 +93,7 @@ class SecurityTest {
     ClusterSecurity security =
         with(ALL + " }, clients { ann = \"admin %s\"".formatted(A))
             .loaded()
-            .cell()
+            .cluster()
             .security()
             .orElseThrow();
     assertThat(security.clients())
@@ -113,7 +113,7 @@ class SecurityTest {
   @Test
   void onlyASecuredClusterNeedsASeparatePortForCommands() {
     String port = "host = 10.0.0.2, https-port = 7480";
-    assertThat(NodeFile.good(directory).with("host = 10.0.0.2", port).loaded().cell().security())
+    assertThat(NodeFile.good(directory).with("host = 10.0.0.2", port).loaded().cluster().security())
         .isEmpty();
     assertThat(with(ALL).with("host = 10.0.0.2", port).problems())
         .singleElement()

@@ -26,13 +26,13 @@ final class AddressBook {
 
   private final Supplier<ClusterSettings> latest;
 
-  AddressBook(ClusterSettings cell) {
-    this(cell, () -> cell);
+  AddressBook(ClusterSettings cluster) {
+    this(cluster, () -> cluster);
   }
 
-  AddressBook(ClusterSettings cell, Supplier<ClusterSettings> latest) {
+  AddressBook(ClusterSettings cluster, Supplier<ClusterSettings> latest) {
     this.latest = latest;
-    cell.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
+    cluster.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
   }
 
   /** An excluded node has no address, because each message would cost a failed handshake (K3). */

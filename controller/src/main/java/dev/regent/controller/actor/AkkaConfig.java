@@ -27,25 +27,25 @@ final class AkkaConfig {
   private AkkaConfig() {}
 
   /** Returns the configuration of the voters' actor system. */
-  static Config ofVoters(ClusterSettings cell, NodeSettings self, Journal journal) {
+  static Config ofVoters(ClusterSettings cluster, NodeSettings self, Journal journal) {
     return door(self)
-        .withFallback(transport(cell, self))
-        .withFallback(threads(cell))
+        .withFallback(transport(cluster, self))
+        .withFallback(threads(cluster))
         .withFallback(journal.akkaConfig())
         .withFallback(complete("regent-cell.conf"))
         .resolve();
   }
 
   /** Returns the same configuration for a system that has the inbox but no voters or journal. */
-  static Config withoutVoters(ClusterSettings cell, NodeSettings self) {
+  static Config withoutVoters(ClusterSettings cluster, NodeSettings self) {
     return door(self)
-        .withFallback(threads(cell))
+        .withFallback(threads(cluster))
         .withFallback(complete("regent-cell.conf"))
         .resolve();
   }
 
-  private static Config threads(ClusterSettings cell) {
-    return cell.databases().size() <= DATABASES_ON_ONE_THREAD
+  private static Config threads(ClusterSettings cluster) {
+    return cluster.databases().size() <= DATABASES_ON_ONE_THREAD
         ? ConfigFactory.empty()
         : ConfigFactory.parseMap(Map.of("parallelism-min", 2, "parallelism-max", 4))
             .atPath("akka.actor.default-dispatcher.fork-join-executor");
@@ -61,8 +61,8 @@ final class AkkaConfig {
   }
 
   /** In a secured cluster, enables TLS and connects from the address that the other nodes admit. */
-  private static Config transport(ClusterSettings cell, NodeSettings self) {
-    if (cell.security().isEmpty()) {
+  private static Config transport(ClusterSettings cluster, NodeSettings self) {
+    if (cluster.security().isEmpty()) {
       return ConfigFactory.empty();
     }
     Config tls = ConfigFactory.parseMap(Map.of("akka.remote.artery.transport", "tls-tcp"));
@@ -79,20 +79,20 @@ final class AkkaConfig {
   }
 
   /** Returns the configuration of the system that takes part in Akka Cluster. */
-  static Config ofMembership(ClusterSettings cell, NodeSettings self) {
-    int quorum = quorum(cell);
-    return at(membershipEndpoint(cell, self))
+  static Config ofMembership(ClusterSettings cluster, NodeSettings self) {
+    int quorum = quorum(cluster);
+    return at(membershipEndpoint(cluster, self))
         .withFallback(
             ConfigFactory.parseMap(
                 Map.of("akka.cluster.split-brain-resolver.static-quorum.quorum-size", quorum)))
-        .withFallback(transport(cell, self))
+        .withFallback(transport(cluster, self))
         .withFallback(complete("regent-membership.conf"))
         .resolve();
   }
 
   /** Returns the size of a majority of the configured nodes. */
-  static int quorum(ClusterSettings cell) {
-    return cell.nodes().size() / 2 + 1;
+  static int quorum(ClusterSettings cluster) {
+    return cluster.nodes().size() / 2 + 1;
   }
 
   /**
@@ -100,8 +100,8 @@ final class AkkaConfig {
    * the cluster does not use on that host. It depends only on the shared settings, so all nodes
    * agree.
    */
-  static Endpoint membershipEndpoint(ClusterSettings cell, NodeSettings node) {
-    List<Endpoint> used = used(cell);
+  static Endpoint membershipEndpoint(ClusterSettings cluster, NodeSettings node) {
+    List<Endpoint> used = used(cluster);
     Endpoint at = new Endpoint(node.host(), node.clusterPort() + 1);
     while (used.contains(at)) {
       at = new Endpoint(node.host(), at.port() + 1);
@@ -110,21 +110,21 @@ final class AkkaConfig {
   }
 
   /** Returns all TCP ports on which the nodes accept connections from each other. */
-  static Set<Integer> peerPorts(ClusterSettings cell) {
-    return cell.nodes().stream()
-        .flatMap(node -> Stream.of(node.clusterPort(), membershipEndpoint(cell, node).port()))
+  static Set<Integer> peerPorts(ClusterSettings cluster) {
+    return cluster.nodes().stream()
+        .flatMap(node -> Stream.of(node.clusterPort(), membershipEndpoint(cluster, node).port()))
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static List<Endpoint> used(ClusterSettings cell) {
+  private static List<Endpoint> used(ClusterSettings cluster) {
     Stream<Endpoint> ofNodes =
-        cell.nodes().stream()
+        cluster.nodes().stream()
             .flatMap(node -> Stream.of(node.clusterEndpoint(), node.httpEndpoint()));
     Stream<Endpoint> ofOperators =
-        cell.security().stream()
-            .flatMap(_ -> cell.nodes().stream().map(NodeSettings::httpsEndpoint));
+        cluster.security().stream()
+            .flatMap(_ -> cluster.nodes().stream().map(NodeSettings::httpsEndpoint));
     Stream<Endpoint> ofServers =
-        cell.databases().stream()
+        cluster.databases().stream()
             .map(DatabaseSettings::dataNodes)
             .flatMap(List::stream)
             .map(copy -> copy.endpoint());

@@ -42,7 +42,7 @@ final class ArteryRouter implements Router {
   private static final Duration HOLD = Duration.ofMillis(5);
 
   private final akka.actor.ActorSystem system;
-  private final ClusterSettings cell;
+  private final ClusterSettings cluster;
   private final AddressBook addresses;
   private final Function<Endpoint, Optional<SenderProof>> proofs;
   private final Map<Endpoint, EnvelopeSender> senders = new ConcurrentHashMap<>();
@@ -51,12 +51,12 @@ final class ArteryRouter implements Router {
 
   ArteryRouter(
       ActorSystem<?> system,
-      ClusterSettings cell,
+      ClusterSettings cluster,
       AddressBook addresses,
       Function<Endpoint, Optional<SenderProof>> proofs) {
     this.proofs = proofs;
     this.system = Adapter.toClassic(system);
-    this.cell = cell;
+    this.cluster = cluster;
     this.addresses = addresses;
   }
 
@@ -92,7 +92,7 @@ final class ArteryRouter implements Router {
   }
 
   private ActorSelection select(Endpoint node, String path) {
-    return system.actorSelection("akka://%s@%s%s".formatted(cell.name(), node, path));
+    return system.actorSelection("akka://%s@%s%s".formatted(cluster.name(), node, path));
   }
 
   private EnvelopeSender sender(Endpoint node) {
@@ -100,7 +100,7 @@ final class ArteryRouter implements Router {
     Consumer<Bundle> road =
         bundle ->
             door.tell(new Bundle(bundle.envelopes(), proofs.apply(node)), ActorRef.noSender());
-    return cell.databases().size() < MANY
+    return cluster.databases().size() < MANY
         ? EnvelopeSender.prompt(system.dispatcher(), road)
         : EnvelopeSender.gathering(HOLD, road);
   }

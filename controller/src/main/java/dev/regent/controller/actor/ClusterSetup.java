@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  * @param keepers gives the link to the keeper of each database
  */
 public record ClusterSetup(
-    ClusterSettings cell,
+    ClusterSettings cluster,
     String settingsHash,
     NodeId self,
     Journal journal,

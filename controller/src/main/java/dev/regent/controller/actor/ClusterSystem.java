@@ -62,9 +62,9 @@ public final class ClusterSystem implements AutoCloseable {
     this.parts = parts;
     this.voters = new RestartingSystem<>(() -> startVoters(parts));
     this.router =
-        new ArteryRouter(voters.current(), parts.cell(), parts.addresses(), parts::proofFor);
+        new ArteryRouter(voters.current(), parts.cluster(), parts.addresses(), parts::proofFor);
     try {
-      requireFree(AkkaConfig.membershipEndpoint(parts.cell(), self(parts)));
+      requireFree(AkkaConfig.membershipEndpoint(parts.cluster(), self(parts)));
     } catch (StartRefused e) {
       voters.close();
       throw e;
@@ -73,21 +73,21 @@ public final class ClusterSystem implements AutoCloseable {
     AtomicLong connections = parts.tlsConnections();
     this.sockets =
         PeerSockets.watch(
-            AkkaConfig.peerPorts(parts.cell()),
+            AkkaConfig.peerPorts(parts.cluster()),
             filter(parts),
             parts.given().tls().isPresent() ? connections::get : connections::incrementAndGet);
   }
 
   /** Starts the voters; they answer as soon as their journals are read. */
   public static ClusterSystem start(ClusterSetup setup) {
-    ClusterSystem cell = new ClusterSystem(SharedParts.of(setup));
-    cell.listen(
+    ClusterSystem cluster = new ClusterSystem(SharedParts.of(setup));
+    cluster.listen(
         new ClusterListener() {
           @Override
           public void up(ActorSystem<?> system) {
-            cell.router =
+            cluster.router =
                 new ArteryRouter(
-                    system, setup.cell(), cell.parts.addresses(), cell.parts::proofFor);
+                    system, setup.cluster(), cluster.parts.addresses(), cluster.parts::proofFor);
           }
 
           @Override
@@ -95,7 +95,7 @@ public final class ClusterSystem implements AutoCloseable {
             // Until the next system is up, envelopes are lost, as on a network.
           }
         });
-    return cell;
+    return cluster;
   }
 
   /** Returns the endpoint at which a node takes part in Akka Cluster. */
@@ -223,9 +223,9 @@ public final class ClusterSystem implements AutoCloseable {
         () ->
             ActorSystem.create(
                 RootActor.create(parts),
-                parts.cell().name(),
+                parts.cluster().name(),
                 PeerTls.setup(
-                    AkkaConfig.ofVoters(parts.cell(), self, parts.given().journal()), parts)));
+                    AkkaConfig.ofVoters(parts.cluster(), self, parts.given().journal()), parts)));
   }
 
   private void startMembership() {
@@ -239,17 +239,17 @@ public final class ClusterSystem implements AutoCloseable {
 
   private static ActorSystem<ClusterHealth.Told> startMembership(
       SharedParts parts, Consumer<Map<NodeId, Membership.State>> listener) {
-    ClusterSettings cell = parts.given().latest().get();
+    ClusterSettings cluster = parts.given().latest().get();
     NodeSettings self = self(parts);
     Peers peers =
         new Peers(parts.given().latest(), parts.self(), parts.views()::mayBeginCluster, listener);
     return bound(
-        AkkaConfig.membershipEndpoint(cell, self),
+        AkkaConfig.membershipEndpoint(cluster, self),
         () ->
             ActorSystem.create(
                 ClusterHealth.create(peers),
-                Peers.systemName(cell),
-                PeerTls.setup(AkkaConfig.ofMembership(cell, self), parts)));
+                Peers.systemName(cluster),
+                PeerTls.setup(AkkaConfig.ofMembership(cluster, self), parts)));
   }
 
   /**
@@ -294,7 +294,7 @@ public final class ClusterSystem implements AutoCloseable {
 
   private static NodeSettings self(SharedParts parts) {
     return parts
-        .cell()
+        .cluster()
         .node(parts.self())
         .orElseThrow(
             () -> new IllegalStateException("not a node of this cluster: " + parts.self()));

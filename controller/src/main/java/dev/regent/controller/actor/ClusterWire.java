@@ -27,21 +27,22 @@ public final class ClusterWire implements AutoCloseable {
   private final Router router;
 
   private ClusterWire(Part part) {
-    NodeSettings self = part.cell().node(part.self()).orElseThrow();
+    NodeSettings self = part.cluster().node(part.self()).orElseThrow();
     this.doors =
         ActorSystem.create(
             guardian(part),
-            part.cell().name(),
-            speakingFrom(self, AkkaConfig.withoutVoters(part.cell(), self)));
-    Peers peers = new Peers(part::cell, part.self(), part.mayBegin(), part.members());
+            part.cluster().name(),
+            speakingFrom(self, AkkaConfig.withoutVoters(part.cluster(), self)));
+    Peers peers = new Peers(part::cluster, part.self(), part.mayBegin(), part.members());
     this.membership =
         new RestartingSystem<>(() ->
             ActorSystem.create(
                 ClusterHealth.create(peers),
-                Peers.systemName(part.cell()),
-                speakingFrom(self, AkkaConfig.ofMembership(part.cell(), self))));
+                Peers.systemName(part.cluster()),
+                speakingFrom(self, AkkaConfig.ofMembership(part.cluster(), self))));
     this.router =
-        new ArteryRouter(doors, part.cell(), new AddressBook(part.cell()), _ -> Optional.empty());
+        new ArteryRouter(
+            doors, part.cluster(), new AddressBook(part.cluster()), _ -> Optional.empty());
   }
 
   /**
@@ -52,7 +53,7 @@ public final class ClusterWire implements AutoCloseable {
    * @param members receives the state of each member of the Akka cluster
    */
   public record Part(
-      ClusterSettings cell,
+      ClusterSettings cluster,
       NodeId self,
       BooleanSupplier mayBegin,
       Consumer<Envelope> inbox,

@@ -24,8 +24,8 @@ record Peers(
     BooleanSupplier mayBegin,
     Consumer<Map<NodeId, Membership.State>> listener) {
   /** Returns the name of the actor system that joins Akka Cluster. */
-  static String systemName(ClusterSettings cell) {
-    return cell.name() + "-members";
+  static String systemName(ClusterSettings cluster) {
+    return cluster.name() + "-members";
   }
 
   int quorum() {
@@ -33,17 +33,17 @@ record Peers(
   }
 
   List<Address> others() {
-    ClusterSettings cell = latest.get();
-    return cell.admittedNodes().stream()
+    ClusterSettings cluster = latest.get();
+    return cluster.admittedNodes().stream()
         .filter(node -> !node.id().equals(self))
-        .map(node -> address(AkkaConfig.membershipEndpoint(cell, node)))
+        .map(node -> address(AkkaConfig.membershipEndpoint(cluster, node)))
         .toList();
   }
 
   Optional<NodeId> node(Address address) {
-    ClusterSettings cell = latest.get();
-    return cell.nodes().stream()
-        .filter(node -> address(AkkaConfig.membershipEndpoint(cell, node)).equals(address))
+    ClusterSettings cluster = latest.get();
+    return cluster.nodes().stream()
+        .filter(node -> address(AkkaConfig.membershipEndpoint(cluster, node)).equals(address))
         .map(node -> node.id())
         .findFirst();
   }

@@ -39,8 +39,8 @@ final class RootActor {
     this.context = context;
     this.parts = parts;
     this.router =
-        new ArteryRouter(context.getSystem(), parts.cell(), parts.addresses(), parts::proofFor);
-    this.greetings = new Greetings(parts.cell(), parts.self());
+        new ArteryRouter(context.getSystem(), parts.cluster(), parts.addresses(), parts::proofFor);
+    this.greetings = new Greetings(parts.cluster(), parts.self());
     this.voters = voters();
     context.getSelf().tell(new Told.Greet());
     spawnInboxes();
@@ -106,7 +106,7 @@ final class RootActor {
 
   private Map<DatabaseName, ActorRef<DatabaseCommand>> voters() {
     Map<DatabaseName, ActorRef<DatabaseCommand>> made = new HashMap<>();
-    for (DatabaseSettings database : parts.cell().databases()) {
+    for (DatabaseSettings database : parts.cluster().databases()) {
       if (database.nodes().contains(parts.self())) {
         made.put(database.name(), voter(database));
       }

@@ -28,10 +28,10 @@ record SharedParts(
     Map<DatabaseName, VoterLogic> logic) {
   static SharedParts of(ClusterSetup given) {
     Views views = new Views();
-    AddressBook addresses = new AddressBook(given.cell(), given.latest());
+    AddressBook addresses = new AddressBook(given.cluster(), given.latest());
     Agents agents = new Agents();
     Map<DatabaseName, VoterLogic> logic = new HashMap<>();
-    for (DatabaseSettings database : given.cell().databases()) {
+    for (DatabaseSettings database : given.cluster().databases()) {
       logic.put(database.name(), VoterLogic.core(Optional.of(given.clock().get())));
       views.of(database.name()).subscribe(addresses.reader());
       views.of(database.name()).subscribe(snapshot -> agents.observe(database.name(), snapshot));
@@ -49,8 +49,8 @@ record SharedParts(
     return proofs.flatMap(own -> addresses.owner(given.latest().get(), address).map(own::to));
   }
 
-  ClusterSettings cell() {
-    return given.cell();
+  ClusterSettings cluster() {
+    return given.cluster();
   }
 
   NodeId self() {
@@ -62,12 +62,12 @@ record SharedParts(
         new VoterSetup(
             self(),
             database,
-            cell().lease(),
-            cell().election(),
+            cluster().lease(),
+            cluster().election(),
             database.votersInOrder(),
             given.settingsHash(),
             given.machine(),
-            cell().members(database),
+            cluster().members(database),
             Optional.empty());
     return new DatabaseSetup(
         Objects.requireNonNull(logic.get(database.name())),

@@ -39,14 +39,14 @@ final class ClustersRoute {
   /** All nodes share this, in equal parts. */
   private static final int BYTES_MAX = 1 << 20;
 
-  private final List<OtherCluster> cells;
+  private final List<OtherCluster> clusters;
   private final Supplier<MonotonicTime> clock;
   private Optional<Look> last = Optional.empty();
 
   private record Look(MonotonicTime at, CompletableFuture<ClustersView> view) {}
 
-  ClustersRoute(List<OtherCluster> cells, Supplier<MonotonicTime> clock) {
-    this.cells = cells;
+  ClustersRoute(List<OtherCluster> clusters, Supplier<MonotonicTime> clock) {
+    this.clusters = clusters;
     this.clock = clock;
   }
 
@@ -61,7 +61,7 @@ final class ClustersRoute {
   private CompletableFuture<ClustersView> ask() {
     Map<Endpoint, String> metrics = new ConcurrentHashMap<>();
     List<Endpoint> nodes =
-        cells.stream().flatMap(cell -> cell.nodes().stream()).distinct().toList();
+        clusters.stream().flatMap(cluster -> cluster.nodes().stream()).distinct().toList();
     CompletableFuture<?>[] asked =
         nodes.stream()
             .map(node ->
@@ -73,8 +73,8 @@ final class ClustersRoute {
         .completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
         .thenApply(_ ->
             new ClustersView(
-                cells.stream()
-                    .flatMap(cell -> ClustersView.rows(cell, metrics).stream())
+                clusters.stream()
+                    .flatMap(cluster -> ClustersView.rows(cluster, metrics).stream())
                     .toList()));
   }
 

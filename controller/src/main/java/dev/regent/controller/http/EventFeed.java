@@ -63,7 +63,7 @@ final class EventFeed {
    *
    * @param nodes the address at which each node answers HTTP
    */
-  record CellView(String name, String version, Map<String, String> nodes) {}
+  record ClusterSummary(String name, String version, Map<String, String> nodes) {}
 
   /** The event that replaces the status while this node's voter is down. */
   record DownView(String message) {}
@@ -75,12 +75,13 @@ final class EventFeed {
    */
   Source<ByteString, ?> events(HttpOptions options, BooleanSupplier isAllowed) {
     List<VoterState> voter = access.view(database).stream().toList();
-    CellView cell = new CellView(database.name(), options.version(), options.names().urls(voter));
+    ClusterSummary cluster =
+        new ClusterSummary(database.name(), options.version(), options.names().urls(voter));
     return Source.tick(Duration.ZERO, BEAT, this)
         .takeWhile(_ -> isAllowed.getAsBoolean())
         .mapAsync(1, EventFeed::next)
         .filter(ByteString::nonEmpty)
-        .prepend(Source.single(event("cell", cell)));
+        .prepend(Source.single(event("cell", cluster)));
   }
 
   private CompletionStage<ByteString> next() {

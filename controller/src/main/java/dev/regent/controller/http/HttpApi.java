@@ -33,7 +33,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private final transient PatroniRoutes patroni;
   private final transient PageRoutes pages;
   private final transient NodeActionRoutes node;
-  private final transient ClustersRoute cells;
+  private final transient ClustersRoute clusters;
   private final transient HttpAuthenticator door;
   private final transient Materializer materializer;
   private final transient RequestAudit audit = new RequestAudit();
@@ -46,7 +46,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
         new PatroniRoutes(
             access, options, new PatroniCommands(access, options, gate, materializer), history);
     this.pages = new PageRoutes(access, options);
-    this.cells = new ClustersRoute(options.cells(), access::now);
+    this.clusters = new ClustersRoute(options.clusters(), access::now);
     this.node = new NodeActionRoutes(access, options.door(), gate);
     this.door = options.door();
     this.materializer = materializer;
@@ -81,7 +81,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
   private CompletionStage<HttpResponse> route(HttpRequest request) {
     List<String> segments = RequiredRole.segments(request);
     if (segments.equals(ClustersRoute.PATH)) {
-      return DatabaseRoutes.reading(request, cells::answer);
+      return DatabaseRoutes.reading(request, clusters::answer);
     }
     Optional<NodeAction> action = NodeAction.of(segments);
     if (action.isPresent()) {

@@ -43,15 +43,15 @@ public sealed interface HttpAuthenticator {
    * The HTTPS port of a secured cluster. A caller presents a node's key, which root can read on
    * that machine, or a token or a client certificate.
    *
-   * @param cell supplies the current settings with the tokens and keys. A data node's key may do
+   * @param cluster supplies the current settings with the tokens and keys. A data node's key may do
    *     everything, and a witness's key may only read.
    */
-  record Keyed(MemberTls tls, Supplier<ClusterSettings> cell, LoginLinks links)
+  record Keyed(MemberTls tls, Supplier<ClusterSettings> cluster, LoginLinks links)
       implements HttpAuthenticator {
     private static final String BEARER = "bearer ";
 
-    public Keyed(MemberTls tls, Supplier<ClusterSettings> cell) {
-      this(tls, cell, new LoginLinks(System::nanoTime));
+    public Keyed(MemberTls tls, Supplier<ClusterSettings> cluster) {
+      this(tls, cluster, new LoginLinks(System::nanoTime));
     }
 
     private Caller known(HttpRequest request) {
@@ -72,7 +72,7 @@ public sealed interface HttpAuthenticator {
           .flatMap(info -> tls.caller(info.getSession()))
           .map(node ->
               caller(
-                  cell.get().isDataNode(node) ? AccessRole.ADMIN : AccessRole.READER,
+                  cluster.get().isDataNode(node) ? AccessRole.ADMIN : AccessRole.READER,
                   "the key of " + node));
     }
 
@@ -98,7 +98,7 @@ public sealed interface HttpAuthenticator {
 
     private Optional<Caller> holder(
         Function<ClusterSecurity, Map<String, AccessToken>> list, String digest, String proof) {
-      return cell.get().security().map(list).orElse(Map.of()).entrySet().stream()
+      return cluster.get().security().map(list).orElse(Map.of()).entrySet().stream()
           .filter(known -> known.getValue().digest().equals(digest))
           .filter(known -> known.getValue().isValidAt(Instant.now()))
           .findFirst()

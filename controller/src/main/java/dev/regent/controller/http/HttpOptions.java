@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param version the version of this build
  * @param door identifies the callers, and decides what they may do
  * @param names the addresses of the cluster's nodes, and the host names under which they answer
- * @param cells the clusters on the overview page, beginning with this one
+ * @param clusters the clusters on the overview page, beginning with this one
  */
 public record HttpOptions(
     Endpoint listen,
@@ -29,7 +29,7 @@ public record HttpOptions(
     String version,
     HttpAuthenticator door,
     ServedNames names,
-    List<OtherCluster> cells) {
+    List<OtherCluster> clusters) {
   /** Stays below the 20 s after which {@link HttpServer} answers only that time has run out. */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
@@ -40,13 +40,13 @@ public record HttpOptions(
   }
 
   /** Returns the options of the plain HTTP port. */
-  public static HttpOptions of(ClusterSettings cell, LocalSettings local) {
-    NodeSettings self = cell.node(local.self()).orElseThrow();
+  public static HttpOptions of(ClusterSettings cluster, LocalSettings local) {
+    NodeSettings self = cluster.node(local.self()).orElseThrow();
     HttpAuthenticator door =
-        cell.security().isEmpty()
+        cluster.security().isEmpty()
             ? new HttpAuthenticator.Open()
             : new HttpAuthenticator.Plain(self.httpsEndpoint());
-    return usual(self.httpEndpoint(), door, cell, local);
+    return usual(self.httpEndpoint(), door, cluster, local);
   }
 
   /**
@@ -55,21 +55,26 @@ public record HttpOptions(
    * @param latest supplies the current settings, and is called for each request
    */
   public static HttpOptions of(
-      ClusterSettings cell, LocalSettings local, MemberTls tls, Supplier<ClusterSettings> latest) {
+      ClusterSettings cluster,
+      LocalSettings local,
+      MemberTls tls,
+      Supplier<ClusterSettings> latest) {
     return usual(
-        cell.node(local.self()).orElseThrow().httpsEndpoint(),
+        cluster.node(local.self()).orElseThrow().httpsEndpoint(),
         new HttpAuthenticator.Keyed(tls, latest),
-        cell,
+        cluster,
         local);
   }
 
   private static HttpOptions usual(
-      Endpoint listen, HttpAuthenticator door, ClusterSettings cell, LocalSettings local) {
-    ServedNames names = ServedNames.of(cell, local.httpNames());
-    OtherCluster own = new OtherCluster(cell.name(), List.copyOf(names.nodes().values()));
-    List<OtherCluster> cells =
-        Stream.concat(Stream.of(own), local.otherCells().stream().filter(one -> !one.equals(own)))
+      Endpoint listen, HttpAuthenticator door, ClusterSettings cluster, LocalSettings local) {
+    ServedNames names = ServedNames.of(cluster, local.httpNames());
+    OtherCluster own = new OtherCluster(cluster.name(), List.copyOf(names.nodes().values()));
+    List<OtherCluster> clusters =
+        Stream.concat(
+                Stream.of(own), local.otherClusters().stream().filter(one -> !one.equals(own)))
             .toList();
-    return new HttpOptions(listen, Duration.ofSeconds(5), BuildVersion.text(), door, names, cells);
+    return new HttpOptions(
+        listen, Duration.ofSeconds(5), BuildVersion.text(), door, names, clusters);
   }
 }

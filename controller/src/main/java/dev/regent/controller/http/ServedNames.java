@@ -37,17 +37,17 @@ public record ServedNames(
     Predicate<String> resolved) {
 
   /** Collects the names of a cluster, together with additional ones. */
-  static ServedNames of(ClusterSettings cell, Collection<String> others) {
+  static ServedNames of(ClusterSettings cluster, Collection<String> others) {
     Map<NodeId, Endpoint> nodes = new TreeMap<>();
-    cell.nodes().forEach(node -> nodes.put(node.id(), node.httpEndpoint()));
+    cluster.nodes().forEach(node -> nodes.put(node.id(), node.httpEndpoint()));
     Stream<String> servers =
-        cell.databases().stream()
+        cluster.databases().stream()
             .flatMap(database -> database.dataNodes().stream())
             .map(DataNodeSettings::endpoint)
             .map(Endpoint::host);
     return new ServedNames(
         nodes,
-        small(Stream.concat(cell.nodes().stream().map(NodeSettings::host), servers)),
+        small(Stream.concat(cluster.nodes().stream().map(NodeSettings::host), servers)),
         small(others.stream()),
         ServedNames::isThisMachine);
   }

@@ -37,7 +37,7 @@ final class WitnessOrderRoute {
             .isPresent()) {
       return Optional.empty();
     }
-    return node.flatMap(own -> OrderForwarding.of(keyed.cell().get(), own, commands))
+    return node.flatMap(own -> OrderForwarding.of(keyed.cluster().get(), own, commands))
         .map(forwarding ->
             CompletableFuture.supplyAsync(() -> answer(forwarding), Thread::startVirtualThread));
   }

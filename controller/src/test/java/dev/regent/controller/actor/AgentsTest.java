@@ -41,7 +41,7 @@ class AgentsTest {
 
   @BeforeEach
   void register() {
-    agents.register(Cells.ORDERS, envelope -> delivered.add(envelope.formation().orElseThrow()));
+    agents.register(Clusters.ORDERS, envelope -> delivered.add(envelope.formation().orElseThrow()));
   }
 
   @Test
@@ -53,9 +53,9 @@ class AgentsTest {
 
   @Test
   void theSupersededClusterIsRefusedEvenWhileTheVoterRestarts() {
-    agents.observe(Cells.ORDERS, new VoterView.Snapshot.Up(recoveredVoter()));
+    agents.observe(Clusters.ORDERS, new VoterView.Snapshot.Up(recoveredVoter()));
     instructFromBoth();
-    agents.observe(Cells.ORDERS, new VoterView.Snapshot.Down("starting over"));
+    agents.observe(Clusters.ORDERS, new VoterView.Snapshot.Down("starting over"));
     instructFromBoth();
 
     assertThat(delivered).containsExactly(NEW, NEW);
@@ -65,13 +65,14 @@ class AgentsTest {
     Instruction instruction = Specimens.one(Instruction.class);
     for (FormationId formation : List.of(OLD, NEW)) {
       agents.deliver(
-          new Envelope(Cells.ORDERS, Optional.of(formation), Cells.B, Cells.A, instruction));
+          new Envelope(
+              Clusters.ORDERS, Optional.of(formation), Clusters.B, Clusters.A, instruction));
     }
   }
 
   private static VoterState recoveredVoter() {
-    VoterSetup setup = Cells.setup(Cells.A);
-    Replica replica = Replica.blank(Cells.A).apply(new JournalEvent.Created(new Incarnation(1)));
+    VoterSetup setup = Clusters.setup(Clusters.A);
+    Replica replica = Replica.blank(Clusters.A).apply(new JournalEvent.Created(new Incarnation(1)));
     var event =
         new LedgerEvent.ClusterRecovered(
             NEW, replica.signature(), Specimens.one(Member.class), List.of(), "ann");

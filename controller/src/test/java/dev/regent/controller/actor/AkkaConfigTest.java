@@ -12,8 +12,8 @@ class AkkaConfigTest {
   /** A restarted peer drops messages that are compressed with a table from before its restart. */
   @Test
   void nothingIsCompressedByATableThatARestartedPeerLacks() {
-    NodeSettings self = Cells.three().nodes().getFirst();
-    Config membership = AkkaConfig.ofMembership(Cells.three(), self);
+    NodeSettings self = Clusters.three().nodes().getFirst();
+    Config membership = AkkaConfig.ofMembership(Clusters.three(), self);
     assertThat(membership.getString(COMPRESSION + "actor-refs.max")).isEqualTo("off");
     assertThat(membership.getString(COMPRESSION + "manifests.max")).isEqualTo("off");
   }

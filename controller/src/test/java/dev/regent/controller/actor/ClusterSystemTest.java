@@ -36,12 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes in one JVM, over real sockets and real journals. */
 class ClusterSystemTest {
   @TempDir Path directory;
-  private final ClusterSettings cell = Cells.three();
+  private final ClusterSettings cluster = Clusters.three();
   private LocalNodes nodes;
 
   @BeforeEach
   void prepare() {
-    nodes = new LocalNodes(directory, cell, node -> Optional.empty());
+    nodes = new LocalNodes(directory, cluster, node -> Optional.empty());
   }
 
   @AfterEach
@@ -52,14 +52,14 @@ class ClusterSystemTest {
   @Test
   void threeNodesFormOneLedgerAndAgreeOnALeader() {
     nodes.startAll();
-    assertThat(nodes.state(Cells.A).replica().state().orElseThrow().formation())
-        .isEqualTo(nodes.state(Cells.W).replica().state().orElseThrow().formation());
+    assertThat(nodes.state(Clusters.A).replica().state().orElseThrow().formation())
+        .isEqualTo(nodes.state(Clusters.W).replica().state().orElseThrow().formation());
   }
 
   @Test
   void anotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
-    LocalNodes.await(() -> Stream.of(Cells.A, Cells.B, Cells.W).allMatch(nodes::areAllUp));
+    LocalNodes.await(() -> Stream.of(Clusters.A, Clusters.B, Clusters.W).allMatch(nodes::areAllUp));
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
@@ -72,16 +72,17 @@ class ClusterSystemTest {
   @Test
   void aDownedMemberComesBackByItselfAndNoVoterNotices() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
+    LocalNodes.await(() -> nodes.areAllUp(Clusters.W));
     List<ActorSystem<?>> members = new ArrayList<>();
     List<ActorSystem<?>> voters = new ArrayList<>();
-    nodes.system(Cells.A).listenToMembership(collecting(members));
-    nodes.system(Cells.A).listen(collecting(voters));
+    nodes.system(Clusters.A).listenToMembership(collecting(members));
+    nodes.system(Clusters.A).listen(collecting(voters));
     Cluster cluster = Cluster.get(members.getFirst());
     cluster.manager().tell(new Down(cluster.selfMember().address()));
     LocalNodes.await(() -> members.size() == 2);
-    LocalNodes.await(() -> nodes.membership(Cells.W).of(Cells.A).orElseThrow().downings() > 0);
-    LocalNodes.await(() -> nodes.areAllUp(Cells.W));
+    LocalNodes.await(
+        () -> nodes.membership(Clusters.W).of(Clusters.A).orElseThrow().downings() > 0);
+    LocalNodes.await(() -> nodes.areAllUp(Clusters.W));
     assertThat(voters).hasSize(1);
     assertThat(voters.getFirst().getWhenTerminated().toCompletableFuture()).isNotDone();
     assertThat(nodes.leader()).isPresent();
@@ -91,11 +92,11 @@ class ClusterSystemTest {
   void aVotersSystemThatEndsIsReplacedAndTheAgentsRouterStillWorks() {
     nodes.startAll();
     BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
-    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
-    Router router = nodes.system(Cells.B).router();
-    nodes.system(Cells.A).system().terminate();
-    nodes.system(Cells.B).system().terminate();
-    LocalNodes.await(() -> nodes.system(Cells.A).view(Cells.ORDERS).state().isPresent());
+    nodes.system(Clusters.A).registerAgent(Clusters.ORDERS, agent::add);
+    Router router = nodes.system(Clusters.B).router();
+    nodes.system(Clusters.A).system().terminate();
+    nodes.system(Clusters.B).system().terminate();
+    LocalNodes.await(() -> nodes.system(Clusters.A).view(Clusters.ORDERS).state().isPresent());
     sendUntilReceived(router, agent);
   }
 
@@ -103,15 +104,15 @@ class ClusterSystemTest {
   @Test
   void aSystemWhoseInboundStreamFailsIsReplaced() throws ReflectiveOperationException {
     nodes.startAll();
-    ActorSystem<?> failing = nodes.system(Cells.A).system();
-    ActorSystem<?> peer = nodes.system(Cells.B).system();
+    ActorSystem<?> failing = nodes.system(Clusters.A).system();
+    ActorSystem<?> peer = nodes.system(Clusters.B).system();
 
     failInboundStreams(failing);
 
     LocalNodes.await(failing.getWhenTerminated().toCompletableFuture()::isDone);
     BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
-    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
-    sendUntilReceived(nodes.system(Cells.B).router(), agent);
+    nodes.system(Clusters.A).registerAgent(Clusters.ORDERS, agent::add);
+    sendUntilReceived(nodes.system(Clusters.B).router(), agent);
     assertThat(peer.getWhenTerminated().toCompletableFuture()).isNotDone();
   }
 
@@ -139,16 +140,16 @@ class ClusterSystemTest {
   /** The peer stays away while that many messages are sent to it, ten in each second. */
   private Duration timeToReachAReturningPeer(int lostMessages) throws Exception {
     nodes.startAll();
-    nodes.stop(Cells.A);
-    Router router = nodes.system(Cells.W).router();
+    nodes.stop(Clusters.A);
+    Router router = nodes.system(Clusters.W).router();
     for (int i = 0; i < lostMessages; i++) {
       router.send(toAgentOfA(i));
       Thread.sleep(100);
     }
     BlockingQueue<Envelope> agent = new LinkedBlockingQueue<>();
-    nodes.start(Cells.A);
+    nodes.start(Clusters.A);
     long up = System.nanoTime();
-    nodes.system(Cells.A).registerAgent(Cells.ORDERS, agent::add);
+    nodes.system(Clusters.A).registerAgent(Clusters.ORDERS, agent::add);
     sendUntilReceived(router, agent);
     Duration took = Duration.ofNanos(System.nanoTime() - up);
     System.out.printf("MEASURED a returning peer is reached after %d ms%n", took.toMillis());
@@ -158,10 +159,10 @@ class ClusterSystemTest {
   @Test
   void aNodeThatStopsWhileItJoinsLeavesNoMembershipSystem() {
     List<ActorSystem<?>> members = new CopyOnWriteArrayList<>();
-    nodes.start(Cells.A);
-    nodes.system(Cells.A).listenToMembership(collecting(members));
+    nodes.start(Clusters.A);
+    nodes.system(Clusters.A).listenToMembership(collecting(members));
 
-    nodes.stop(Cells.A);
+    nodes.stop(Clusters.A);
 
     LocalNodes.await(() -> !members.isEmpty());
     assertThat(members.getFirst().getWhenTerminated().toCompletableFuture()).isDone();
@@ -169,13 +170,13 @@ class ClusterSystemTest {
 
   @Test
   void aPortThatIsTakenIsRefusedByName() {
-    nodes.start(Cells.A);
+    nodes.start(Clusters.A);
     Journal other =
         Journal.open(new JournalSettings.Sqlite(directory.resolve("other.sqlite").toString()));
-    assertThatThrownBy(() -> ClusterSystem.start(nodes.setup(Cells.A, other)))
+    assertThatThrownBy(() -> ClusterSystem.start(nodes.setup(Clusters.A, other)))
         .isInstanceOf(StartRefused.class)
         .hasMessageContaining(
-            "Cannot listen on " + cell.node(Cells.A).orElseThrow().clusterEndpoint());
+            "Cannot listen on " + cluster.node(Clusters.A).orElseThrow().clusterEndpoint());
     other.close();
   }
 
@@ -191,10 +192,10 @@ class ClusterSystemTest {
   private static Envelope toAgentOfA(long request) {
     Message any =
         new Message.ReportRequest(
-            new dev.regent.protocol.Session(Cells.A, 1, 1),
+            new dev.regent.protocol.Session(Clusters.A, 1, 1),
             dev.regent.protocol.Revision.NONE,
             request);
-    return new Envelope(Cells.ORDERS, Optional.empty(), Cells.B, Cells.A, any);
+    return new Envelope(Clusters.ORDERS, Optional.empty(), Clusters.B, Clusters.A, any);
   }
 
   private static ClusterListener collecting(List<ActorSystem<?>> systems) {

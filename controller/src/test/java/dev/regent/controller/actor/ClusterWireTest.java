@@ -19,20 +19,20 @@ class ClusterWireTest {
   private static final long PATIENCE_SECONDS = 60;
   private static final long AGAIN_MILLIS = 200;
 
-  private final ClusterSettings cell = Cells.three();
+  private final ClusterSettings cluster = Clusters.three();
   private final BlockingQueue<Envelope> arrived = new LinkedBlockingQueue<>();
 
   @Test
   void aMessageArrivesAtTheOtherNode() throws InterruptedException {
     Envelope envelope =
         new Envelope(
-            Cells.ORDERS,
+            Clusters.ORDERS,
             Optional.empty(),
-            Cells.A,
-            Cells.B,
+            Clusters.A,
+            Clusters.B,
             new Message.PreVote(Term.ZERO, Revision.NONE));
-    try (ClusterWire a = open(Cells.A);
-        ClusterWire _ = open(Cells.B)) {
+    try (ClusterWire a = open(Clusters.A);
+        ClusterWire _ = open(Clusters.B)) {
       assertThat(exchanged(a, envelope)).contains(envelope);
     }
   }
@@ -54,6 +54,6 @@ class ClusterWireTest {
 
   private ClusterWire open(NodeId self) {
     return ClusterWire.open(
-        new ClusterWire.Part(cell, self, () -> false, arrived::add, reachable -> {}));
+        new ClusterWire.Part(cluster, self, () -> false, arrived::add, reachable -> {}));
   }
 }

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 class GreetingsTest {
   @Test
   void aPeerIsGreetedUntilItIsHeard() {
-    Greetings greetings = new Greetings(Cells.three(), Cells.W);
+    Greetings greetings = new Greetings(Clusters.three(), Clusters.W);
     List<NodeId> greeted = new ArrayList<>();
 
     assertThat(greetings.send(greeted::add)).isTrue();
-    greetings.heard(Cells.A);
+    greetings.heard(Clusters.A);
     assertThat(greetings.send(greeted::add)).isTrue();
-    greetings.heard(Cells.B);
+    greetings.heard(Clusters.B);
     assertThat(greetings.send(greeted::add)).isFalse();
 
-    assertThat(greeted).containsExactlyInAnyOrder(Cells.A, Cells.B, Cells.B);
+    assertThat(greeted).containsExactlyInAnyOrder(Clusters.A, Clusters.B, Clusters.B);
   }
 }

@@ -31,31 +31,31 @@ final class LocalNodes implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final Path directory;
-  private final ClusterSettings cell;
+  private final ClusterSettings cluster;
   private final Supplier<ClusterSettings> latest;
   private final Function<NodeId, Optional<MemberTls>> tls;
   private final Map<NodeId, Running> running = new TreeMap<>();
 
   private record Running(ClusterSystem system, Journal journal) {}
 
-  LocalNodes(Path directory, ClusterSettings cell, Function<NodeId, Optional<MemberTls>> tls) {
-    this(directory, cell, () -> cell, tls);
+  LocalNodes(Path directory, ClusterSettings cluster, Function<NodeId, Optional<MemberTls>> tls) {
+    this(directory, cluster, () -> cluster, tls);
   }
 
   /** Creates nodes that reread their settings from {@code latest} while they run. */
   LocalNodes(
       Path directory,
-      ClusterSettings cell,
+      ClusterSettings cluster,
       Supplier<ClusterSettings> latest,
       Function<NodeId, Optional<MemberTls>> tls) {
     this.directory = directory;
-    this.cell = cell;
+    this.cluster = cluster;
     this.latest = latest;
     this.tls = tls;
   }
 
   void startAll() {
-    List.of(Cells.A, Cells.B, Cells.W).forEach(this::start);
+    List.of(Clusters.A, Clusters.B, Clusters.W).forEach(this::start);
     await(() -> leader().isPresent());
   }
 
@@ -69,13 +69,13 @@ final class LocalNodes implements AutoCloseable {
 
   ClusterSetup setup(NodeId node, Journal journal) {
     return new ClusterSetup(
-        cell,
-        SettingsHash.of(cell),
+        cluster,
+        SettingsHash.of(cluster),
         node,
         journal,
         directory.resolve(node.name()),
         "machine-" + node,
-        Cells::now,
+        Clusters::now,
         Instant::now,
         new Random(),
         latest,
@@ -99,7 +99,7 @@ final class LocalNodes implements AutoCloseable {
   }
 
   VoterState state(NodeId node) {
-    return system(node).view(Cells.ORDERS).state().orElseThrow();
+    return system(node).view(Clusters.ORDERS).state().orElseThrow();
   }
 
   /** What Akka Cluster has told the voter of {@code observer}. */
@@ -108,7 +108,7 @@ final class LocalNodes implements AutoCloseable {
   }
 
   boolean areAllUp(NodeId observer) {
-    return Stream.of(Cells.A, Cells.B, Cells.W)
+    return Stream.of(Clusters.A, Clusters.B, Clusters.W)
         .allMatch(node -> membership(observer).state(node) == Membership.State.UP);
   }
 
@@ -116,7 +116,7 @@ final class LocalNodes implements AutoCloseable {
   Optional<NodeId> leader() {
     List<Optional<NodeId>> named =
         running.values().stream()
-            .map(one -> one.system.view(Cells.ORDERS).state())
+            .map(one -> one.system.view(Clusters.ORDERS).state())
             .map(state -> state.flatMap(VoterState::leader))
             .distinct()
             .toList();

@@ -59,7 +59,7 @@ class PostgresqlJournalTest {
     try (Journal journal = Journal.open(server.settings());
         StoredVoter voter = new StoredVoter(journal)) {
       assertThat(voter.state().replica()).isEqualTo(stored);
-      String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
+      String id = Journal.persistenceId(Clusters.ORDERS, Clusters.A);
       assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(450);
     }
   }

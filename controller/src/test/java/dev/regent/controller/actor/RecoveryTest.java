@@ -57,7 +57,7 @@ class RecoveryTest {
     try (Journal journal = open()) {
       Replica stored = fill(journal);
       recover(journal, stored);
-      String id = Journal.persistenceId(Cells.ORDERS, Cells.A);
+      String id = Journal.persistenceId(Clusters.ORDERS, Clusters.A);
       assertThat(Ledgers.length(journal, id, stored.acceptedRevision())).isEqualTo(EVENTS);
     }
   }
@@ -78,7 +78,7 @@ class RecoveryTest {
           LedgerEvent next =
               i % 2 == 0
                   ? new LedgerEvent.ParametersChanged(set, List.of(), "ann")
-                  : new LedgerEvent.LeaderElected(Cells.A);
+                  : new LedgerEvent.LeaderElected(Clusters.A);
           entry = Ballot.propose(entry, term, next, entry.at());
         }
         voter.state();
@@ -102,9 +102,9 @@ class RecoveryTest {
     var stored =
         new StoredReplica(
             new JournalSettings.Sqlite(directory.resolve("ledger.sqlite").toString()),
-            Cells.ORDERS,
-            Cells.A);
-    List<JournalEvent> more = List.of(new JournalEvent.PromiseMade(new Term(999), Cells.B));
+            Clusters.ORDERS,
+            Clusters.A);
+    List<JournalEvent> more = List.of(new JournalEvent.PromiseMade(new Term(999), Clusters.B));
     assertThat(stored.read().isFormed()).isFalse();
     Replica before;
     try (Journal journal = open();

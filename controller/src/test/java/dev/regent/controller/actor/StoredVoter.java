@@ -56,8 +56,8 @@ final class StoredVoter implements AutoCloseable {
     DatabaseSetup setup =
         new DatabaseSetup(
             new Script(this::answer),
-            Cells.setup(Cells.A),
-            Cells::now,
+            Clusters.setup(Clusters.A),
+            Clusters::now,
             Instant::now,
             new Random(1),
             journal::diagnosis,
@@ -95,7 +95,8 @@ final class StoredVoter implements AutoCloseable {
   /** Sends the voter an arbitrary message. */
   void hear() {
     Message any = new Message.HandOver(dev.regent.protocol.Term.ZERO);
-    Envelope envelope = new Envelope(Cells.ORDERS, Optional.empty(), Cells.B, Cells.A, any);
+    Envelope envelope =
+        new Envelope(Clusters.ORDERS, Optional.empty(), Clusters.B, Clusters.A, any);
     voter.tell(new DatabaseCommand.Input(new VoterInput.Received(envelope)));
   }
 

@@ -1,9 +1,9 @@
 package dev.regent.controller.actor;
 
-import static dev.regent.controller.actor.Cells.A;
-import static dev.regent.controller.actor.Cells.B;
-import static dev.regent.controller.actor.Cells.ORDERS;
-import static dev.regent.controller.actor.Cells.W;
+import static dev.regent.controller.actor.Clusters.A;
+import static dev.regent.controller.actor.Clusters.B;
+import static dev.regent.controller.actor.Clusters.ORDERS;
+import static dev.regent.controller.actor.Clusters.W;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.config.settings.ClusterSecurity;
@@ -85,7 +85,7 @@ class W4SendersTest {
   }
 
   private static ClusterSettings cluster(ClusterSecurity security) {
-    ClusterSettings three = Cells.three();
+    ClusterSettings three = Clusters.three();
     NodeSettings like = three.node(A).orElseThrow();
     List<NodeSettings> all = new ArrayList<>(three.nodes());
     String host = "127.0.77.4";
@@ -98,7 +98,7 @@ class W4SendersTest {
             like.httpPort(),
             like.httpsPort(),
             Optional.empty()));
-    DatabaseSettings orders = Cells.orders();
+    DatabaseSettings orders = Clusters.orders();
     var copy = new DataNodeSettings(WITHOUT_VOTE, new Endpoint(host, 5432), 100);
     return new ClusterSettings(
         three.name(),

@@ -87,7 +87,7 @@ class SecuredDoorsTest {
 
   @TempDir static Path directory;
   private static final Map<NodeId, MemberKey> KEYS = new TreeMap<>();
-  private static ClusterSecurity cell;
+  private static ClusterSecurity cluster;
   private static RunningServer plain;
   private static RunningServer keyed;
 
@@ -131,13 +131,13 @@ class SecuredDoorsTest {
     var client =
         new AccessToken(
             AccessRole.OPERATOR, MemberKey.read(directory.resolve("client")).digest().hex());
-    cell =
+    cluster =
         new ClusterSecurity(
             digests, new TreeMap<>(TOKENS), new TreeMap<>(Map.of("carl", client)), PostgresTls.OFF);
     plain = new RunningServer(new HttpAuthenticator.Plain(new Endpoint("10.0.0.1", 7481)));
     keyed =
         new RunningServer(
-            new HttpAuthenticator.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cell)));
+            new HttpAuthenticator.Keyed(tls(Samples.A, key(Samples.A)), () -> settings(cluster)));
   }
 
   @AfterAll
@@ -166,12 +166,12 @@ class SecuredDoorsTest {
 
   /** Returns the TLS setup of a cluster that lists this key for the node. */
   private static MemberTls tls(NodeId node, MemberKey key) throws IOException {
-    TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
+    TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cluster.keys());
     keys.put(node, key.digest());
     return MemberTls.of(
         node,
         key,
-        () -> new ClusterSecurity(keys, cell.tokens(), cell.clients(), PostgresTls.OFF),
+        () -> new ClusterSecurity(keys, cluster.tokens(), cluster.clients(), PostgresTls.OFF),
         (who, shown) -> {});
   }
 

@@ -43,8 +43,8 @@ class HttpsCertificatesTest {
   void make() throws IOException {
     KeyMaker.make(directory.resolve("key"), A);
     MemberKey key = MemberKey.read(directory.resolve("key"));
-    var cell = new ClusterSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
-    tls = MemberTls.of(A, key, () -> cell, (_, _) -> {});
+    var cluster = new ClusterSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
+    tls = MemberTls.of(A, key, () -> cluster, (_, _) -> {});
     authority = Authority.make(directory);
   }
 

@@ -40,14 +40,14 @@ class MemberTlsTest {
   private static MemberKey keyOfA;
   private static MemberKey keyOfB;
   private static MemberKey foreign;
-  private static ClusterSecurity cell;
+  private static ClusterSecurity cluster;
 
   @BeforeAll
   static void makeKeys() throws IOException {
     keyOfA = make("a");
     keyOfB = make("b");
     foreign = make("foreign");
-    cell =
+    cluster =
         new ClusterSecurity(
             new TreeMap<>(Map.of(A, keyOfA.digest(), B, keyOfB.digest())), new TreeMap<>());
   }
@@ -58,22 +58,22 @@ class MemberTlsTest {
     return MemberKey.read(file);
   }
 
-  private static MemberTls tls(NodeId self, MemberKey key, ClusterSecurity cell)
+  private static MemberTls tls(NodeId self, MemberKey key, ClusterSecurity cluster)
       throws IOException {
-    return MemberTls.of(self, key, () -> cell, (who, shown) -> REFUSED.add(who + " " + shown));
+    return MemberTls.of(self, key, () -> cluster, (who, shown) -> REFUSED.add(who + " " + shown));
   }
 
   /** Returns the TLS setup of another cluster, which lists this key for the node. */
   private static MemberTls with(NodeId self, MemberKey key) throws IOException {
-    TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cell.keys());
+    TreeMap<NodeId, KeyDigest> keys = new TreeMap<>(cluster.keys());
     keys.put(self, key.digest());
     return tls(self, key, new ClusterSecurity(keys, new TreeMap<>()));
   }
 
   @Test
   void twoNodesKnowEachOther() throws IOException {
-    MemberTls a = tls(A, keyOfA, cell);
-    MemberTls b = tls(B, keyOfB, cell);
+    MemberTls a = tls(A, keyOfA, cluster);
+    MemberTls b = tls(B, keyOfB, cluster);
     SSLEngine client = a.calling(B);
     SSLEngine server = b.called();
     Handshake.between(client, server);
@@ -84,13 +84,13 @@ class MemberTlsTest {
 
   @Test
   void anExclusionClosesASilentConnection() throws Exception {
-    AtomicReference<ClusterSecurity> keys = new AtomicReference<>(cell);
+    AtomicReference<ClusterSecurity> keys = new AtomicReference<>(cluster);
     MemberTls b = MemberTls.of(B, keyOfB, keys::get, (_, _) -> {});
     InetAddress here = InetAddress.getLoopbackAddress();
     try (ServerSocket listener = new ServerSocket(0, 1, here);
         SSLSocket client =
             (SSLSocket)
-                tls(A, keyOfA, cell).socketsTo(B).createSocket(here, listener.getLocalPort());
+                tls(A, keyOfA, cluster).socketsTo(B).createSocket(here, listener.getLocalPort());
         Socket accepted = listener.accept()) {
       FutureTask<SSLSocket> secured = new FutureTask<>(() -> b.calledOn(accepted));
       Thread.startVirtualThread(secured);
@@ -111,7 +111,7 @@ class MemberTlsTest {
   @Test
   void aPeerWithAForeignKeyIsRefused() throws IOException {
     MemberTls stranger = with(A, foreign);
-    MemberTls b = tls(B, keyOfB, cell);
+    MemberTls b = tls(B, keyOfB, cluster);
     assertThatThrownBy(() -> Handshake.between(stranger.calling(B), b.called()))
         .isInstanceOf(SSLException.class)
         .hasStackTraceContaining("the key " + foreign.digest());
@@ -156,7 +156,7 @@ class MemberTlsTest {
 
   @Test
   void aNodeDoesNotSpeakForAnother() throws IOException {
-    MemberTls a = tls(A, keyOfA, cell);
+    MemberTls a = tls(A, keyOfA, cluster);
     assertThatThrownBy(() -> Handshake.between(a.calling(B), a.called()))
         .isInstanceOf(SSLException.class)
         .hasStackTraceContaining("the key " + keyOfA.digest());
@@ -165,7 +165,7 @@ class MemberTlsTest {
 
   @Test
   void aNodeRefusesItsOwnKeyIfAnotherIsListed() {
-    assertThatThrownBy(() -> tls(A, keyOfB, cell))
+    assertThatThrownBy(() -> tls(A, keyOfB, cluster))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(keyOfA.digest().hex())
         .hasMessageContaining(keyOfB.digest().hex());
@@ -196,10 +196,10 @@ class MemberTlsTest {
     var security =
         new AtomicReference<>(
             new ClusterSecurity(
-                cell.keys(),
-                cell.tokens(),
-                cell.clients(),
-                cell.postgresTls(),
+                cluster.keys(),
+                cluster.tokens(),
+                cluster.clients(),
+                cluster.postgresTls(),
                 new TreeMap<>(Map.of(B, foreign.digest()))));
     MemberTls a = MemberTls.of(A, keyOfA, security::get, (_, _) -> {});
     MemberTls b = MemberTls.of(B, keyOfB, security::get, (_, _) -> {});
@@ -211,7 +211,7 @@ class MemberTlsTest {
 
     security.set(
         new ClusterSecurity(
-            new TreeMap<>(Map.of(A, keyOfA.digest(), B, foreign.digest())), cell.tokens()));
+            new TreeMap<>(Map.of(A, keyOfA.digest(), B, foreign.digest())), cluster.tokens()));
     a.closeRevoked();
 
     assertThat(withOldKey.isInboundDone()).isTrue();

@@ -38,17 +38,17 @@ class BackupLedgerTest {
   private static final Command CONFIGURE = new Command.ConfigureBackups(PLAN, "ann");
   private static final Command START = new Command.StartBackup(BackupType.INCREMENTAL, "ann");
 
-  private final Cell cell = Cell.formed();
+  private final VoterCluster cluster = VoterCluster.formed();
 
   /** w leads, a is the primary and b a standby. */
   @BeforeEach
   void serve() {
-    Term term = cell.leading(Given.W).term();
-    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
-    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
-    cell.run(Duration.ofMillis(1));
+    Term term = cluster.leading(Given.W).term();
+    cluster.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cluster.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cluster.run(Duration.ofMillis(1));
     Phase.Granted granted = (Phase.Granted) state().phase();
-    cell.reports(
+    cluster.reports(
         ReportBuilder.primary(Given.A)
             .at(Given.at(granted.timeline(), 450))
             .lease(granted.token())
@@ -56,7 +56,7 @@ class BackupLedgerTest {
             .hearing(term, 0)
             .sequence(2)
             .build());
-    cell.deliver();
+    cluster.deliver();
     assertThat(state().phase()).isInstanceOf(Phase.Primary.class);
   }
 
@@ -153,7 +153,7 @@ class BackupLedgerTest {
     agree(CONFIGURE);
     agree(new Command.Pause("ann"));
 
-    var entry = new JournalEvent.EntryAccepted(cell.leading(Given.W).committed());
+    var entry = new JournalEvent.EntryAccepted(cluster.leading(Given.W).committed());
     assertThat(WireFormat.manifest(entry)).endsWith("/" + Format.BACKUPS);
   }
 
@@ -168,7 +168,7 @@ class BackupLedgerTest {
     standbyReads(Format.LAN_PROFILE);
     assertThat(refusal(restore)).contains("[b] cannot read");
 
-    cell.run(Duration.ofMillis(1));
+    cluster.run(Duration.ofMillis(1));
     standbyReads(Format.VOLUMES);
     agree(restore);
 
@@ -178,15 +178,15 @@ class BackupLedgerTest {
   }
 
   private void standbyReads(int format) {
-    cell.tell(
+    cluster.tell(
         Given.B,
         Given.W,
         new Message.BeatReply(
-            cell.leading(Given.W).term(),
-            cell.now.nanos(),
-            cell.of(Given.B).replica().signature(),
-            cell.of(Given.B).replica().acceptedRevision(),
-            cell.of(Given.B).slotReport(cell.now),
+            cluster.leading(Given.W).term(),
+            cluster.now.nanos(),
+            cluster.of(Given.B).replica().signature(),
+            cluster.of(Given.B).replica().acceptedRevision(),
+            cluster.of(Given.B).slotReport(cluster.now),
             Optional.empty(),
             Optional.of(format)));
   }
@@ -197,14 +197,14 @@ class BackupLedgerTest {
   }
 
   private void agree(Command command) {
-    Revision before = cell.leading(Given.W).committed().revision();
-    cell.give(Given.W, new VoterInput.Asked(1, command));
-    cell.deliver();
-    assertThat(cell.leading(Given.W).committed().revision()).isGreaterThan(before);
+    Revision before = cluster.leading(Given.W).committed().revision();
+    cluster.give(Given.W, new VoterInput.Asked(1, command));
+    cluster.deliver();
+    assertThat(cluster.leading(Given.W).committed().revision()).isGreaterThan(before);
   }
 
   private String refusal(Command command) {
-    return cell.give(Given.W, new VoterInput.Asked(1, command)).effects().stream()
+    return cluster.give(Given.W, new VoterInput.Asked(1, command)).effects().stream()
         .filter(Effect.Answer.class::isInstance)
         .map(answer -> ((CommandResult.Refused) ((Effect.Answer) answer).result()).message())
         .findFirst()
@@ -212,7 +212,7 @@ class BackupLedgerTest {
   }
 
   private DatabaseState state() {
-    return cell.leading(Given.W).committed().state();
+    return cluster.leading(Given.W).committed().state();
   }
 
   private Backups backups() {

@@ -19,10 +19,11 @@ class L1CandidacyTest {
   @DisplayName(
       "L1: the term is persisted at home in the step that sends the first Prepare, not early")
   void theTermIsDurableBeforeTheFirstPrepare() {
-    Cell cell = Cell.formed();
+    VoterCluster cluster = VoterCluster.formed();
     long candidacies = 0;
-    for (VoterStep step : cell.steps) {
-      boolean prepares = Cell.sent(step).stream().anyMatch(Message.Prepare.class::isInstance);
+    for (VoterStep step : cluster.steps) {
+      boolean prepares =
+          VoterCluster.sent(step).stream().anyMatch(Message.Prepare.class::isInstance);
       if (prepares) {
         candidacies++;
         assertThat(step.persist()).anyMatch(JournalEvent.PromiseMade.class::isInstance);
@@ -36,38 +37,38 @@ class L1CandidacyTest {
   @Test
   @DisplayName("L1: a candidacy uses a term above every one seen")
   void theTermIsAboveEveryOneSeen() {
-    Cell cell = Cell.formed();
-    cell.tell(
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.tell(
         Given.B,
         Given.A,
         new Message.PreVoteReply(new Term(2), false, Given.voter(Given.B), new Term(40)));
-    cell.isolate(Given.W);
-    cell.run(Duration.ofSeconds(5));
-    assertThat(cell.leaders()).isNotEmpty();
-    assertThat(cell.of(Given.A).replica().promised().number()).isGreaterThan(40);
+    cluster.isolate(Given.W);
+    cluster.run(Duration.ofSeconds(5));
+    assertThat(cluster.leaders()).isNotEmpty();
+    assertThat(cluster.of(Given.A).replica().promised().number()).isGreaterThan(40);
   }
 
   @Test
   @DisplayName(
       "L1: a term is never resumed: whoever restarts follows, and stands with a new one (trace 8)")
   void aTermIsNeverResumed() {
-    Cell cell = Cell.formed();
-    Term before = cell.leading(Given.W).term();
-    cell.restart(Given.W);
-    assertThat(cell.of(Given.W).leadership()).isInstanceOf(Leadership.Following.class);
-    cell.run(Duration.ofSeconds(5));
-    assertThat(cell.leaders()).hasSize(1);
-    assertThat(cell.leading(cell.leaders().getFirst()).term().isAbove(before)).isTrue();
+    VoterCluster cluster = VoterCluster.formed();
+    Term before = cluster.leading(Given.W).term();
+    cluster.restart(Given.W);
+    assertThat(cluster.of(Given.W).leadership()).isInstanceOf(Leadership.Following.class);
+    cluster.run(Duration.ofSeconds(5));
+    assertThat(cluster.leaders()).hasSize(1);
+    assertThat(cluster.leading(cluster.leaders().getFirst()).term().isAbove(before)).isTrue();
   }
 
   @Test
   @DisplayName("L3: the adopted state is first re-proposed under the own term")
   void aNewLeaderReproposesTheState() {
-    Cell cell = Cell.formed();
-    var before = cell.of(Given.A).replica().accepted().orElseThrow();
-    cell.isolate(Given.W);
-    cell.run(Duration.ofSeconds(5));
-    var after = cell.of(Given.A).replica().accepted().orElseThrow();
+    VoterCluster cluster = VoterCluster.formed();
+    var before = cluster.of(Given.A).replica().accepted().orElseThrow();
+    cluster.isolate(Given.W);
+    cluster.run(Duration.ofSeconds(5));
+    var after = cluster.of(Given.A).replica().accepted().orElseThrow();
     assertThat(after.event()).isInstanceOf(LedgerEvent.LeaderElected.class);
     assertThat(after.state()).isEqualTo(before.state());
     assertThat(after.previous()).isEqualTo(before.revision());
@@ -76,9 +77,9 @@ class L1CandidacyTest {
   @Test
   @DisplayName("L3: a lone promise elects nobody")
   void withoutAMajorityNobodyLeads() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    cell.run(Duration.ofSeconds(10));
-    assertThat(cell.leaders()).isEmpty();
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(cluster.leaders()).isEmpty();
   }
 }

@@ -22,13 +22,13 @@ class L3LogTest {
   @Test
   @DisplayName("L3, L6: that it formed, leads, and what was committed")
   void logsTheFormationTheLeadAndEachCommit() {
-    Cell cell = Cell.formed();
-    String formation = cell.of(Given.A).replica().state().orElseThrow().formation().toString();
-    for (NodeId node : Cell.ORDER) {
-      assertThat(notes(cell, node)).contains("formed formation=" + formation);
+    VoterCluster cluster = VoterCluster.formed();
+    String formation = cluster.of(Given.A).replica().state().orElseThrow().formation().toString();
+    for (NodeId node : VoterCluster.ORDER) {
+      assertThat(notes(cluster, node)).contains("formed formation=" + formation);
     }
-    String term = cell.leading(Given.W).term().toString();
-    assertThat(notes(cell, Given.W))
+    String term = cluster.leading(Given.W).term().toString();
+    assertThat(notes(cluster, Given.W))
         .anyMatch(note -> note.startsWith("leading term=" + term + " from revision="))
         .anyMatch(note -> note.startsWith("committed revision="));
   }
@@ -36,22 +36,22 @@ class L3LogTest {
   @Test
   @DisplayName("L4: that it stopped leading because of a higher term")
   void logsThatAHigherTermEndedTheLead() {
-    Cell cell = Cell.formed();
-    cell.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, new Term(40)));
-    assertThat(notes(cell, Given.W)).contains("stopped leading: met term " + new Term(40));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, new Term(40)));
+    assertThat(notes(cluster, Given.W)).contains("stopped leading: met term " + new Term(40));
   }
 
   @Test
   @DisplayName("L8: that it stopped leading without acks, and which entry waited for them")
   void logsThatMissingAcknowledgmentsEndedTheLead() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope ->
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope ->
         envelope.message() instanceof Message.Accepted && !envelope.from().equals(Given.W));
-    cell.reports(ReportBuilder.standby(Given.A).build());
-    cell.reports(ReportBuilder.standby(Given.B).build());
-    Revision waits = cell.leading(Given.W).pending().orElseThrow().entry().revision();
-    cell.run(Given.TIMEOUT.plus(Given.ELECTION.beatInterval()));
-    assertThat(notes(cell, Given.W))
+    cluster.reports(ReportBuilder.standby(Given.A).build());
+    cluster.reports(ReportBuilder.standby(Given.B).build());
+    Revision waits = cluster.leading(Given.W).pending().orElseThrow().entry().revision();
+    cluster.run(Given.TIMEOUT.plus(Given.ELECTION.beatInterval()));
+    assertThat(notes(cluster, Given.W))
         .contains(
             "stopped leading: no majority acked revision="
                 + waits
@@ -62,31 +62,32 @@ class L3LogTest {
   @Test
   @DisplayName("L6: that a new journal was admitted, and at which entry")
   void logsTheAdmissionOfANewJournal() {
-    Cell cell = Cell.formed();
-    cell.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
-    cell.run(Duration.ofSeconds(10));
-    assertThat(notes(cell, Given.B)).anyMatch(note -> note.startsWith("admitted as a voter at "));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(notes(cluster, Given.B))
+        .anyMatch(note -> note.startsWith("admitted as a voter at "));
   }
 
   @Test
   @DisplayName("L6: that a genesis was refused, both formations named")
   void logsARefusedGenesisWithBothFormations() {
-    Cell cell = Cell.blank();
-    cell.cut(envelope -> true);
+    VoterCluster cluster = VoterCluster.blank();
+    cluster.cut(envelope -> true);
     var vector = List.of(Given.voter(Given.W), Given.voter(Given.A), Given.voter(Given.B));
     var other = List.of(Given.voter(Given.W), Given.voter(Given.A), Given.successor(Given.B));
-    cell.tell(Given.W, Given.A, new Message.ConfirmVector(1, vector));
+    cluster.tell(Given.W, Given.A, new Message.ConfirmVector(1, vector));
     var theirs = Genesis.of(other, "hash", ProtectionMode.AVAILABILITY, Given.LEASE.ttl());
     var ours = Genesis.of(vector, "hash", ProtectionMode.AVAILABILITY, Given.LEASE.ttl());
-    cell.tell(Given.W, Given.A, new Message.Form(1, theirs));
-    assertThat(notes(cell, Given.A))
+    cluster.tell(Given.W, Given.A, new Message.Form(1, theirs));
+    assertThat(notes(cluster, Given.A))
         .contains(
             "a genesis does not match the vector confirmed here: theirs=%s ours=%s"
                 .formatted(theirs.state().formation(), ours.state().formation()));
   }
 
-  private static List<String> notes(Cell cell, NodeId node) {
-    return cell.steps.stream()
+  private static List<String> notes(VoterCluster cluster, NodeId node) {
+    return cluster.steps.stream()
         .filter(step -> step.next().setup().self().equals(node))
         .flatMap(step -> step.effects().stream())
         .filter(Effect.Note.class::isInstance)

@@ -24,62 +24,66 @@ class L4HigherTermTest {
   @Test
   @DisplayName("L4: an Accept refused for a higher term ends the lead")
   void aRefusedAcceptEndsTheLead() {
-    Cell cell = Cell.formed();
-    cell.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, HIGHER));
-    assertThat(cell.leaders()).isEmpty();
-    assertThat(cell.of(Given.W).highestTerm()).as("its next candidacy is above").isEqualTo(HIGHER);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, HIGHER));
+    assertThat(cluster.leaders()).isEmpty();
+    assertThat(cluster.of(Given.W).highestTerm())
+        .as("its next candidacy is above")
+        .isEqualTo(HIGHER);
   }
 
   @Test
   @DisplayName("L4, L8: a Prepare that L8 refuses is not meeting a higher term (trace 16)")
   void aShieldedPrepareEndsNothing() {
-    Cell cell = Cell.formed();
-    VoterStep step = cell.tell(Given.B, Given.W, new Message.Prepare(HIGHER, false));
-    assertThat(cell.leaders()).containsExactly(Given.W);
+    VoterCluster cluster = VoterCluster.formed();
+    VoterStep step = cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, false));
+    assertThat(cluster.leaders()).containsExactly(Given.W);
     assertThat(step.persist()).isEmpty();
-    assertThat(Cell.sent(step))
-        .contains(new Message.PrepareRefused(HIGHER, cell.of(Given.W).replica().promised(), true));
+    assertThat(VoterCluster.sent(step))
+        .contains(
+            new Message.PrepareRefused(HIGHER, cluster.of(Given.W).replica().promised(), true));
   }
 
   @Test
   @DisplayName("L4: nothing is proposed in the old term after a hand-over's Prepare was promised")
   void aPromisedPrepareEndsTheLead() {
-    Cell cell = Cell.formed();
-    cell.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
-    assertThat(cell.leaders()).isEmpty();
-    assertThat(cell.of(Given.W).replica().promised()).isEqualTo(HIGHER);
-    assertThat(cell.of(Given.W).highestTerm()).isEqualTo(HIGHER);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
+    assertThat(cluster.leaders()).isEmpty();
+    assertThat(cluster.of(Given.W).replica().promised()).isEqualTo(HIGHER);
+    assertThat(cluster.of(Given.W).highestTerm()).isEqualTo(HIGHER);
   }
 
   @Test
   @DisplayName("L4: a command under way is not taken for done by the next term's first commit")
   void aDroppedCommandIsNotConfirmedLater() {
-    Cell cell = commanded();
-    VoterStep step = cell.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
+    VoterCluster cluster = commanded();
+    VoterStep step = cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
     assertThat(answers(step)).singleElement().isInstanceOf(CommandResult.Refused.class);
-    assertThat(cell.of(Given.W).proposer()).isEmpty();
-    assertThat(cell.of(Given.W).asks()).isEmpty();
+    assertThat(cluster.of(Given.W).proposer()).isEmpty();
+    assertThat(cluster.of(Given.W).asks()).isEmpty();
   }
 
   @Test
   @DisplayName("L4: a living leader of a higher term ends the lead as well")
   void aHigherLeadersBeatEndsTheLead() {
-    Cell cell = commanded();
+    VoterCluster cluster = commanded();
     VoterStep step =
-        cell.tell(Given.B, Given.W, new Message.Beat(HIGHER, Revision.NONE, 1, Optional.empty()));
-    assertThat(cell.leaders()).isEmpty();
-    assertThat(cell.of(Given.W).leader()).contains(Given.B);
-    assertThat(cell.of(Given.W).highestTerm()).isEqualTo(HIGHER);
+        cluster.tell(
+            Given.B, Given.W, new Message.Beat(HIGHER, Revision.NONE, 1, Optional.empty()));
+    assertThat(cluster.leaders()).isEmpty();
+    assertThat(cluster.of(Given.W).leader()).contains(Given.B);
+    assertThat(cluster.of(Given.W).highestTerm()).isEqualTo(HIGHER);
     assertThat(answers(step)).singleElement().isInstanceOf(CommandResult.Refused.class);
   }
 
   @Test
   @DisplayName("L3: two leaders of one term are a bug, and it is said")
   void twoLeadersOfOneTermAreABug() {
-    Cell cell = Cell.formed();
+    VoterCluster cluster = VoterCluster.formed();
     Message beat =
-        new Message.Beat(cell.leading(Given.W).term(), Revision.NONE, 1, Optional.empty());
-    assertThatThrownBy(() -> cell.tell(Given.B, Given.W, beat))
+        new Message.Beat(cluster.leading(Given.W).term(), Revision.NONE, 1, Optional.empty());
+    assertThatThrownBy(() -> cluster.tell(Given.B, Given.W, beat))
         .isInstanceOf(Invariants.InvariantViolation.class)
         .hasMessageContaining("one leader a term: b");
   }
@@ -88,25 +92,25 @@ class L4HigherTermTest {
   @DisplayName(
       "L4: an old leader's repeated Accept is acked, but its term is not followed any more")
   void anOldLeadersAcceptIsNoSignOfLife() {
-    Cell cell = Cell.formed();
-    var entry = cell.of(Given.A).replica().accepted().orElseThrow();
-    cell.run(Duration.ofSeconds(2));
-    cell.tell(Given.B, Given.A, new Message.Prepare(HIGHER, true));
-    cell.tell(Given.W, Given.A, new Message.Accept(entry));
-    assertThat(cell.of(Given.A).leader()).isEmpty();
+    VoterCluster cluster = VoterCluster.formed();
+    var entry = cluster.of(Given.A).replica().accepted().orElseThrow();
+    cluster.run(Duration.ofSeconds(2));
+    cluster.tell(Given.B, Given.A, new Message.Prepare(HIGHER, true));
+    cluster.tell(Given.W, Given.A, new Message.Accept(entry));
+    assertThat(cluster.of(Given.A).leader()).isEmpty();
   }
 
   /** Node w leads. One command is queued, and another command's event is being committed. */
-  private static Cell commanded() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    cell.change(
+  private static VoterCluster commanded() {
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    cluster.change(
         Given.W,
         turn -> {
           turn.waiting(List.of(VoterState.Ask.of(Given.W, 8, PAUSE)));
           turn.proposingFor(VoterState.Ask.of(Given.W, 7, PAUSE));
         });
-    return cell;
+    return cluster;
   }
 
   private static List<CommandResult> answers(VoterStep step) {

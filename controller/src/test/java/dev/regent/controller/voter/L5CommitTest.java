@@ -26,17 +26,17 @@ class L5CommitTest {
   @Test
   @DisplayName("L5: a proposed grant is in no Instruction; the committed one is in the next")
   void onlyACommittedGrantIsInstructed() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    report(cell);
-    assertThat(cell.leading(Given.W).pending().orElseThrow().entry().event())
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    report(cluster);
+    assertThat(cluster.leading(Given.W).pending().orElseThrow().entry().event())
         .isInstanceOf(LedgerEvent.PrimaryGranted.class);
-    Revision pending = cell.leading(Given.W).pending().orElseThrow().entry().revision();
-    cell.run(Duration.ofMillis(500));
-    assertThat(instructions(cell)).allMatch(sent -> pending.isAbove(sent.revision()));
-    cell.cut(envelope -> false);
-    cell.run(Duration.ofSeconds(1));
-    assertThat(instructions(cell))
+    Revision pending = cluster.leading(Given.W).pending().orElseThrow().entry().revision();
+    cluster.run(Duration.ofMillis(500));
+    assertThat(instructions(cluster)).allMatch(sent -> pending.isAbove(sent.revision()));
+    cluster.cut(envelope -> false);
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(instructions(cluster))
         .anyMatch(sent ->
             sent.revision().equals(pending)
                 && sent.desired() instanceof Desired.Lead
@@ -46,76 +46,76 @@ class L5CommitTest {
   @Test
   @DisplayName("L5: a leader whose own term has no commit yet instructs nobody")
   void aNewLeaderInstructsNobodyBeforeItsFirstCommit() {
-    Cell cell = Cell.formed();
-    report(cell);
-    cell.toAgents.clear();
-    cell.isolate(Given.W);
-    cell.cut(envelope ->
+    VoterCluster cluster = VoterCluster.formed();
+    report(cluster);
+    cluster.toAgents.clear();
+    cluster.isolate(Given.W);
+    cluster.cut(envelope ->
         envelope.from().equals(Given.W)
             || envelope.to().equals(Given.W)
             || (envelope.message() instanceof Message.Accepted
                 && !envelope.from().equals(envelope.to())));
-    cell.run(Duration.ofSeconds(3));
-    var term = cell.of(Given.A).replica().acceptedRevision().term();
+    cluster.run(Duration.ofSeconds(3));
+    var term = cluster.of(Given.A).replica().acceptedRevision().term();
     assertThat(term.number()).isGreaterThan(1);
-    assertThat(instructions(cell)).noneMatch(sent -> sent.term().equals(term));
+    assertThat(instructions(cluster)).noneMatch(sent -> sent.term().equals(term));
   }
 
   @Test
   @DisplayName("L3: one event at a time: nothing is proposed while a proposal is on its way")
   void onlyOneEventIsProposedAtATime() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    report(cell);
-    var pending = cell.leading(Given.W).pending();
-    report(cell);
-    assertThat(cell.leading(Given.W).pending()).isEqualTo(pending);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    report(cluster);
+    var pending = cluster.leading(Given.W).pending();
+    report(cluster);
+    assertThat(cluster.leading(Given.W).pending()).isEqualTo(pending);
     assertThat(pending.orElseThrow().entry().at()).as("when it was proposed").isEqualTo(Given.WALL);
   }
 
   @Test
   @DisplayName("L6: the last Accept is sent again until every voter acked")
   void theLastAcceptIsSentAgain() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> envelope.to().equals(Given.B));
-    cell.restart(Given.W);
-    cell.run(Duration.ofSeconds(3));
-    Revision committed = cell.leading(cell.leaders().getFirst()).committed().revision();
-    assertThat(committed.isAbove(cell.of(Given.B).replica().acceptedRevision())).isTrue();
-    cell.cut(envelope -> false);
-    cell.run(Duration.ofMillis(500));
-    assertThat(cell.of(Given.B).replica().acceptedRevision()).isEqualTo(committed);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> envelope.to().equals(Given.B));
+    cluster.restart(Given.W);
+    cluster.run(Duration.ofSeconds(3));
+    Revision committed = cluster.leading(cluster.leaders().getFirst()).committed().revision();
+    assertThat(committed.isAbove(cluster.of(Given.B).replica().acceptedRevision())).isTrue();
+    cluster.cut(envelope -> false);
+    cluster.run(Duration.ofMillis(500));
+    assertThat(cluster.of(Given.B).replica().acceptedRevision()).isEqualTo(committed);
   }
 
   @Test
   @DisplayName("L6: a voter that answers beats but lacks the last entry is sent it with each beat")
   void aLaggingVoterIsSentTheLastEntryAgain() {
-    Cell cell = Cell.formed();
-    cell.run(BEAT);
-    cell.cut(envelope -> isAccept(envelope, Given.B));
-    report(cell);
-    cell.run(BEAT.multipliedBy(2));
-    Revision committed = cell.leading(Given.W).committed().revision();
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
-    assertThat(committed.isAbove(cell.of(Given.B).replica().acceptedRevision())).isTrue();
-    cell.cut(envelope -> false);
-    cell.run(BEAT);
-    assertThat(cell.of(Given.B).replica().acceptedRevision()).isEqualTo(committed);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.run(BEAT);
+    cluster.cut(envelope -> isAccept(envelope, Given.B));
+    report(cluster);
+    cluster.run(BEAT.multipliedBy(2));
+    Revision committed = cluster.leading(Given.W).committed().revision();
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
+    assertThat(committed.isAbove(cluster.of(Given.B).replica().acceptedRevision())).isTrue();
+    cluster.cut(envelope -> false);
+    cluster.run(BEAT);
+    assertThat(cluster.of(Given.B).replica().acceptedRevision()).isEqualTo(committed);
   }
 
   @Test
   @DisplayName("L6: a proposal on its way is not sent again to a voter that acked it")
   void aProposalIsNotResentToAVoterThatAcknowledgedIt() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope ->
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope ->
         isAccept(envelope, Given.B)
             || (envelope.from().equals(Given.W) && envelope.message() instanceof Message.Accepted));
-    report(cell);
-    cell.run(BEAT.multipliedBy(2));
-    Leadership.Leading leading = cell.leading(Given.W);
+    report(cluster);
+    cluster.run(BEAT.multipliedBy(2));
+    Leadership.Leading leading = cluster.leading(Given.W);
     Entry pending = leading.pending().orElseThrow().entry();
-    cell.now = leading.lastBeat().plus(BEAT);
-    VoterStep beat = cell.give(Given.W, new VoterInput.Wake());
+    cluster.now = leading.lastBeat().plus(BEAT);
+    VoterStep beat = cluster.give(Given.W, new VoterInput.Wake());
     assertThat(beat.effects())
         .contains(new Effect.Send(Given.B, new Message.Accept(pending)))
         .doesNotContain(new Effect.Send(Given.A, new Message.Accept(pending)));
@@ -124,29 +124,29 @@ class L5CommitTest {
   @Test
   @DisplayName("L6: a proposal is resent only when its acknowledgments have had time to arrive")
   void aProposalIsNotResentByTheHeartbeatRightAfterIt() {
-    Cell cell = Cell.formed();
-    cell.now = cell.leading(Given.W).lastBeat().plus(BEAT).minus(Duration.ofMillis(1));
-    report(cell);
-    var accept = new Message.Accept(cell.leading(Given.W).pending().orElseThrow().entry());
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.now = cluster.leading(Given.W).lastBeat().plus(BEAT).minus(Duration.ofMillis(1));
+    report(cluster);
+    var accept = new Message.Accept(cluster.leading(Given.W).pending().orElseThrow().entry());
 
-    cell.now = cell.now.plus(Duration.ofMillis(1));
-    assertThat(Cell.sent(cell.give(Given.W, new VoterInput.Wake())))
+    cluster.now = cluster.now.plus(Duration.ofMillis(1));
+    assertThat(VoterCluster.sent(cluster.give(Given.W, new VoterInput.Wake())))
         .hasAtLeastOneElementOfType(Message.Beat.class)
         .doesNotContain(accept);
 
-    cell.now = cell.now.plus(BEAT);
-    assertThat(Cell.sent(cell.give(Given.W, new VoterInput.Wake()))).contains(accept);
+    cluster.now = cluster.now.plus(BEAT);
+    assertThat(VoterCluster.sent(cluster.give(Given.W, new VoterInput.Wake()))).contains(accept);
   }
 
   @Test
   @DisplayName("L5: what is committed is instructed at once, to everybody who reported")
   void aCommitIsInstructedAtOnce() {
-    Cell cell = Cell.formed();
-    report(cell);
-    Revision pending = cell.leading(Given.W).pending().orElseThrow().entry().revision();
-    cell.toAgents.clear();
-    cell.deliver();
-    assertThat(instructions(cell))
+    VoterCluster cluster = VoterCluster.formed();
+    report(cluster);
+    Revision pending = cluster.leading(Given.W).pending().orElseThrow().entry().revision();
+    cluster.toAgents.clear();
+    cluster.deliver();
+    assertThat(instructions(cluster))
         .filteredOn(sent -> sent.revision().equals(pending))
         .extracting(Instruction::receiver)
         .containsExactlyInAnyOrder(Given.ON_A, Given.ON_B);
@@ -156,18 +156,18 @@ class L5CommitTest {
     return envelope.message() instanceof Message.Accept && envelope.to().equals(to);
   }
 
-  private static List<Instruction> instructions(Cell cell) {
-    return cell.toAgents.stream()
+  private static List<Instruction> instructions(VoterCluster cluster) {
+    return cluster.toAgents.stream()
         .filter(Instruction.class::isInstance)
         .map(message -> (Instruction) message)
         .toList();
   }
 
-  private static void report(Cell cell) {
-    long sequence = cell.steps.size();
-    Term heard = cell.leading(Given.W).term();
+  private static void report(VoterCluster cluster) {
+    long sequence = cluster.steps.size();
+    Term heard = cluster.leading(Given.W).term();
     for (NodeId node : List.of(Given.A, Given.B)) {
-      cell.reports(ReportBuilder.standby(node).hearing(heard, 0).sequence(sequence).build());
+      cluster.reports(ReportBuilder.standby(node).hearing(heard, 0).sequence(sequence).build());
     }
   }
 }

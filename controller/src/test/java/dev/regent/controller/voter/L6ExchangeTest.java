@@ -22,9 +22,9 @@ class L6ExchangeTest {
   @Test
   @DisplayName("L6: the first in order starts an exchange once it heard everybody lately")
   void theFirstVoterStartsAnExchangeOnceItHasHeardAll() {
-    Cell cell = silent();
-    assertThat(asked(hello(cell, Given.W, Given.A, 0))).isEmpty();
-    List<Message.ConfirmVector> all = asked(hello(cell, Given.W, Given.B, 7));
+    VoterCluster cluster = silent();
+    assertThat(asked(hello(cluster, Given.W, Given.A, 0))).isEmpty();
+    List<Message.ConfirmVector> all = asked(hello(cluster, Given.W, Given.B, 7));
     assertThat(all).hasSize(3).allMatch(asked -> asked.exchange() == 8);
     assertThat(all.getFirst().vector())
         .containsExactly(Given.voter(Given.W), Given.voter(Given.A), Given.voter(Given.B));
@@ -33,40 +33,40 @@ class L6ExchangeTest {
   @Test
   @DisplayName("L6: an exchange under way is not started again before its time is over")
   void anExchangeIsNotStartedTwice() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    hello(cell, Given.W, Given.B, 0);
-    cell.now = cell.now.plus(PATIENCE).minus(Duration.ofMillis(1));
-    assertThat(asked(hello(cell, Given.W, Given.A, 0))).isEmpty();
-    cell.now = cell.now.plus(Duration.ofMillis(1));
-    assertThat(asked(hello(cell, Given.W, Given.A, 0))).hasSize(3);
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    hello(cluster, Given.W, Given.B, 0);
+    cluster.now = cluster.now.plus(PATIENCE).minus(Duration.ofMillis(1));
+    assertThat(asked(hello(cluster, Given.W, Given.A, 0))).isEmpty();
+    cluster.now = cluster.now.plus(Duration.ofMillis(1));
+    assertThat(asked(hello(cluster, Given.W, Given.A, 0))).hasSize(3);
   }
 
   @Test
   @DisplayName("L6: a hello of long ago is none")
   void aStaleHelloIsIgnored() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    cell.now = cell.now.plus(PATIENCE).plus(Duration.ofMillis(1));
-    assertThat(asked(hello(cell, Given.W, Given.B, 0))).isEmpty();
-    assertThat(asked(hello(cell, Given.W, Given.A, 0))).hasSize(3);
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    cluster.now = cluster.now.plus(PATIENCE).plus(Duration.ofMillis(1));
+    assertThat(asked(hello(cluster, Given.W, Given.B, 0))).isEmpty();
+    assertThat(asked(hello(cluster, Given.W, Given.A, 0))).hasSize(3);
   }
 
   @Test
   @DisplayName("L6: nobody but the first in order starts an exchange")
   void onlyTheFirstVoterStartsAnExchange() {
-    Cell cell = silent();
-    hello(cell, Given.A, Given.W, 0);
-    assertThat(asked(hello(cell, Given.A, Given.B, 0))).isEmpty();
+    VoterCluster cluster = silent();
+    hello(cluster, Given.A, Given.W, 0);
+    assertThat(asked(hello(cluster, Given.A, Given.B, 0))).isEmpty();
   }
 
   @Test
   @DisplayName("L6: other shared settings are told to people, and are no hello")
   void otherSettingsAreRefused() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
     VoterStep step =
-        cell.tell(
+        cluster.tell(
             Given.B,
             Given.W,
             new Message.Hello(
@@ -76,7 +76,7 @@ class L6ExchangeTest {
                 "machine",
                 Optional.empty(),
                 Optional.empty()));
-    assertThat(Cell.sent(step)).isEmpty();
+    assertThat(VoterCluster.sent(step)).isEmpty();
     assertThat(step.effects())
         .singleElement()
         .isInstanceOfSatisfying(
@@ -87,39 +87,39 @@ class L6ExchangeTest {
   @Test
   @DisplayName("L6: each voter of the vector counts once, and nobody else")
   void eachVoterCountsOnce() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    Message.ConfirmVector asked = asked(hello(cell, Given.W, Given.B, 0)).getFirst();
-    cell.tell(Given.W, Given.W, asked);
-    assertThat(confirms(cell, asked, Given.voter(Given.W))).isFalse();
-    assertThat(confirms(cell, asked, Given.voter(Given.A))).isFalse();
-    assertThat(confirms(cell, asked, Given.voter(Given.A))).isFalse();
-    assertThat(confirms(cell, asked, Given.successor(Given.B))).isFalse();
-    assertThat(confirms(cell, asked, Given.voter(Given.B))).isTrue();
-    assertThat(cell.of(Given.W).formation().orElseThrow().confirmed()).hasSize(3);
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    Message.ConfirmVector asked = asked(hello(cluster, Given.W, Given.B, 0)).getFirst();
+    cluster.tell(Given.W, Given.W, asked);
+    assertThat(confirms(cluster, asked, Given.voter(Given.W))).isFalse();
+    assertThat(confirms(cluster, asked, Given.voter(Given.A))).isFalse();
+    assertThat(confirms(cluster, asked, Given.voter(Given.A))).isFalse();
+    assertThat(confirms(cluster, asked, Given.successor(Given.B))).isFalse();
+    assertThat(confirms(cluster, asked, Given.voter(Given.B))).isTrue();
+    assertThat(cluster.of(Given.W).formation().orElseThrow().confirmed()).hasSize(3);
   }
 
   @Test
   @DisplayName("L6: the genesis goes to all others when the last voter confirmed")
   void theGenesisGoesToAll() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    Message.ConfirmVector asked = asked(hello(cell, Given.W, Given.B, 0)).getFirst();
-    cell.tell(Given.W, Given.W, asked);
-    confirms(cell, asked, Given.voter(Given.W));
-    confirms(cell, asked, Given.voter(Given.A));
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    Message.ConfirmVector asked = asked(hello(cluster, Given.W, Given.B, 0)).getFirst();
+    cluster.tell(Given.W, Given.W, asked);
+    confirms(cluster, asked, Given.voter(Given.W));
+    confirms(cluster, asked, Given.voter(Given.A));
     VoterStep last =
-        cell.tell(
+        cluster.tell(
             Given.B,
             Given.W,
             new Message.VectorConfirmed(asked.exchange(), asked.vector(), Given.voter(Given.B)));
     Entry genesis =
         Genesis.of(asked.vector(), "hash", ProtectionMode.AVAILABILITY, Given.LEASE.ttl());
-    assertThat(Cell.sent(last))
+    assertThat(VoterCluster.sent(last))
         .containsExactly(
             new Message.Form(asked.exchange(), genesis),
             new Message.Form(asked.exchange(), genesis));
-    assertThat(Cell.sent(hello(cell, Given.W, Given.B, 0)))
+    assertThat(VoterCluster.sent(hello(cluster, Given.W, Given.B, 0)))
         .as("who is late gets it once more")
         .containsExactly(new Message.Form(0, genesis));
   }
@@ -127,97 +127,99 @@ class L6ExchangeTest {
   @Test
   @DisplayName("L6: whoever does not vote says hello again with each half election timeout")
   void helloIsRepeated() {
-    Cell cell = silent();
-    cell.now = VoterRules.nextWake(cell.of(Given.B));
-    VoterStep first = cell.give(Given.B, new VoterInput.Wake());
-    assertThat(Cell.sent(first)).hasSize(2).allMatch(Message.Hello.class::isInstance);
-    assertThat(Cell.sent(cell.give(Given.B, new VoterInput.Wake()))).isEmpty();
-    assertThat(VoterRules.nextWake(cell.of(Given.B)))
-        .isEqualTo(cell.now.plus(Given.TIMEOUT.dividedBy(2)));
+    VoterCluster cluster = silent();
+    cluster.now = VoterRules.nextWake(cluster.of(Given.B));
+    VoterStep first = cluster.give(Given.B, new VoterInput.Wake());
+    assertThat(VoterCluster.sent(first)).hasSize(2).allMatch(Message.Hello.class::isInstance);
+    assertThat(VoterCluster.sent(cluster.give(Given.B, new VoterInput.Wake()))).isEmpty();
+    assertThat(VoterRules.nextWake(cluster.of(Given.B)))
+        .isEqualTo(cluster.now.plus(Given.TIMEOUT.dividedBy(2)));
   }
 
   @Test
   @DisplayName("L6: a voter says no hello")
   void aVoterSaysNoHello() {
-    Cell cell = Cell.formed();
-    cell.steps.clear();
-    cell.run(Duration.ofSeconds(2));
-    cell.restart(Given.B);
-    assertThat(cell.steps)
-        .noneMatch(step -> Cell.sent(step).stream().anyMatch(Message.Hello.class::isInstance));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.steps.clear();
+    cluster.run(Duration.ofSeconds(2));
+    cluster.restart(Given.B);
+    assertThat(cluster.steps)
+        .noneMatch(
+            step -> VoterCluster.sent(step).stream().anyMatch(Message.Hello.class::isInstance));
   }
 
   @Test
   @DisplayName("L6: an exchange that was not answered is followed by another, without a new hello")
   void anUnansweredExchangeIsFollowedByAnother() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    assertThat(asked(hello(cell, Given.W, Given.B, 0)).getFirst().exchange()).isEqualTo(1);
-    cell.now = cell.now.plus(PATIENCE).minus(Duration.ofMillis(1));
-    hello(cell, Given.W, Given.A, 5);
-    hello(cell, Given.W, Given.B, 0);
-    cell.now = cell.now.plus(Duration.ofMillis(1));
-    List<Message.ConfirmVector> next = asked(cell.give(Given.W, new VoterInput.Wake()));
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    assertThat(asked(hello(cluster, Given.W, Given.B, 0)).getFirst().exchange()).isEqualTo(1);
+    cluster.now = cluster.now.plus(PATIENCE).minus(Duration.ofMillis(1));
+    hello(cluster, Given.W, Given.A, 5);
+    hello(cluster, Given.W, Given.B, 0);
+    cluster.now = cluster.now.plus(Duration.ofMillis(1));
+    List<Message.ConfirmVector> next = asked(cluster.give(Given.W, new VoterInput.Wake()));
     assertThat(next).hasSize(3).allMatch(asked -> asked.exchange() == 6);
   }
 
   @Test
   @DisplayName("L6: a confirmation of the same vector in another exchange does not count")
   void aConfirmationOfAnotherExchangeIsIgnored() {
-    Cell cell = silent();
-    hello(cell, Given.W, Given.A, 0);
-    Message.ConfirmVector asked = asked(hello(cell, Given.W, Given.B, 0)).getFirst();
-    cell.tell(
+    VoterCluster cluster = silent();
+    hello(cluster, Given.W, Given.A, 0);
+    Message.ConfirmVector asked = asked(hello(cluster, Given.W, Given.B, 0)).getFirst();
+    cluster.tell(
         Given.A,
         Given.W,
         new Message.VectorConfirmed(asked.exchange() + 1, asked.vector(), Given.voter(Given.A)));
-    assertThat(cell.of(Given.W).formation().orElseThrow().confirmed()).isEmpty();
+    assertThat(cluster.of(Given.W).formation().orElseThrow().confirmed()).isEmpty();
   }
 
   @Test
   @DisplayName("L6: a formed voter sends no entry but the genesis to who says hello")
   void onlyTheGenesisIsSent() {
-    Cell cell = Cell.formed();
-    assertThat(cell.of(Given.W).replica().acceptedRevision()).isNotEqualTo(Genesis.REVISION);
-    assertThat(Cell.sent(hello(cell, Given.W, Given.B, 0)))
+    VoterCluster cluster = VoterCluster.formed();
+    assertThat(cluster.of(Given.W).replica().acceptedRevision()).isNotEqualTo(Genesis.REVISION);
+    assertThat(VoterCluster.sent(hello(cluster, Given.W, Given.B, 0)))
         .noneMatch(Message.Form.class::isInstance);
   }
 
   @Test
   @DisplayName("L6: a learner whose hellos were lost says hello with each beat, a voter does not")
   void aLearnerSaysHelloAtABeat() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    cell.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
-    cell.deliver();
-    var leading = cell.leading(Given.W);
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
+    cluster.deliver();
+    var leading = cluster.leading(Given.W);
     Message beat =
         new Message.Beat(leading.term(), leading.committed().revision(), 1, Optional.empty());
-    assertThat(Cell.sent(cell.tell(Given.W, Given.B, beat)))
+    assertThat(VoterCluster.sent(cluster.tell(Given.W, Given.B, beat)))
         .filteredOn(Message.Hello.class::isInstance)
         .singleElement()
         .isInstanceOfSatisfying(
             Message.Hello.class,
             hello ->
                 assertThat(hello.incarnation()).isEqualTo(Given.successor(Given.B).incarnation()));
-    assertThat(Cell.sent(cell.tell(Given.W, Given.A, beat)))
+    assertThat(VoterCluster.sent(cluster.tell(Given.W, Given.A, beat)))
         .noneMatch(Message.Hello.class::isInstance);
-    cell.voters.put(
-        Given.B, VoterRules.initial(Cell.setup(Given.B), Replica.blank(Given.B), cell.now));
-    assertThat(Cell.sent(cell.tell(Given.W, Given.B, beat)))
+    cluster.voters.put(
+        Given.B,
+        VoterRules.initial(VoterCluster.setup(Given.B), Replica.blank(Given.B), cluster.now));
+    assertThat(VoterCluster.sent(cluster.tell(Given.W, Given.B, beat)))
         .as("it has no incarnation yet")
         .isEmpty();
   }
 
-  private static Cell silent() {
-    Cell cell = Cell.blank();
-    cell.cut(envelope -> true);
-    cell.deliver();
-    return cell;
+  private static VoterCluster silent() {
+    VoterCluster cluster = VoterCluster.blank();
+    cluster.cut(envelope -> true);
+    cluster.deliver();
+    return cluster;
   }
 
-  private static VoterStep hello(Cell cell, NodeId to, NodeId from, long lastExchange) {
-    return cell.tell(
+  private static VoterStep hello(VoterCluster cluster, NodeId to, NodeId from, long lastExchange) {
+    return cluster.tell(
         from,
         to,
         new Message.Hello(
@@ -230,16 +232,16 @@ class L6ExchangeTest {
   }
 
   private static boolean confirms(
-      Cell cell, Message.ConfirmVector asked, dev.regent.protocol.Voter voter) {
-    cell.tell(
+      VoterCluster cluster, Message.ConfirmVector asked, dev.regent.protocol.Voter voter) {
+    cluster.tell(
         voter.node(),
         Given.W,
         new Message.VectorConfirmed(asked.exchange(), asked.vector(), voter));
-    return cell.of(Given.W).replica().isFormed();
+    return cluster.of(Given.W).replica().isFormed();
   }
 
   private static List<Message.ConfirmVector> asked(VoterStep step) {
-    return Cell.sent(step).stream()
+    return VoterCluster.sent(step).stream()
         .filter(Message.ConfirmVector.class::isInstance)
         .map(Message.ConfirmVector.class::cast)
         .toList();

@@ -27,74 +27,76 @@ class L6WentBackTest {
   @Test
   @DisplayName("L6: below its mark it begins anew, is replaced by event, and votes again")
   void aVoterBehindItsMarkBecomesALearner() {
-    Cell cell = Cell.formed();
-    Replica old = cell.of(Given.B).replica();
-    elect(cell, Given.A);
-    Optional<HighWaterMark> mark = cell.of(Given.B).mark();
+    VoterCluster cluster = VoterCluster.formed();
+    Replica old = cluster.of(Given.B).replica();
+    elect(cluster, Given.A);
+    Optional<HighWaterMark> mark = cluster.of(Given.B).mark();
 
-    VoterStep first = restart(cell, old, mark);
+    VoterStep first = restart(cluster, old, mark);
 
     assertThat(first.persist()).containsExactly(new JournalEvent.Created(FRESH));
-    assertThat(cell.of(Given.B).replica().isFormed()).isFalse();
-    assertThat(Cell.sent(cell.tell(Given.A, Given.B, new Message.Prepare(new Term(99), true))))
+    assertThat(cluster.of(Given.B).replica().isFormed()).isFalse();
+    assertThat(
+            VoterCluster.sent(
+                cluster.tell(Given.A, Given.B, new Message.Prepare(new Term(99), true))))
         .isEmpty();
-    cell.run(Duration.ofSeconds(10));
-    assertThat(cell.of(Given.B).replica().isVoter()).isTrue();
-    assertThat(codes(cell, Given.B)).containsExactly("journal-went-back");
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(cluster.of(Given.B).replica().isVoter()).isTrue();
+    assertThat(codes(cluster, Given.B)).containsExactly("journal-went-back");
   }
 
   @Test
   @DisplayName("L6: a journal that is as far as its mark, or has none or another's, is as it was")
   void aJournalThatReachesItsMarkIsAccepted() {
-    Cell cell = Cell.formed();
-    Replica old = cell.of(Given.B).replica();
-    HighWaterMark mark = cell.of(Given.B).mark().orElseThrow();
+    VoterCluster cluster = VoterCluster.formed();
+    Replica old = cluster.of(Given.B).replica();
+    HighWaterMark mark = cluster.of(Given.B).mark().orElseThrow();
     var others =
         new HighWaterMark(FRESH, new Term(99), Given.revision(99, 999), Given.revision(99, 999));
 
     for (var known :
         List.of(Optional.of(mark), Optional.<HighWaterMark>empty(), Optional.of(others))) {
-      assertThat(restart(cell, old, known).persist()).isEmpty();
-      assertThat(cell.of(Given.B).replica().isVoter()).isTrue();
+      assertThat(restart(cluster, old, known).persist()).isEmpty();
+      assertThat(cluster.of(Given.B).replica().isVoter()).isTrue();
     }
   }
 
   @Test
   @DisplayName("L6: a promise alone is remembered too")
   void aLostPromiseAloneCountsAsARollback() {
-    Cell cell = Cell.formed();
-    Replica old = cell.of(Given.B).replica();
-    cell.cut(envelope -> true);
-    cell.tell(Given.A, Given.B, new Message.Prepare(new Term(99), true));
-    assertThat(restart(cell, old, cell.of(Given.B).mark()).persist())
+    VoterCluster cluster = VoterCluster.formed();
+    Replica old = cluster.of(Given.B).replica();
+    cluster.cut(envelope -> true);
+    cluster.tell(Given.A, Given.B, new Message.Prepare(new Term(99), true));
+    assertThat(restart(cluster, old, cluster.of(Given.B).mark()).persist())
         .containsExactly(new JournalEvent.Created(FRESH));
   }
 
   @Test
   @DisplayName("L6: its leader sees a state directory that went back as a whole")
   void theLeaderDetectsARollbackOfTheWholeStateDirectory() {
-    Cell cell = Cell.formed();
-    Replica old = cell.of(Given.B).replica();
-    cell.give(Given.W, new VoterInput.Wake());
-    elect(cell, Given.A);
-    cell.run(Duration.ofSeconds(2));
-    assertThat(codes(cell, Given.A)).isEmpty();
+    VoterCluster cluster = VoterCluster.formed();
+    Replica old = cluster.of(Given.B).replica();
+    cluster.give(Given.W, new VoterInput.Wake());
+    elect(cluster, Given.A);
+    cluster.run(Duration.ofSeconds(2));
+    assertThat(codes(cluster, Given.A)).isEmpty();
 
-    restart(cell, old, Optional.empty());
-    cell.run(Duration.ofSeconds(2));
+    restart(cluster, old, Optional.empty());
+    cluster.run(Duration.ofSeconds(2));
 
-    assertThat(codes(cell, Given.A)).containsExactly("voter-went-back");
+    assertThat(codes(cluster, Given.A)).containsExactly("voter-went-back");
   }
 
   @Test
   @DisplayName("I4: who comes back with a committed entry that the others have lost says so")
   void aCommittedEntryThatTheOthersLostIsReported() {
-    Cell cell = Cell.formed();
-    Entry common = cell.of(Given.W).replica().accepted().orElseThrow();
+    VoterCluster cluster = VoterCluster.formed();
+    Entry common = cluster.of(Given.W).replica().accepted().orElseThrow();
     Entry lost = next(common, common.revision().term(), new LedgerEvent.BootstrapStarted(Given.A));
-    cell.cut(envelope -> true);
-    cell.tell(Given.W, Given.B, new Message.Accept(lost));
-    cell.tell(
+    cluster.cut(envelope -> true);
+    cluster.tell(Given.W, Given.B, new Message.Accept(lost));
+    cluster.tell(
         Given.W,
         Given.B,
         new Message.Beat(lost.revision().term(), lost.revision(), 1, Optional.empty()));
@@ -104,27 +106,29 @@ class L6WentBackTest {
     assertThat(whole.omits(lost.revision())).isFalse();
     Entry without = next(common, later, new LedgerEvent.LeaderElected(Given.A));
     Entry latest = next(without, later, new LedgerEvent.BootstrapStarted(Given.A));
-    cell.tell(Given.A, Given.B, new Message.Accept(latest));
+    cluster.tell(Given.A, Given.B, new Message.Accept(latest));
 
-    assertThat(codes(cell, Given.B)).containsExactly("ledger-went-back");
+    assertThat(codes(cluster, Given.B)).containsExactly("ledger-went-back");
   }
 
   private static Entry next(Entry before, Term term, LedgerEvent event) {
     return Ballot.propose(before, term, event, Given.WALL);
   }
 
-  private static VoterStep restart(Cell cell, Replica journal, Optional<HighWaterMark> mark) {
-    cell.voters.put(Given.B, VoterRules.initial(Cell.setup(Given.B), journal, cell.now));
-    return cell.give(Given.B, new VoterInput.Recovered(FRESH, mark));
+  private static VoterStep restart(
+      VoterCluster cluster, Replica journal, Optional<HighWaterMark> mark) {
+    cluster.voters.put(
+        Given.B, VoterRules.initial(VoterCluster.setup(Given.B), journal, cluster.now));
+    return cluster.give(Given.B, new VoterInput.Recovered(FRESH, mark));
   }
 
-  private static void elect(Cell cell, NodeId node) {
-    cell.tell(Given.W, node, new Message.HandOver(cell.leading(Given.W).term()));
-    cell.deliver();
-    assertThat(cell.leaders()).containsExactly(node);
+  private static void elect(VoterCluster cluster, NodeId node) {
+    cluster.tell(Given.W, node, new Message.HandOver(cluster.leading(Given.W).term()));
+    cluster.deliver();
+    assertThat(cluster.leaders()).containsExactly(node);
   }
 
-  private static List<String> codes(Cell cell, NodeId node) {
-    return cell.of(node).observations().upkeep().warnings().stream().map(Warning::code).toList();
+  private static List<String> codes(VoterCluster cluster, NodeId node) {
+    return cluster.of(node).observations().upkeep().warnings().stream().map(Warning::code).toList();
   }
 }

@@ -27,15 +27,15 @@ class L9SoleVoterTest {
   private static final Duration SETTLED = Duration.ofSeconds(20);
   private static final String RULES = "host app app 10.0.0.0/24 scram-sha-256";
 
-  private final Cell cell = Cell.formed();
+  private final VoterCluster cluster = VoterCluster.formed();
 
   @BeforeEach
   void recoverOnB() {
     var rules = new LedgerEvent.AccessRulesChanged(Optional.of(RULES), "ann");
-    cell.change(Given.W, turn -> Proposals.propose(turn, rules));
-    cell.run(SETTLED);
-    cell.isolate(Given.B);
-    Replica replica = cell.of(Given.B).replica();
+    cluster.change(Given.W, turn -> Proposals.propose(turn, rules));
+    cluster.run(SETTLED);
+    cluster.isolate(Given.B);
+    Replica replica = cluster.of(Given.B).replica();
     var event =
         new LedgerEvent.ClusterRecovered(
             state(Given.B).formation().successor(7),
@@ -46,39 +46,39 @@ class L9SoleVoterTest {
     for (JournalEvent next : SoleVoter.of(replica, event, Given.WALL)) {
       replica = replica.apply(next);
     }
-    cell.start(Given.B, replica, new Incarnation(1));
-    cell.run(SETTLED);
+    cluster.start(Given.B, replica, new Incarnation(1));
+    cluster.run(SETTLED);
   }
 
   private DatabaseState state(NodeId node) {
-    return cell.of(node).replica().state().orElseThrow();
+    return cluster.of(node).replica().state().orElseThrow();
   }
 
   @Test
   void theSurvivorLeadsAloneWithItsSettingsAndHigherTimelines() {
-    assertThat(cell.leading(Given.B).active()).isTrue();
+    assertThat(cluster.leading(Given.B).active()).isTrue();
     assertThat(state(Given.B).voters().nodes()).containsExactly(Given.B);
-    assertThat(cell.of(Given.B).replica().settings().accessRules()).contains(RULES);
+    assertThat(cluster.of(Given.B).replica().settings().accessRules()).contains(RULES);
     assertThat(state(Given.B).highestTimeline().number())
         .isEqualTo(state(Given.A).highestTimeline().number() + TimelineId.UNSEEN);
   }
 
   @Test
   void lostVotersThatReachTheSurvivorGiveUpTheirVotes() {
-    Revision before = cell.of(Given.B).replica().acceptedRevision();
-    assertThat(cell.leaders()).contains(Given.W);
+    Revision before = cluster.of(Given.B).replica().acceptedRevision();
+    assertThat(cluster.leaders()).contains(Given.W);
 
-    cell.cut(_ -> false);
-    cell.run(SETTLED);
+    cluster.cut(_ -> false);
+    cluster.run(SETTLED);
 
-    assertThat(cell.leaders()).containsExactly(Given.B);
-    assertThat(cell.of(Given.B).replica().acceptedRevision()).isEqualTo(before);
-    assertThat(List.of(Given.A, Given.W)).noneMatch(node -> cell.of(node).replica().isFormed());
+    assertThat(cluster.leaders()).containsExactly(Given.B);
+    assertThat(cluster.of(Given.B).replica().acceptedRevision()).isEqualTo(before);
+    assertThat(List.of(Given.A, Given.W)).noneMatch(node -> cluster.of(node).replica().isFormed());
   }
 
   @Test
   void aWitnessCannotSupersedeTheCluster() {
-    Envelope own = cell.envelope(Given.W, Given.A, new Message.HandOver(Term.ZERO));
+    Envelope own = cluster.envelope(Given.W, Given.A, new Message.HandOver(Term.ZERO));
     var claim =
         new Envelope(
             own.database(),
@@ -87,8 +87,8 @@ class L9SoleVoterTest {
             Given.A,
             own.message());
 
-    cell.give(Given.A, new VoterInput.Received(claim));
+    cluster.give(Given.A, new VoterInput.Received(claim));
 
-    assertThat(cell.of(Given.A).replica().isVoter()).isTrue();
+    assertThat(cluster.of(Given.A).replica().isVoter()).isTrue();
   }
 }

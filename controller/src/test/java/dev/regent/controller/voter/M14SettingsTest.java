@@ -29,19 +29,20 @@ import org.junit.jupiter.api.Test;
 class M14SettingsTest {
   private static final Command SET = set("work_mem", "8MB");
 
-  private final Cell cell = Cell.formed();
+  private final VoterCluster cluster = VoterCluster.formed();
 
   /** w leads, a serves and b follows. */
   @BeforeEach
   void serve() {
-    Term term = cell.leading(Given.W).term();
-    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
-    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
-    cell.run(Duration.ofMillis(1));
-    Phase.Granted granted = (Phase.Granted) cell.leading(Given.W).committed().state().phase();
+    Term term = cluster.leading(Given.W).term();
+    cluster.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cluster.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cluster.run(Duration.ofMillis(1));
+    Phase.Granted granted = (Phase.Granted) cluster.leading(Given.W).committed().state().phase();
     report(granted.token(), granted.timeline(), 2);
-    cell.run(Duration.ofMillis(1));
-    assertThat(cell.leading(Given.W).committed().state().phase()).isInstanceOf(Phase.Primary.class);
+    cluster.run(Duration.ofMillis(1));
+    assertThat(cluster.leading(Given.W).committed().state().phase())
+        .isInstanceOf(Phase.Primary.class);
   }
 
   @Test
@@ -53,14 +54,15 @@ class M14SettingsTest {
         .allSatisfy(
             one -> assertThat(one.settings().parameters()).containsEntry("work_mem", "8MB"));
     tried(Given.A, asked.getFirst());
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
     tried(Given.B, asked.getFirst());
-    assertThat(cell.leading(Given.W).pending().orElseThrow().entry().event())
+    assertThat(cluster.leading(Given.W).pending().orElseThrow().entry().event())
         .isEqualTo(
             new LedgerEvent.ParametersChanged(parameters("work_mem", "8MB"), List.of(), "ann"));
-    cell.deliver();
+    cluster.deliver();
     assertThat(
-            cell.leading(Given.W)
+            cluster
+                .leading(Given.W)
                 .committed()
                 .state()
                 .serverSettings()
@@ -76,7 +78,7 @@ class M14SettingsTest {
     VoterStep step = tried(Given.B, asked.getFirst(), "no library x");
     assertThat(refusal(step).kind()).isEqualTo(Kind.INVALID);
     assertThat(refusal(step).message()).contains("nothing was changed", "b: no library x");
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
   }
 
   @Test
@@ -86,11 +88,11 @@ class M14SettingsTest {
     tried(Given.A, asked.getFirst());
     var other = new Message.TrySettings(asked.getFirst().id() - 1, asked.getFirst().settings());
     tried(Given.B, other);
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
-    Phase.Primary primary = (Phase.Primary) cell.leading(Given.W).committed().state().phase();
-    cell.now = cell.now.plus(Duration.ofSeconds(4));
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
+    Phase.Primary primary = (Phase.Primary) cluster.leading(Given.W).committed().state().phase();
+    cluster.now = cluster.now.plus(Duration.ofSeconds(4));
     report(primary.token(), primary.timeline(), 3);
-    assertThat(cell.steps.stream().flatMap(step -> refusals(step).stream()))
+    assertThat(cluster.steps.stream().flatMap(step -> refusals(step).stream()))
         .anySatisfy(refused -> assertThat(refused.message()).contains("[b] did not report"));
   }
 
@@ -105,11 +107,11 @@ class M14SettingsTest {
             set("not a name", "1"),
             set("work_mem", "1\n2"),
             set("search_path", "x".repeat(ServerSettings.MAX_PARAMETERS_BYTES)))) {
-      VoterStep step = cell.give(Given.W, new VoterInput.Asked(3, command));
+      VoterStep step = cluster.give(Given.W, new VoterInput.Asked(3, command));
       assertThat(refusal(step).kind()).as("%s", command).isEqualTo(Kind.INVALID);
     }
     VoterStep unset =
-        cell.give(
+        cluster.give(
             Given.W,
             new VoterInput.Asked(
                 3, new Command.SetParameters(new TreeMap<>(), List.of("work_mem"), "ann")));
@@ -129,31 +131,31 @@ class M14SettingsTest {
                 new CommandResult.Possible(
                     new LedgerEvent.ParametersChanged(
                         parameters("work_mem", "8MB"), List.of(), "ann"))));
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
   }
 
   private void report(Token token, TimelineId timeline, long sequence) {
-    cell.reports(
+    cluster.reports(
         ReportBuilder.primary(Given.A)
             .at(Given.at(timeline, 450))
             .lease(token)
             .promoted(new NodeReport.Promoted(token, timeline, Given.lsn(400)))
-            .hearing(cell.leading(Given.W).term(), 0)
+            .hearing(cluster.leading(Given.W).term(), 0)
             .sequence(sequence)
             .build());
   }
 
   private List<Message.TrySettings> ask(Command command) {
-    VoterStep step = cell.give(Given.W, new VoterInput.Asked(3, command));
-    assertThat(cell.leading(Given.W).pending()).isEmpty();
-    return Cell.sent(step).stream()
+    VoterStep step = cluster.give(Given.W, new VoterInput.Asked(3, command));
+    assertThat(cluster.leading(Given.W).pending()).isEmpty();
+    return VoterCluster.sent(step).stream()
         .filter(Message.TrySettings.class::isInstance)
         .map(Message.TrySettings.class::cast)
         .toList();
   }
 
   private VoterStep tried(NodeId node, Message.TrySettings request, String... problems) {
-    return cell.tell(
+    return cluster.tell(
         node, Given.W, new Message.SettingsTried(request.id(), node, List.of(problems)));
   }
 

@@ -42,18 +42,18 @@ class M18LargeSettingsTest {
   private static final Command.OfSettings SET_RULES =
       new Command.SetAccessRules(Optional.of(RULES), "ann");
 
-  private final Cell cell = Cell.formed();
+  private final VoterCluster cluster = VoterCluster.formed();
   private long sequence = 1;
 
   /** w leads, a is the primary and b a standby. */
   @BeforeEach
   void serve() {
-    Term term = cell.leading(Given.W).term();
-    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
-    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
-    cell.run(Duration.ofMillis(1));
-    Phase.Granted granted = (Phase.Granted) cell.leading(Given.W).committed().state().phase();
-    cell.reports(
+    Term term = cluster.leading(Given.W).term();
+    cluster.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cluster.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cluster.run(Duration.ofMillis(1));
+    Phase.Granted granted = (Phase.Granted) cluster.leading(Given.W).committed().state().phase();
+    cluster.reports(
         ReportBuilder.primary(Given.A)
             .at(Given.at(granted.timeline(), 450))
             .lease(granted.token())
@@ -61,7 +61,7 @@ class M18LargeSettingsTest {
             .hearing(term, 0)
             .sequence(2)
             .build());
-    cell.run(Duration.ofMillis(1));
+    cluster.run(Duration.ofMillis(1));
   }
 
   @Test
@@ -71,7 +71,7 @@ class M18LargeSettingsTest {
     agree(SET_RULES);
     agree(new Command.SetParameters(parameters, List.of(), "ann"));
 
-    assertThat(Cell.ORDER)
+    assertThat(VoterCluster.ORDER)
         .allSatisfy(node -> {
           assertThat(settings(node).accessRules()).contains(RULES);
           assertThat(settings(node).parameters()).isEqualTo(parameters);
@@ -81,47 +81,48 @@ class M18LargeSettingsTest {
   @Test
   void laterEntriesAndAnElectionDoNotRepeatThem() {
     agree(SET_RULES);
-    cell.traffic.clear();
+    cluster.traffic.clear();
     agree(signed(set("work_mem", "8MB")));
-    cell.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
-    cell.deliver();
-    cell.isolate(Given.W);
-    cell.run(Given.ELECTION.electionTimeout().multipliedBy(4));
+    cluster.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
+    cluster.deliver();
+    cluster.isolate(Given.W);
+    cluster.run(Given.ELECTION.electionTimeout().multipliedBy(4));
 
-    assertThat(cell.leading(Given.A).committed().settings().accessRules()).contains(RULES);
+    assertThat(cluster.leading(Given.A).committed().settings().accessRules()).contains(RULES);
     assertThat(settings(Given.B)).isEqualTo(settings(Given.W));
-    assertThat(cell.traffic).anyMatch(sent -> sent.message() instanceof Message.Promise);
+    assertThat(cluster.traffic).anyMatch(sent -> sent.message() instanceof Message.Promise);
     assertThat(largeTraffic()).isEmpty();
   }
 
   @Test
   void aVoterThatMissedTheChangeGetsThemOnceItAnswersAgain() {
-    cell.isolate(Given.B);
+    cluster.isolate(Given.B);
     agree(SET_RULES);
-    cell.traffic.clear();
-    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
-    cell.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
-    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
+    cluster.traffic.clear();
+    cluster.run(Given.ELECTION.beatInterval().multipliedBy(4));
+    cluster.give(Given.W, new VoterInput.Asked(1, new Command.Pause("ann")));
+    cluster.run(Given.ELECTION.beatInterval().multipliedBy(4));
     assertThat(largeTraffic()).as("while b is silent").isEmpty();
 
-    cell.cut(_ -> false);
-    cell.run(Given.ELECTION.beatInterval().multipliedBy(4));
+    cluster.cut(_ -> false);
+    cluster.run(Given.ELECTION.beatInterval().multipliedBy(4));
 
-    assertThat(cell.of(Given.B).replica().accepted()).contains(cell.leading(Given.W).committed());
+    assertThat(cluster.of(Given.B).replica().accepted())
+        .contains(cluster.leading(Given.W).committed());
     assertThat(largeTraffic()).containsExactly(Given.B);
   }
 
   @Test
   void aCandidateThatMissedTheChangeLearnsThemFromAPromise() {
-    cell.isolate(Given.A);
+    cluster.isolate(Given.A);
     agree(SET_RULES);
-    cell.isolate(Given.W);
-    cell.change(Given.A, turn -> Elections.stand(turn, turn.highestTerm().next(), true));
-    Term term = cell.of(Given.A).replica().promised();
-    cell.tell(Given.A, Given.B, new Message.Prepare(term, true));
-    cell.deliver();
+    cluster.isolate(Given.W);
+    cluster.change(Given.A, turn -> Elections.stand(turn, turn.highestTerm().next(), true));
+    Term term = cluster.of(Given.A).replica().promised();
+    cluster.tell(Given.A, Given.B, new Message.Prepare(term, true));
+    cluster.deliver();
 
-    assertThat(cell.leading(Given.A).committed().settings().accessRules()).contains(RULES);
+    assertThat(cluster.leading(Given.A).committed().settings().accessRules()).contains(RULES);
   }
 
   @Test
@@ -132,9 +133,9 @@ class M18LargeSettingsTest {
     Revision since = settings(Given.W).since();
 
     assertThat(answerTo(Revision.NONE)).as("they may be on their way").noneMatch(Message::isBulky);
-    cell.run(Given.ELECTION.electionTimeout());
+    cluster.run(Given.ELECTION.electionTimeout());
     assertThat(answerTo(Revision.NONE)).as("they were lost").anyMatch(Message::isBulky);
-    cell.run(Given.ELECTION.electionTimeout());
+    cluster.run(Given.ELECTION.electionTimeout());
     assertThat(answerTo(since)).isNotEmpty().noneMatch(Message::isBulky);
   }
 
@@ -162,15 +163,15 @@ class M18LargeSettingsTest {
   @DisplayName("M17: large settings are refused while a node runs the previous release")
   void thePreviousReleaseIsNotLeftBehind() {
     agree(set("app.first", "x".repeat(5000)));
-    cell.tell(
+    cluster.tell(
         Given.B,
         Given.W,
         new Message.BeatReply(
-            cell.leading(Given.W).term(),
-            cell.now.nanos(),
-            cell.of(Given.B).replica().signature(),
-            cell.of(Given.B).replica().acceptedRevision(),
-            cell.of(Given.B).slotReport(cell.now),
+            cluster.leading(Given.W).term(),
+            cluster.now.nanos(),
+            cluster.of(Given.B).replica().signature(),
+            cluster.of(Given.B).replica().acceptedRevision(),
+            cluster.of(Given.B).slotReport(cluster.now),
             Optional.empty(),
             Optional.of(Format.SCHEDULE)));
     for (Command command : List.of(SET_RULES, set("app.second", "x".repeat(5000)))) {
@@ -178,22 +179,22 @@ class M18LargeSettingsTest {
       assertThat(refused.kind()).isEqualTo(Kind.UNFIT);
       assertThat(refused.message()).contains("8192 characters", "[b] cannot read", "upgrade");
     }
-    assertThat(cell.traffic)
+    assertThat(cluster.traffic)
         .allSatisfy(sent -> assertThat(WireFormat.manifest(sent)).doesNotEndWith("/7"));
 
-    Term term = cell.leading(Given.W).term();
-    cell.tell(Given.W, Given.A, new Message.Beat(term, Revision.NONE, 1, Optional.empty()));
+    Term term = cluster.leading(Given.W).term();
+    cluster.tell(Given.W, Given.A, new Message.Beat(term, Revision.NONE, 1, Optional.empty()));
     assertThat(refusal(Given.A, SET_RULES).message()).contains("[w] cannot read");
   }
 
   private void agree(Command command) {
-    Revision before = cell.leading(Given.W).committed().revision();
-    VoterStep step = cell.give(Given.W, new VoterInput.Asked(1, command));
-    long trial = ((Message.TrySettings) Cell.sent(step).getFirst()).id();
+    Revision before = cluster.leading(Given.W).committed().revision();
+    VoterStep step = cluster.give(Given.W, new VoterInput.Asked(1, command));
+    long trial = ((Message.TrySettings) VoterCluster.sent(step).getFirst()).id();
     for (NodeId node : List.of(Given.A, Given.B)) {
-      cell.tell(node, Given.W, new Message.SettingsTried(trial, node, List.of()));
+      cluster.tell(node, Given.W, new Message.SettingsTried(trial, node, List.of()));
     }
-    cell.deliver();
+    cluster.deliver();
     assertThat(settings(Given.W).since().isAbove(before)).isTrue();
   }
 
@@ -211,18 +212,18 @@ class M18LargeSettingsTest {
   /** What the leader sends to b's agent when it reports that it obeyed this revision. */
   private List<Instruction> answerTo(Revision obeyed) {
     sequence++;
-    cell.toAgents.clear();
-    cell.reports(
+    cluster.toAgents.clear();
+    cluster.reports(
         ReportBuilder.standby(Given.B)
             .obeying(obeyed)
-            .hearing(cell.leading(Given.W).term(), 60_000)
+            .hearing(cluster.leading(Given.W).term(), 60_000)
             .sequence(sequence)
             .build());
     return instructions();
   }
 
   private List<Instruction> instructions() {
-    return cell.toAgents.stream()
+    return cluster.toAgents.stream()
         .filter(Instruction.class::isInstance)
         .map(Instruction.class::cast)
         .filter(order -> order.receiver().node().equals(Given.B))
@@ -230,14 +231,14 @@ class M18LargeSettingsTest {
   }
 
   private List<NodeId> largeTraffic() {
-    return cell.traffic.stream()
+    return cluster.traffic.stream()
         .filter(sent -> WireFormat.encode(sent).length > SMALL_BYTES)
         .map(Envelope::to)
         .toList();
   }
 
   private CommandResult.Refused refusal(NodeId node, Command command) {
-    return cell.give(node, new VoterInput.Asked(1, command)).effects().stream()
+    return cluster.give(node, new VoterInput.Asked(1, command)).effects().stream()
         .filter(Effect.Answer.class::isInstance)
         .map(answer -> (CommandResult.Refused) ((Effect.Answer) answer).result())
         .findFirst()
@@ -245,7 +246,7 @@ class M18LargeSettingsTest {
   }
 
   private ServerSettings settings(NodeId node) {
-    return cell.of(node).replica().settings();
+    return cluster.of(node).replica().settings();
   }
 
   private static Command.SetParameters set(String name, String value) {

@@ -17,28 +17,29 @@ import org.junit.jupiter.api.Test;
 
 @DisplayName("M19: a cluster that moved to other addresses records them in its ledger")
 class M19MovedTest {
-  private final Cell cell = Cell.formed();
-  private final List<Member> before = Cell.setup(Given.W).members();
+  private final VoterCluster cluster = VoterCluster.formed();
+  private final List<Member> before = VoterCluster.setup(Given.W).members();
   private final List<Member> after = before.stream().map(M19MovedTest::moved).toList();
 
   @BeforeEach
   void recordTheMembers() {
     List<Member> ranked = before.stream().map(member -> member.withPriority(7)).toList();
-    cell.change(Given.W, turn -> Proposals.propose(turn, new LedgerEvent.MembersRecorded(ranked)));
-    cell.run(Duration.ofSeconds(20));
+    cluster.change(
+        Given.W, turn -> Proposals.propose(turn, new LedgerEvent.MembersRecorded(ranked)));
+    cluster.run(Duration.ofSeconds(20));
   }
 
   @Test
   void theNodesUseTheirFilesUntilTheLedgerHasTheNewAddresses() {
-    Cell.ORDER.forEach(node -> restart(node, after));
-    assertThat(cell.of(Given.A).setup().members()).allMatch(M19MovedTest::isMoved);
+    VoterCluster.ORDER.forEach(node -> restart(node, after));
+    assertThat(cluster.of(Given.A).setup().members()).allMatch(M19MovedTest::isMoved);
 
-    cell.run(Duration.ofSeconds(20));
+    cluster.run(Duration.ofSeconds(20));
 
-    assertThat(Cell.ORDER)
-        .noneMatch(
-            node -> cell.of(node).setup().hasMoved(cell.of(node).replica().state().orElseThrow()));
-    assertThat(cell.of(Given.B).replica().state().orElseThrow().members().orElseThrow())
+    assertThat(VoterCluster.ORDER)
+        .noneMatch(node ->
+            cluster.of(node).setup().hasMoved(cluster.of(node).replica().state().orElseThrow()));
+    assertThat(cluster.of(Given.B).replica().state().orElseThrow().members().orElseThrow())
         .containsExactlyInAnyOrderElementsOf(
             after.stream().map(member -> member.withPriority(7)).toList());
   }
@@ -48,13 +49,13 @@ class M19MovedTest {
     restart(
         Given.W,
         before.stream().map(one -> one.node().equals(Given.B) ? moved(one) : one).toList());
-    cell.run(Duration.ofSeconds(20));
+    cluster.run(Duration.ofSeconds(20));
 
-    assertThat(cell.of(Given.W).setup().members()).noneMatch(M19MovedTest::isMoved);
+    assertThat(cluster.of(Given.W).setup().members()).noneMatch(M19MovedTest::isMoved);
   }
 
   private void restart(NodeId node, List<Member> configured) {
-    VoterSetup old = Cell.setup(node);
+    VoterSetup old = VoterCluster.setup(node);
     var file =
         new VoterSetup(
             node,
@@ -66,8 +67,8 @@ class M19MovedTest {
             old.machine(),
             configured,
             Optional.empty());
-    cell.voters.put(node, VoterRules.initial(file, cell.of(node).replica(), cell.now));
-    cell.give(node, new VoterInput.Recovered(new Incarnation(1), Optional.empty()));
+    cluster.voters.put(node, VoterRules.initial(file, cluster.of(node).replica(), cluster.now));
+    cluster.give(node, new VoterInput.Recovered(new Incarnation(1), Optional.empty()));
   }
 
   private static boolean isMoved(Member member) {

@@ -18,47 +18,47 @@ class MilestoneTest {
 
   @Test
   void aFailoverIsRecordedStepByStep() {
-    Cell cell = new Cell();
-    for (NodeId node : Cell.ORDER) {
-      cell.start(
+    VoterCluster cluster = new VoterCluster();
+    for (NodeId node : VoterCluster.ORDER) {
+      cluster.start(
           node, V3OpinionTest.journal(node, Given.primary()), Given.voter(node).incarnation());
     }
-    cell.run(Given.TIMEOUT.multipliedBy(3));
-    cell.steps.clear();
+    cluster.run(Given.TIMEOUT.multipliedBy(3));
+    cluster.steps.clear();
 
-    cell.reports(ReportBuilder.standby(Given.B).build());
-    cell.reports(ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED).build());
-    cell.deliver();
+    cluster.reports(ReportBuilder.standby(Given.B).build());
+    cluster.reports(ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED).build());
+    cluster.deliver();
 
-    assertThat(reached(cell)).containsExactly(Milestone.SUSPECTED, Milestone.REVOKED);
-    cell.run(TTL);
-    assertThat(reached(cell))
+    assertThat(reached(cluster)).containsExactly(Milestone.SUSPECTED, Milestone.REVOKED);
+    cluster.run(TTL);
+    assertThat(reached(cluster))
         .containsExactly(Milestone.SUSPECTED, Milestone.REVOKED, Milestone.SLOTS_FREE);
-    assertThat(about(cell)).as("all of the revocation").hasSize(1);
+    assertThat(about(cluster)).as("all of the revocation").hasSize(1);
   }
 
   @Test
   void aFirstGrantIsRecordedWhenItIsCommitted() {
-    Cell cell = Cell.formed();
-    cell.reports(ReportBuilder.standby(Given.A).build());
-    cell.reports(ReportBuilder.standby(Given.B).build());
-    assertThat(reached(cell)).isEmpty();
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.reports(ReportBuilder.standby(Given.A).build());
+    cluster.reports(ReportBuilder.standby(Given.B).build());
+    assertThat(reached(cluster)).isEmpty();
 
-    cell.run(Duration.ofMillis(1));
+    cluster.run(Duration.ofMillis(1));
 
-    assertThat(reached(cell)).containsExactly(Milestone.GRANTED);
+    assertThat(reached(cluster)).containsExactly(Milestone.GRANTED);
   }
 
-  private static List<Milestone> reached(Cell cell) {
-    return effects(cell).stream().map(Effect.Reached::milestone).toList();
+  private static List<Milestone> reached(VoterCluster cluster) {
+    return effects(cluster).stream().map(Effect.Reached::milestone).toList();
   }
 
-  private static List<String> about(Cell cell) {
-    return effects(cell).stream().map(one -> one.about().toString()).distinct().toList();
+  private static List<String> about(VoterCluster cluster) {
+    return effects(cluster).stream().map(one -> one.about().toString()).distinct().toList();
   }
 
-  private static List<Effect.Reached> effects(Cell cell) {
-    return cell.steps.stream()
+  private static List<Effect.Reached> effects(VoterCluster cluster) {
+    return cluster.steps.stream()
         .flatMap(step -> step.effects().stream())
         .filter(Effect.Reached.class::isInstance)
         .map(Effect.Reached.class::cast)

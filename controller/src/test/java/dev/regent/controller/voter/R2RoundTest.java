@@ -35,10 +35,10 @@ class R2RoundTest {
   @Test
   @DisplayName("S2: the wait over, every known node is asked under the revocation's revision")
   void everyNodeIsAskedForAReportAfterTheWait() {
-    Cell cell = revoked();
-    LeaderMemory.ReportRound round = cell.of(Given.W).leaderMemory().round().orElseThrow();
-    assertThat(round.revision()).isEqualTo(cell.leading(Given.W).committed().revision());
-    assertThat(requests(cell))
+    VoterCluster cluster = revoked();
+    LeaderMemory.ReportRound round = cluster.of(Given.W).leaderMemory().round().orElseThrow();
+    assertThat(round.revision()).isEqualTo(cluster.leading(Given.W).committed().revision());
+    assertThat(requests(cluster))
         .containsOnly(
             new Message.ReportRequest(Given.ON_A, round.revision(), round.number()),
             new Message.ReportRequest(Given.ON_B, round.revision(), round.number()));
@@ -47,161 +47,164 @@ class R2RoundTest {
   @Test
   @DisplayName("S2: they are asked the moment that the slots are free, not with the next beat")
   void reportsAreRequestedAsSoonAsTheGrantsAreFree() {
-    Cell cell = primary();
-    cell.cut(envelope -> envelope.message() instanceof Message.BeatReply);
-    giveUp(cell);
-    cell.deliver();
-    assertThat(cell.leading(Given.W).committed().state().phase()).isInstanceOf(Phase.Revoked.class);
-    cell.now = cell.now.plus(Duration.ofMillis(1));
-    VoterState voter = cell.of(Given.B);
-    Turn told = new Turn(voter, cell.now, Given.WALL);
+    VoterCluster cluster = primary();
+    cluster.cut(envelope -> envelope.message() instanceof Message.BeatReply);
+    giveUp(cluster);
+    cluster.deliver();
+    assertThat(cluster.leading(Given.W).committed().state().phase())
+        .isInstanceOf(Phase.Revoked.class);
+    cluster.now = cluster.now.plus(Duration.ofMillis(1));
+    VoterState voter = cluster.of(Given.B);
+    Turn told = new Turn(voter, cluster.now, Given.WALL);
     VoterStep step =
-        cell.tell(
+        cluster.tell(
             Given.B,
             Given.W,
             new Message.BeatReply(
-                cell.leading(Given.W).term(),
+                cluster.leading(Given.W).term(),
                 0,
                 voter.replica().signature(),
                 voter.replica().acceptedRevision(),
                 told.slotReport(),
                 Optional.empty(),
                 Optional.of(Format.NEWEST)));
-    assertThat(cell.leading(Given.W).lastBeat()).isNotEqualTo(cell.now);
-    assertThat(Cell.sent(step)).filteredOn(Message.ReportRequest.class::isInstance).hasSize(2);
+    assertThat(cluster.leading(Given.W).lastBeat()).isNotEqualTo(cluster.now);
+    assertThat(VoterCluster.sent(step))
+        .filteredOn(Message.ReportRequest.class::isInstance)
+        .hasSize(2);
   }
 
   @Test
   @DisplayName("S2: with each beat, and only then, whoever has not answered is asked again")
   void aNodeThatHasNotAnsweredIsAskedAgain() {
-    Cell cell = revoked();
-    LeaderMemory.ReportRound round = cell.of(Given.W).leaderMemory().round().orElseThrow();
-    cell.toAgents.clear();
-    cell.give(Given.W, new VoterInput.MembershipChanged(Map.of()));
-    assertThat(requests(cell)).isEmpty();
-    report(cell, answer(round.revision(), round.number()));
-    cell.toAgents.clear();
-    cell.run(BEAT);
-    assertThat(requests(cell))
+    VoterCluster cluster = revoked();
+    LeaderMemory.ReportRound round = cluster.of(Given.W).leaderMemory().round().orElseThrow();
+    cluster.toAgents.clear();
+    cluster.give(Given.W, new VoterInput.MembershipChanged(Map.of()));
+    assertThat(requests(cluster)).isEmpty();
+    report(cluster, answer(round.revision(), round.number()));
+    cluster.toAgents.clear();
+    cluster.run(BEAT);
+    assertThat(requests(cluster))
         .containsOnly(new Message.ReportRequest(Given.ON_B, round.revision(), round.number()));
-    report(cell, answer(round.revision(), round.number() - 1));
-    cell.toAgents.clear();
-    cell.run(BEAT);
-    assertThat(requests(cell)).extracting(Message.ReportRequest::receiver).contains(Given.ON_A);
+    report(cluster, answer(round.revision(), round.number() - 1));
+    cluster.toAgents.clear();
+    cluster.run(BEAT);
+    assertThat(requests(cluster)).extracting(Message.ReportRequest::receiver).contains(Given.ON_A);
   }
 
   @Test
   @DisplayName("L5: whoever obeys an older revision is told again with each beat, others are not")
   void aNodeWithAnOlderInstructionIsInstructedAgain() {
-    Cell cell = primary();
-    cell.toAgents.clear();
-    cell.run(BEAT);
-    assertThat(instructions(cell)).extracting(Instruction::receiver).contains(Given.ON_A);
-    Revision committed = cell.leading(Given.W).committed().revision();
-    reportTo(cell, obeying(primaryReport(), committed));
-    reportTo(cell, obeying(standby(Given.B).build(), committed));
-    cell.toAgents.clear();
-    cell.run(BEAT);
-    assertThat(instructions(cell)).isEmpty();
+    VoterCluster cluster = primary();
+    cluster.toAgents.clear();
+    cluster.run(BEAT);
+    assertThat(instructions(cluster)).extracting(Instruction::receiver).contains(Given.ON_A);
+    Revision committed = cluster.leading(Given.W).committed().revision();
+    reportTo(cluster, obeying(primaryReport(), committed));
+    reportTo(cluster, obeying(standby(Given.B).build(), committed));
+    cluster.toAgents.clear();
+    cluster.run(BEAT);
+    assertThat(instructions(cluster)).isEmpty();
   }
 
   @Test
   @DisplayName(
       "R7: whoever obeys is told again four times a suspect time, so as to hear its leader")
   void anUpToDateNodeIsInstructedAgainBeforeItMissesItsLeader() {
-    Cell cell = primary();
-    Entry committed = cell.leading(Given.W).committed();
-    Term term = cell.leading(Given.W).term();
+    VoterCluster cluster = primary();
+    Entry committed = cluster.leading(Given.W).committed();
+    Term term = cluster.leading(Given.W).term();
     long often = Given.LEASE.suspectTime().dividedBy(4).toMillis();
     NodeReport lately =
         obeying(standby(Given.B).hearing(term, often - 1).build(), committed.revision());
-    assertThat(Cell.sent(reportTo(cell, lately))).isEmpty();
+    assertThat(VoterCluster.sent(reportTo(cluster, lately))).isEmpty();
     NodeReport longAgo =
         obeying(standby(Given.B).hearing(term, often).build(), committed.revision());
-    assertThat(Cell.sent(reportTo(cell, longAgo))).hasSize(1);
+    assertThat(VoterCluster.sent(reportTo(cluster, longAgo))).hasSize(1);
     NodeReport another =
         obeying(standby(Given.B).hearing(Term.ZERO, 0).build(), committed.revision());
-    assertThat(Cell.sent(reportTo(cell, another))).hasSize(1);
+    assertThat(VoterCluster.sent(reportTo(cluster, another))).hasSize(1);
     NodeReport older = standby(Given.B).hearing(term, 0).build();
-    assertThat(Cell.sent(reportTo(cell, older))).hasSize(1);
+    assertThat(VoterCluster.sent(reportTo(cluster, older))).hasSize(1);
   }
 
   @Test
   @DisplayName("S1: a standby's health is taken from the serving primary's own answer")
   void healthIsTakenFromThePrimary() {
-    Cell cell = primary();
-    assertThat(cell.of(Given.W).leaderMemory().standbys()).isEmpty();
-    reportTo(cell, primaryReport());
-    assertThat(cell.of(Given.W).leaderMemory().health(Given.B).orElseThrow().missingSince())
+    VoterCluster cluster = primary();
+    assertThat(cluster.of(Given.W).leaderMemory().standbys()).isEmpty();
+    reportTo(cluster, primaryReport());
+    assertThat(cluster.of(Given.W).leaderMemory().health(Given.B).orElseThrow().missingSince())
         .isPresent();
-    assertThat(cell.of(Given.W).leaderMemory().health(Given.A)).isEmpty();
-    reportTo(cell, serving().sender(Given.B, 500).sequence(++sequence).build());
-    assertThat(cell.of(Given.W).leaderMemory().health(Given.B).orElseThrow().isConfirming())
+    assertThat(cluster.of(Given.W).leaderMemory().health(Given.A)).isEmpty();
+    reportTo(cluster, serving().sender(Given.B, 500).sequence(++sequence).build());
+    assertThat(cluster.of(Given.W).leaderMemory().health(Given.B).orElseThrow().isConfirming())
         .isTrue();
   }
 
   @Test
   @DisplayName("S1: a server that did not answer, or is another's, says nothing of its standbys")
   void anUnusableReportDoesNotMarkAStandbyAsLost() {
-    Cell cell = primary();
-    reportTo(cell, serving().status(PostgresStatus.STARTING).sequence(++sequence).build());
-    reportTo(cell, serving().inconsistent().sequence(++sequence).build());
-    reportTo(cell, standby(Given.B).build());
-    assertThat(cell.of(Given.W).leaderMemory().standbys()).isEmpty();
-    reportTo(cell, serving().in(Given.next(Given.ON_A)).sequence(++sequence).build());
-    assertThat(cell.of(Given.W).leaderMemory().standbys()).isEmpty();
+    VoterCluster cluster = primary();
+    reportTo(cluster, serving().status(PostgresStatus.STARTING).sequence(++sequence).build());
+    reportTo(cluster, serving().inconsistent().sequence(++sequence).build());
+    reportTo(cluster, standby(Given.B).build());
+    assertThat(cluster.of(Given.W).leaderMemory().standbys()).isEmpty();
+    reportTo(cluster, serving().in(Given.next(Given.ON_A)).sequence(++sequence).build());
+    assertThat(cluster.of(Given.W).leaderMemory().standbys()).isEmpty();
   }
 
   @Test
   @DisplayName("S1: a report that repeats a look does not judge the standbys a second time")
   void aRepeatedProbeIsNotJudgedAgain() {
-    Cell cell = primary();
-    reportTo(cell, behind(500).look(1).build());
-    reportTo(cell, behind(590).look(2).build());
-    reportTo(cell, behind(590).look(2).build());
-    assertThat(health(cell).isConfirming()).as("it moved, and nobody looked since").isTrue();
-    reportTo(cell, behind(590).look(3).build());
-    assertThat(health(cell).isConfirming()).as("it stands still at the next look").isFalse();
+    VoterCluster cluster = primary();
+    reportTo(cluster, behind(500).look(1).build());
+    reportTo(cluster, behind(590).look(2).build());
+    reportTo(cluster, behind(590).look(2).build());
+    assertThat(health(cluster).isConfirming()).as("it moved, and nobody looked since").isTrue();
+    reportTo(cluster, behind(590).look(3).build());
+    assertThat(health(cluster).isConfirming()).as("it stands still at the next look").isFalse();
   }
 
   @Test
   @DisplayName("S1: of a release that does not number its looks, each report counts as one")
   void withoutANumberEachReportCounts() {
-    Cell cell = primary();
-    reportTo(cell, behind(500).build());
-    reportTo(cell, behind(590).build());
-    reportTo(cell, behind(590).build());
-    assertThat(health(cell).isConfirming()).isFalse();
+    VoterCluster cluster = primary();
+    reportTo(cluster, behind(500).build());
+    reportTo(cluster, behind(590).build());
+    reportTo(cluster, behind(590).build());
+    assertThat(health(cluster).isConfirming()).isFalse();
   }
 
   @Test
   @DisplayName("S1, R2: a new leader judges by a report that comes, not by one that it knew")
   void anOldReportIsNotJudged() {
-    Cell cell = primary();
+    VoterCluster cluster = primary();
     NodeReport known = serving().sender(Given.B, 500).sequence(++sequence).build();
-    cell.reports(known);
-    cell.tell(Given.W, Given.A, new Message.HandOver(cell.leading(Given.W).term()));
-    cell.deliver();
-    assertThat(cell.leaders()).containsExactly(Given.A);
-    cell.run(Duration.ofMillis(1));
-    cell.tell(Given.A, Given.A, new Message.Report(known));
-    assertThat(cell.of(Given.A).leaderMemory().standbys()).isEmpty();
+    cluster.reports(known);
+    cluster.tell(Given.W, Given.A, new Message.HandOver(cluster.leading(Given.W).term()));
+    cluster.deliver();
+    assertThat(cluster.leaders()).containsExactly(Given.A);
+    cluster.run(Duration.ofMillis(1));
+    cluster.tell(Given.A, Given.A, new Message.Report(known));
+    assertThat(cluster.of(Given.A).leaderMemory().standbys()).isEmpty();
     NodeReport next = serving().sender(Given.B, 500).sequence(++sequence).build();
-    cell.tell(Given.A, Given.A, new Message.Report(next));
-    assertThat(cell.of(Given.A).leaderMemory().health(Given.B)).isPresent();
+    cluster.tell(Given.A, Given.A, new Message.Report(next));
+    assertThat(cluster.of(Given.A).leaderMemory().health(Given.B)).isPresent();
   }
 
   @Test
   @DisplayName("R7: who answered no beat for an election timeout is no contact")
   void aStaleContactDoesNotCount() {
-    Cell cell = primary();
-    cell.run(BEAT);
-    cell.deliver();
-    var leading = cell.leading(Given.W);
+    VoterCluster cluster = primary();
+    cluster.run(BEAT);
+    cluster.deliver();
+    var leading = cluster.leading(Given.W);
     MonotonicTime answered = leading.contact(Given.A).orElseThrow().beatSentAt();
     for (var late : List.of(Duration.ZERO, Duration.ofNanos(1))) {
       MonotonicTime now = answered.plus(Given.TIMEOUT).plus(late);
-      Turn turn = new Turn(cell.of(Given.W), now, Given.WALL);
+      Turn turn = new Turn(cluster.of(Given.W), now, Given.WALL);
       assertThat(RoleControl.view(turn, leading).contacts().contains(Given.A))
           .isEqualTo(late.isZero());
     }
@@ -210,31 +213,32 @@ class R2RoundTest {
   @Test
   @DisplayName("R7: the leader notes when the primary's agent last heard it")
   void theLeaderNotesWhenThePrimaryLastHeardIt() {
-    Cell cell = primary();
-    Term term = cell.leading(Given.W).term();
-    cell.run(Duration.ofMillis(50));
-    reportTo(cell, serving().hearing(term, 40).sequence(++sequence).build());
-    assertThat(cell.of(Given.W).leaderMemory().touchedAt())
-        .contains(cell.now.minus(Duration.ofMillis(40)));
+    VoterCluster cluster = primary();
+    Term term = cluster.leading(Given.W).term();
+    cluster.run(Duration.ofMillis(50));
+    reportTo(cluster, serving().hearing(term, 40).sequence(++sequence).build());
+    assertThat(cluster.of(Given.W).leaderMemory().touchedAt())
+        .contains(cluster.now.minus(Duration.ofMillis(40)));
   }
 
   @Test
   @DisplayName("R2: a commit that changes no phase leaves the time of the last change")
   void aCommitWithinAPhaseKeepsItsStartTime() {
-    Cell cell = primary();
-    LeaderMemory before = cell.of(Given.W).leaderMemory();
-    cell.run(Duration.ofMillis(20));
-    var entry = cell.leading(Given.W).committed();
+    VoterCluster cluster = primary();
+    LeaderMemory before = cluster.of(Given.W).leaderMemory();
+    cluster.run(Duration.ofMillis(20));
+    var entry = cluster.leading(Given.W).committed();
     for (LedgerEvent same :
         List.of(
             new LedgerEvent.LeaderElected(Given.W),
             new LedgerEvent.VoterReplaced(Given.voter(Given.B)))) {
-      LeaderMemory after = before.committing(with(entry, same), cell.now);
+      LeaderMemory after = before.committing(with(entry, same), cluster.now);
       assertThat(after.phaseSince()).isEqualTo(before.phaseSince());
-      assertThat(after.committedAt()).isEqualTo(cell.now);
+      assertThat(after.committedAt()).isEqualTo(cluster.now);
     }
-    LeaderMemory paused = before.committing(with(entry, new LedgerEvent.Paused("ann")), cell.now);
-    assertThat(paused.phaseSince()).isEqualTo(cell.now);
+    LeaderMemory paused =
+        before.committing(with(entry, new LedgerEvent.Paused("ann")), cluster.now);
+    assertThat(paused.phaseSince()).isEqualTo(cluster.now);
     assertThat(paused.leadingSince()).isEqualTo(before.leadingSince());
   }
 
@@ -250,38 +254,40 @@ class R2RoundTest {
   }
 
   /** Node a is the primary with k = 0, and the leader w receives its reports. */
-  private Cell primary() {
-    Cell cell = Cell.formed();
-    report(cell, standby(Given.A));
-    report(cell, standby(Given.B));
-    cell.deliver();
-    Phase.Granted granted = (Phase.Granted) cell.leading(Given.W).committed().state().phase();
+  private VoterCluster primary() {
+    VoterCluster cluster = VoterCluster.formed();
+    report(cluster, standby(Given.A));
+    report(cluster, standby(Given.B));
+    cluster.deliver();
+    Phase.Granted granted = (Phase.Granted) cluster.leading(Given.W).committed().state().phase();
     report(
-        cell,
+        cluster,
         serving()
             .sequence(++sequence)
             .lease(granted.token())
             .promoted(
                 new NodeReport.Promoted(granted.token(), granted.timeline(), Given.lsn(500))));
-    cell.deliver();
-    assertThat(cell.leading(Given.W).committed().state().phase()).isInstanceOf(Phase.Primary.class);
-    return cell;
+    cluster.deliver();
+    assertThat(cluster.leading(Given.W).committed().state().phase())
+        .isInstanceOf(Phase.Primary.class);
+    return cluster;
   }
 
   /** An operator has revoked the primary a, and its lease grants have expired. */
-  private Cell revoked() {
-    Cell cell = primary();
-    giveUp(cell);
-    cell.toAgents.clear();
-    cell.deliver();
-    cell.run(BEAT);
-    assertThat(cell.leading(Given.W).committed().state().phase()).isInstanceOf(Phase.Revoked.class);
-    assertThat(instructions(cell)).anyMatch(sent -> sent.desired() instanceof Desired.Yield);
-    return cell;
+  private VoterCluster revoked() {
+    VoterCluster cluster = primary();
+    giveUp(cluster);
+    cluster.toAgents.clear();
+    cluster.deliver();
+    cluster.run(BEAT);
+    assertThat(cluster.leading(Given.W).committed().state().phase())
+        .isInstanceOf(Phase.Revoked.class);
+    assertThat(instructions(cluster)).anyMatch(sent -> sent.desired() instanceof Desired.Yield);
+    return cluster;
   }
 
-  private static void giveUp(Cell cell) {
-    cell.give(
+  private static void giveUp(VoterCluster cluster) {
+    cluster.give(
         Given.W, new VoterInput.Asked(1, new Command.Failover(Optional.of(Given.B), true, "ann")));
   }
 
@@ -306,8 +312,8 @@ class R2RoundTest {
         .sequence(++sequence);
   }
 
-  private static StandbyHealth health(Cell cell) {
-    return cell.of(Given.W).leaderMemory().health(Given.B).orElseThrow();
+  private static StandbyHealth health(VoterCluster cluster) {
+    return cluster.of(Given.W).leaderMemory().health(Given.B).orElseThrow();
   }
 
   private NodeReport primaryReport() {
@@ -347,24 +353,24 @@ class R2RoundTest {
         Optional.empty());
   }
 
-  private static void report(Cell cell, ReportBuilder report) {
-    cell.reports(report.build());
+  private static void report(VoterCluster cluster, ReportBuilder report) {
+    cluster.reports(report.build());
   }
 
-  private static VoterStep reportTo(Cell cell, NodeReport report) {
+  private static VoterStep reportTo(VoterCluster cluster, NodeReport report) {
     NodeId node = report.session().node();
-    return cell.tell(node, Given.W, new Message.Report(report));
+    return cluster.tell(node, Given.W, new Message.Report(report));
   }
 
-  private static List<Message.ReportRequest> requests(Cell cell) {
-    return cell.toAgents.stream()
+  private static List<Message.ReportRequest> requests(VoterCluster cluster) {
+    return cluster.toAgents.stream()
         .filter(Message.ReportRequest.class::isInstance)
         .map(Message.ReportRequest.class::cast)
         .toList();
   }
 
-  private static List<Instruction> instructions(Cell cell) {
-    return cell.toAgents.stream()
+  private static List<Instruction> instructions(VoterCluster cluster) {
+    return cluster.toAgents.stream()
         .filter(Instruction.class::isInstance)
         .map(Instruction.class::cast)
         .toList();

@@ -26,61 +26,62 @@ class R3HurryTest {
   @Test
   @DisplayName("R3: when the old primary says that it stopped, its target is asked at once")
   void theTargetIsAskedAtOnce() {
-    Cell cell = switching();
-    Phase.SwitchingOver switching = (Phase.SwitchingOver) phase(cell);
+    VoterCluster cluster = switching();
+    Phase.SwitchingOver switching = (Phase.SwitchingOver) phase(cluster);
     Token token = switching.token();
-    assertThat(asked(reportTo(cell, serving(token)))).as("it serves").isEmpty();
-    assertThat(asked(reportTo(cell, serving(Given.T1).stopped(Given.T1, 600))))
+    assertThat(asked(reportTo(cluster, serving(token)))).as("it serves").isEmpty();
+    assertThat(asked(reportTo(cluster, serving(Given.T1).stopped(Given.T1, 600))))
         .as("another reign's stop")
         .isEmpty();
     ReportBuilder stopped = serving(token).stopped(token, 600);
-    List<Message.ReportRequest> asked = asked(reportTo(cell, stopped));
+    List<Message.ReportRequest> asked = asked(reportTo(cluster, stopped));
     assertThat(asked).hasSize(1);
     assertThat(asked.getFirst().receiver()).isEqualTo(Given.ON_B);
-    assertThat(asked.getFirst().revision()).isEqualTo(cell.leading(Given.W).committed().revision());
-    assertThat(asked(reportTo(cell, stopped))).as("the same report again").isEmpty();
-    cell.run(Duration.ofMillis(1));
-    assertThat(asked(reportTo(cell, standby(Given.B)))).as("its own report").isEmpty();
+    assertThat(asked.getFirst().revision())
+        .isEqualTo(cluster.leading(Given.W).committed().revision());
+    assertThat(asked(reportTo(cluster, stopped))).as("the same report again").isEmpty();
+    cluster.run(Duration.ofMillis(1));
+    assertThat(asked(reportTo(cluster, standby(Given.B)))).as("its own report").isEmpty();
   }
 
-  private static Phase phase(Cell cell) {
-    return cell.leading(Given.W).committed().state().phase();
+  private static Phase phase(VoterCluster cluster) {
+    return cluster.leading(Given.W).committed().state().phase();
   }
 
   private static List<Message.ReportRequest> asked(VoterStep step) {
-    return Cell.sent(step).stream()
+    return VoterCluster.sent(step).stream()
         .filter(Message.ReportRequest.class::isInstance)
         .map(Message.ReportRequest.class::cast)
         .toList();
   }
 
   /** Begins a switchover from a to its synchronous standby b. */
-  private Cell switching() {
-    Cell cell = Cell.formed();
-    reportTo(cell, standby(Given.A));
-    reportTo(cell, standby(Given.B));
-    cell.deliver();
-    Phase.Granted granted = (Phase.Granted) phase(cell);
+  private VoterCluster switching() {
+    VoterCluster cluster = VoterCluster.formed();
+    reportTo(cluster, standby(Given.A));
+    reportTo(cluster, standby(Given.B));
+    cluster.deliver();
+    Phase.Granted granted = (Phase.Granted) phase(cluster);
     Token token = granted.token();
     reportTo(
-        cell,
+        cluster,
         serving(token)
             .promoted(new NodeReport.Promoted(token, granted.timeline(), Given.lsn(500))));
-    cell.deliver();
-    reportTo(cell, serving(token).sender(Given.B, 500));
-    reportTo(cell, follower());
-    cell.deliver();
-    SyncPlan plan = cell.leading(Given.W).committed().state().plan().orElseThrow();
+    cluster.deliver();
+    reportTo(cluster, serving(token).sender(Given.B, 500));
+    reportTo(cluster, follower());
+    cluster.deliver();
+    SyncPlan plan = cluster.leading(Given.W).committed().state().plan().orElseThrow();
     var inForce = new NodeReport.Sync(plan.plannedAt(), plan.rule(), Given.lsn(500));
-    reportTo(cell, serving(token).sender(Given.B, 500).inForce(inForce));
-    reportTo(cell, follower());
-    cell.deliver();
-    assertThat(cell.leading(Given.W).committed().state().sync())
+    reportTo(cluster, serving(token).sender(Given.B, 500).inForce(inForce));
+    reportTo(cluster, follower());
+    cluster.deliver();
+    assertThat(cluster.leading(Given.W).committed().state().sync())
         .isEqualTo(new SyncSet(List.of(Given.B), 1));
     var switchover = new Command.Switchover(Optional.of(Given.B), false, "ann");
-    cell.give(Given.W, new VoterInput.Asked(1, switchover));
-    cell.deliver();
-    return cell;
+    cluster.give(Given.W, new VoterInput.Asked(1, switchover));
+    cluster.deliver();
+    return cluster;
   }
 
   private ReportBuilder follower() {
@@ -100,8 +101,8 @@ class R3HurryTest {
         .sequence(sequence);
   }
 
-  private static VoterStep reportTo(Cell cell, ReportBuilder report) {
+  private static VoterStep reportTo(VoterCluster cluster, ReportBuilder report) {
     NodeReport built = report.build();
-    return cell.tell(built.session().node(), Given.W, new Message.Report(built));
+    return cluster.tell(built.session().node(), Given.W, new Message.Report(built));
   }
 }

@@ -30,14 +30,14 @@ class R4CommandTest {
   @Test
   @DisplayName("R4: a command given to a follower is decided by the leader and answered through it")
   void aFollowerForwards() {
-    Cell cell = Cell.formed();
-    VoterStep asked = cell.give(Given.A, new VoterInput.Asked(7, GONE));
-    assertThat(Cell.sent(asked))
+    VoterCluster cluster = VoterCluster.formed();
+    VoterStep asked = cluster.give(Given.A, new VoterInput.Asked(7, GONE));
+    assertThat(VoterCluster.sent(asked))
         .containsExactly(new Message.CommandRequest(7, GONE, Optional.empty()));
-    cell.steps.clear();
-    cell.deliver();
-    assertThat(refusals(cell, Given.A, 7)).containsExactly(Kind.UNFIT);
-    assertThat(cell.steps)
+    cluster.steps.clear();
+    cluster.deliver();
+    assertThat(refusals(cluster, Given.A, 7)).containsExactly(Kind.UNFIT);
+    assertThat(cluster.steps)
         .anyMatch(step -> step.effects().stream().anyMatch(R4CommandTest::isReply));
   }
 
@@ -45,43 +45,43 @@ class R4CommandTest {
   @DisplayName(
       "R4: a refusal is answered at once, and the next command is decided in the same step")
   void refusalsDoNotHoldUpTheNext() {
-    Cell cell = granted();
-    cell.change(
+    VoterCluster cluster = granted();
+    cluster.change(
         Given.W,
         turn -> turn.waiting(List.of(VoterState.Ask.of(Given.W, 1, GONE), ask(2, FAILOVER))));
-    VoterStep step = cell.give(Given.W, new VoterInput.Asked(3, GONE));
+    VoterStep step = cluster.give(Given.W, new VoterInput.Asked(3, GONE));
     assertThat(answered(step)).containsExactly(1L);
-    assertThat(cell.leading(Given.W).pending().orElseThrow().entry().event())
+    assertThat(cluster.leading(Given.W).pending().orElseThrow().entry().event())
         .isInstanceOf(LedgerEvent.PrimaryRevoked.class);
-    assertThat(cell.of(Given.W).proposer()).contains(ask(2, FAILOVER));
-    assertThat(cell.of(Given.W).asks()).containsExactly(ask(3, GONE));
+    assertThat(cluster.of(Given.W).proposer()).contains(ask(2, FAILOVER));
+    assertThat(cluster.of(Given.W).asks()).containsExactly(ask(3, GONE));
   }
 
   @Test
   @DisplayName("L5: a command is accepted when its event is committed, not when it is proposed")
   void aCommandIsAcceptedWhenItsEventIsCommitted() {
-    Cell cell = granted();
-    VoterStep proposed = cell.give(Given.W, new VoterInput.Asked(2, FAILOVER));
+    VoterCluster cluster = granted();
+    VoterStep proposed = cluster.give(Given.W, new VoterInput.Asked(2, FAILOVER));
     assertThat(answered(proposed)).isEmpty();
-    var revision = cell.leading(Given.W).pending().orElseThrow().entry().revision();
-    cell.steps.clear();
-    cell.deliver();
-    assertThat(cell.steps)
+    var revision = cluster.leading(Given.W).pending().orElseThrow().entry().revision();
+    cluster.steps.clear();
+    cluster.deliver();
+    assertThat(cluster.steps)
         .anyMatch(step ->
             step.effects().contains(new Effect.Answer(2, new CommandResult.Accepted(revision))));
-    assertThat(cell.of(Given.W).proposer()).isEmpty();
+    assertThat(cluster.of(Given.W).proposer()).isEmpty();
   }
 
   @Test
   @DisplayName("R4: who knows no living leader refuses and says how many are needed")
   void aCommandIsRefusedWithoutALeader() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    cell.now = cell.now.plus(Given.TIMEOUT);
-    VoterStep silent = cell.give(Given.A, new VoterInput.Asked(7, GONE));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    cluster.now = cluster.now.plus(Given.TIMEOUT);
+    VoterStep silent = cluster.give(Given.A, new VoterInput.Asked(7, GONE));
     assertThat(refusal(silent).kind()).isEqualTo(Kind.NO_QUORUM);
     assertThat(refusal(silent).message()).contains("a majority (2 of ");
-    Cell blank = Cell.blank();
+    VoterCluster blank = VoterCluster.blank();
     assertThat(refusal(blank.give(Given.A, new VoterInput.Asked(7, GONE))).message())
         .contains("a majority (0 of ");
   }
@@ -89,10 +89,10 @@ class R4CommandTest {
   @Test
   @DisplayName("R4: a forwarded command is not forwarded again by one that leads no more")
   void aForwardedCommandIsNotForwardedAgain() {
-    Cell cell = Cell.formed();
+    VoterCluster cluster = VoterCluster.formed();
     VoterStep step =
-        cell.tell(Given.B, Given.A, new Message.CommandRequest(7, GONE, Optional.empty()));
-    assertThat(Cell.sent(step))
+        cluster.tell(Given.B, Given.A, new Message.CommandRequest(7, GONE, Optional.empty()));
+    assertThat(VoterCluster.sent(step))
         .singleElement()
         .isInstanceOfSatisfying(
             Message.CommandReply.class,
@@ -102,35 +102,35 @@ class R4CommandTest {
   @Test
   @DisplayName("R4: while it asks or stands for the lead, a voter refuses commands")
   void aCandidateRefuses() {
-    Cell cell = Cell.formed();
-    cell.cut(envelope -> true);
-    cell.run(Given.TIMEOUT.plus(Given.ELECTION.stagger()).plusMillis(1));
-    assertThat(refusal(cell.give(Given.A, new VoterInput.Asked(7, GONE))).kind())
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.cut(envelope -> true);
+    cluster.run(Given.TIMEOUT.plus(Given.ELECTION.stagger()).plusMillis(1));
+    assertThat(refusal(cluster.give(Given.A, new VoterInput.Asked(7, GONE))).kind())
         .isEqualTo(Kind.NO_QUORUM);
-    VoterState asking = cell.of(Given.A);
-    cell.tell(
+    VoterState asking = cluster.of(Given.A);
+    cluster.tell(
         Given.B,
         Given.A,
         new Message.PreVoteReply(
             asking.highestTerm().next(), true, Given.voter(Given.B), asking.highestTerm()));
-    assertThat(refusal(cell.give(Given.A, new VoterInput.Asked(8, GONE))).kind())
+    assertThat(refusal(cluster.give(Given.A, new VoterInput.Asked(8, GONE))).kind())
         .isEqualTo(Kind.NO_QUORUM);
   }
 
   @Test
   @DisplayName("R4, L3: a command is the only proposal of its step, though there is more to decide")
   void aCommandIsTheOnlyProposalOfItsStep() {
-    Cell cell = granted();
-    cell.change(Given.W, turn -> turn.waiting(List.of(ask(2, FAILOVER))));
+    VoterCluster cluster = granted();
+    cluster.change(Given.W, turn -> turn.waiting(List.of(ask(2, FAILOVER))));
     Message restarted =
         new Message.Report(
             ReportBuilder.standby(Given.A)
                 .in(Given.next(Given.ON_A))
-                .hearing(cell.leading(Given.W).term(), 0)
+                .hearing(cluster.leading(Given.W).term(), 0)
                 .build());
-    VoterStep step = cell.tell(Given.A, Given.W, restarted);
+    VoterStep step = cluster.tell(Given.A, Given.W, restarted);
     assertThat(step.persist()).hasSize(1);
-    assertThat(cell.of(Given.W).proposer()).contains(ask(2, FAILOVER));
+    assertThat(cluster.of(Given.W).proposer()).contains(ask(2, FAILOVER));
   }
 
   @Test
@@ -138,14 +138,14 @@ class R4CommandTest {
   void whatAnOlderReleaseCannotReadIsRefused() {
     Command order =
         new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), "ann");
-    Cell cell = Cell.formed();
-    cell.run(Given.ELECTION.beatInterval().multipliedBy(2));
-    cell.deliver();
-    VoterStep known = cell.give(Given.W, new VoterInput.Asked(1, order));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.run(Given.ELECTION.beatInterval().multipliedBy(2));
+    cluster.deliver();
+    VoterStep known = cluster.give(Given.W, new VoterInput.Asked(1, order));
     assertThat(refusal(known).kind()).as("by the state it meets").isEqualTo(Kind.CONFLICT);
 
-    readsUpTo(cell, Optional.empty());
-    VoterStep older = cell.give(Given.W, new VoterInput.Asked(2, order));
+    readsUpTo(cluster, Optional.empty());
+    VoterStep older = cluster.give(Given.W, new VoterInput.Asked(2, order));
     assertThat(refusal(older).kind()).isEqualTo(Kind.UNFIT);
     assertThat(refusal(older).message()).startsWith("[b] cannot read this change");
   }
@@ -153,28 +153,28 @@ class R4CommandTest {
   @Test
   @DisplayName("M17, V8: no profile is set while a node runs a release that would ignore it")
   void aProfileWaitsForTheUpgrade() {
-    Cell cell = Cell.formed();
-    readsUpTo(cell, Optional.of(Format.LARGE_SETTINGS));
+    VoterCluster cluster = VoterCluster.formed();
+    readsUpTo(cluster, Optional.of(Format.LARGE_SETTINGS));
     Command order = new Command.SetProfile(ProfileName.RELAXED, "ann");
-    assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
+    assertThat(refusal(cluster.give(Given.W, new VoterInput.Asked(1, order))).message())
         .startsWith("[b] cannot read this change");
   }
 
   @Test
   @DisplayName("M17, Z1: no zone is stored while a node runs a release that would ignore it")
   void aZoneWaitsForTheUpgrade() {
-    Cell cell = Cell.formed();
-    readsUpTo(cell, Optional.of(Format.SEVENTEENTH));
+    VoterCluster cluster = VoterCluster.formed();
+    readsUpTo(cluster, Optional.of(Format.SEVENTEENTH));
     Optional<Zone> east = Zone.parse("east");
     for (Command order :
         List.of(
             new Command.SetZone(Given.A, east, "ann"),
             new Command.AddNode(Given.C, false, "ann", east))) {
-      assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
+      assertThat(refusal(cluster.give(Given.W, new VoterInput.Asked(1, order))).message())
           .startsWith("[b] cannot read this change");
     }
     List<Member> inFile = List.of(Given.member(Given.A).in(east));
-    cell.change(
+    cluster.change(
         Given.W,
         turn ->
             assertThat(Proposals.membersRecorded(turn, inFile))
@@ -184,20 +184,20 @@ class R4CommandTest {
   @Test
   @DisplayName("M17: a release that knows some tags of nodes is asked for no others")
   void tagsThatAnOlderReleaseCannotReadAreRefused() {
-    Cell cell = Cell.formed();
-    cell.run(Given.ELECTION.beatInterval().multipliedBy(2));
-    cell.deliver();
-    readsUpTo(cell, Optional.of(Format.SETTINGS));
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.run(Given.ELECTION.beatInterval().multipliedBy(2));
+    cluster.deliver();
+    readsUpTo(cluster, Optional.of(Format.SETTINGS));
     for (Command order :
         List.of(
             tag(Optional.empty(), Optional.of(Given.A), Optional.empty()),
             new Command.Try(
                 tag(Optional.empty(), Optional.empty(), Optional.of(Duration.ofHours(1)))))) {
-      assertThat(refusal(cell.give(Given.W, new VoterInput.Asked(1, order))).message())
+      assertThat(refusal(cluster.give(Given.W, new VoterInput.Asked(1, order))).message())
           .startsWith("[b] cannot read this change");
     }
     Command known = new Command.Try(tag(Optional.of(true), Optional.empty(), Optional.empty()));
-    assertThat(cell.give(Given.W, new VoterInput.Asked(2, known)).effects())
+    assertThat(cluster.give(Given.W, new VoterInput.Asked(2, known)).effects())
         .anyMatch(effect ->
             effect instanceof Effect.Answer(_, CommandResult result)
                 && result instanceof CommandResult.Possible);
@@ -210,16 +210,16 @@ class R4CommandTest {
         Given.B, Optional.empty(), same, same, noReaders, same, follows, delay, "ann");
   }
 
-  private static void readsUpTo(Cell cell, Optional<Integer> format) {
-    cell.tell(
+  private static void readsUpTo(VoterCluster cluster, Optional<Integer> format) {
+    cluster.tell(
         Given.B,
         Given.W,
         new Message.BeatReply(
-            cell.leading(Given.W).term(),
-            cell.now.nanos(),
-            cell.of(Given.B).replica().signature(),
-            cell.of(Given.B).replica().acceptedRevision(),
-            cell.of(Given.B).slotReport(cell.now),
+            cluster.leading(Given.W).term(),
+            cluster.now.nanos(),
+            cluster.of(Given.B).replica().signature(),
+            cluster.of(Given.B).replica().acceptedRevision(),
+            cluster.of(Given.B).slotReport(cluster.now),
             Optional.empty(),
             format));
   }
@@ -227,20 +227,20 @@ class R4CommandTest {
   @Test
   @DisplayName("R4: the leader's answer reaches the person who asked this node")
   void theLeadersReplyReachesTheClient() {
-    Cell cell = Cell.formed();
+    VoterCluster cluster = VoterCluster.formed();
     CommandResult result = new CommandResult.Accepted(Given.REVISION);
-    VoterStep step = cell.tell(Given.W, Given.A, new Message.CommandReply(7, result));
+    VoterStep step = cluster.tell(Given.W, Given.A, new Message.CommandReply(7, result));
     assertThat(step.effects()).contains(new Effect.Answer(7, result));
   }
 
   /** w leads, and a's grant is committed. */
-  private static Cell granted() {
-    Cell cell = Cell.formed();
-    Term term = cell.leading(Given.W).term();
-    cell.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
-    cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
-    cell.run(Duration.ofMillis(1));
-    return cell;
+  private static VoterCluster granted() {
+    VoterCluster cluster = VoterCluster.formed();
+    Term term = cluster.leading(Given.W).term();
+    cluster.reports(ReportBuilder.standby(Given.A).hearing(term, 0).build());
+    cluster.reports(ReportBuilder.standby(Given.B).hearing(term, 0).build());
+    cluster.run(Duration.ofMillis(1));
+    return cluster;
   }
 
   private static VoterState.Ask ask(long id, Command command) {
@@ -268,8 +268,8 @@ class R4CommandTest {
         .orElseThrow();
   }
 
-  private static List<Kind> refusals(Cell cell, NodeId node, long id) {
-    return cell.steps.stream()
+  private static List<Kind> refusals(VoterCluster cluster, NodeId node, long id) {
+    return cluster.steps.stream()
         .filter(step -> step.next().setup().self().equals(node))
         .flatMap(step -> step.effects().stream())
         .filter(Effect.Answer.class::isInstance)

@@ -37,14 +37,14 @@ class ScheduleTest {
   private static final Command RELOAD =
       new Command.RunTask(Optional.of(Given.B), NodeTask.Kind.RELOAD, Optional.empty(), "ann");
 
-  private final Cell cell = Cell.formed();
+  private final VoterCluster cluster = VoterCluster.formed();
   private long counter = 2;
 
   @BeforeEach
   void serve() {
-    cell.reports(ReportBuilder.standby(Given.A).build());
-    cell.reports(ReportBuilder.standby(Given.B).build());
-    cell.run(Duration.ofMillis(1));
+    cluster.reports(ReportBuilder.standby(Given.A).build());
+    cluster.reports(ReportBuilder.standby(Given.B).build());
+    cluster.run(Duration.ofMillis(1));
     live();
     assertThat(newest().state().phase()).isInstanceOf(Phase.Primary.class);
   }
@@ -53,7 +53,7 @@ class ScheduleTest {
   void aRetryAtAnotherNodeUnderAnotherLeaderGetsTheFirstAnswer() {
     CommandResult first = ask(Given.A, once(PAUSE, "one"));
     assertThat(first).isInstanceOf(CommandResult.Accepted.class);
-    cell.isolate(Given.W);
+    cluster.isolate(Given.W);
     live();
 
     assertThat(ask(Given.B, once(PAUSE, "one"))).isEqualTo(first);
@@ -75,12 +75,12 @@ class ScheduleTest {
   @Test
   void aScheduledCommandWaitsForItsTimeAndOutlivesItsLeader() {
     Revision operation = schedule(PAUSE);
-    cell.isolate(Given.W);
-    cell.wall = AT.minusMillis(1);
+    cluster.isolate(Given.W);
+    cluster.wall = AT.minusMillis(1);
     live();
     assertThat(state(operation)).isEqualTo("scheduled");
 
-    cell.wall = AT;
+    cluster.wall = AT;
     live();
 
     assertThat(newest().state().phase()).isInstanceOf(Phase.Paused.class);
@@ -91,12 +91,12 @@ class ScheduleTest {
   @Test
   void theNextLeaderDoesNotRepeatACommandThatTheLastOneBegan() {
     Revision operation = schedule(RELOAD);
-    cell.cut(envelope -> envelope.from().equals(Given.W) && tasks() > 0);
-    cell.wall = AT;
+    cluster.cut(envelope -> envelope.from().equals(Given.W) && tasks() > 0);
+    cluster.wall = AT;
     live();
     live();
 
-    assertThat(cell.leaders()).hasSize(1).doesNotContain(Given.W);
+    assertThat(cluster.leaders()).hasSize(1).doesNotContain(Given.W);
     assertThat(tasks()).isEqualTo(1);
     assertThat(newest().state().scheduled()).isEmpty();
     assertThat(state(operation)).as("b never says that it is done").isEqualTo("running");
@@ -108,11 +108,11 @@ class ScheduleTest {
     ask(Given.A, new Command.Cancel(cancelled, "bob"));
     assertThat(refusal(new Command.Cancel(cancelled, "bob"))).isEqualTo(Kind.UNKNOWN);
     Revision refused = schedule(new Command.Resume("ann"));
-    cell.wall = AT;
+    cluster.wall = AT;
     live();
-    cell.wall = Given.WALL;
+    cluster.wall = Given.WALL;
     Revision missed = schedule(PAUSE);
-    cell.wall = AT.plus(ScheduleControl.LATEST).plusMillis(1);
+    cluster.wall = AT.plus(ScheduleControl.LATEST).plusMillis(1);
     live();
 
     assertThat(Stream.of(cancelled, refused, missed).map(this::state))
@@ -143,7 +143,7 @@ class ScheduleTest {
             .orElseThrow();
     for (int beat = 0; beat < 40; beat++) {
       Term term = newest().revision().term();
-      cell.reports(
+      cluster.reports(
           ReportBuilder.primary(Given.A)
               .at(Given.at(grant.timeline(), 450))
               .lease(grant.token())
@@ -151,21 +151,21 @@ class ScheduleTest {
               .hearing(term, 0)
               .sequence(counter++)
               .build());
-      cell.reports(ReportBuilder.standby(Given.B).hearing(term, 0).sequence(counter).build());
+      cluster.reports(ReportBuilder.standby(Given.B).hearing(term, 0).sequence(counter).build());
       var renewal =
-          new Message.LeaseRequest(grant.token(), grant.holder(), new Round(cell.now.nanos()));
-      Cell.ORDER.forEach(voter -> cell.tell(Given.A, voter, renewal));
-      cell.run(Duration.ofMillis(200));
+          new Message.LeaseRequest(grant.token(), grant.holder(), new Round(cluster.now.nanos()));
+      VoterCluster.ORDER.forEach(voter -> cluster.tell(Given.A, voter, renewal));
+      cluster.run(Duration.ofMillis(200));
     }
   }
 
   private Entry newest() {
-    return cell.of(Given.A).replica().accepted().orElseThrow();
+    return cluster.of(Given.A).replica().accepted().orElseThrow();
   }
 
   /** Returns the entries that a has accepted, newest first. */
   private List<Entry> history() {
-    return cell.steps.stream()
+    return cluster.steps.stream()
         .filter(step -> !step.persist().isEmpty())
         .map(VoterStep::next)
         .filter(voter -> voter.setup().self().equals(Given.A))
@@ -196,10 +196,10 @@ class ScheduleTest {
   }
 
   private CommandResult ask(NodeId node, Command command) {
-    int before = cell.steps.size();
-    cell.give(node, new VoterInput.Asked(counter++, command));
-    cell.deliver();
-    return cell.steps.stream()
+    int before = cluster.steps.size();
+    cluster.give(node, new VoterInput.Asked(counter++, command));
+    cluster.deliver();
+    return cluster.steps.stream()
         .skip(before)
         .flatMap(step -> step.effects().stream())
         .filter(Effect.Answer.class::isInstance)

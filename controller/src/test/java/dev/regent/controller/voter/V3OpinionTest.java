@@ -34,20 +34,20 @@ class V3OpinionTest {
   @Test
   @DisplayName("V3: after a restart the slot is taken for one maximum TTL (trace 14)")
   void aRestartedVoterGivesNothingForOneTtl() {
-    Cell cell = restarted();
-    cell.now = cell.now.plus(TTL).minus(Duration.ofNanos(1));
-    assertThat(asked(cell)).isInstanceOf(Message.LeaseRefused.class);
-    cell.now = cell.now.plus(Duration.ofNanos(1));
-    assertThat(asked(cell)).isInstanceOf(Message.LeaseAck.class);
+    VoterCluster cluster = restarted();
+    cluster.now = cluster.now.plus(TTL).minus(Duration.ofNanos(1));
+    assertThat(asked(cluster)).isInstanceOf(Message.LeaseRefused.class);
+    cluster.now = cluster.now.plus(Duration.ofNanos(1));
+    assertThat(asked(cluster)).isInstanceOf(Message.LeaseAck.class);
   }
 
   @Test
   @DisplayName("V3: only a daemon's first voter counts its wait from the opening of the journal")
   void onlyTheFirstStartCountsFromTheOpeningOfTheJournal() {
-    Cell cell = restarted();
-    VoterSetup setup = cell.of(Given.B).setup();
+    VoterCluster cluster = restarted();
+    VoterSetup setup = cluster.of(Given.B).setup();
     Replica kept = journal(Given.B, Given.primary());
-    MonotonicTime opened = cell.now;
+    MonotonicTime opened = cluster.now;
     MonotonicTime now = opened.plus(Duration.ofSeconds(3));
     VoterLogic logic = VoterLogic.core(Optional.of(opened));
 
@@ -63,38 +63,38 @@ class V3OpinionTest {
   @Test
   @DisplayName("V3: for that time plus the suspect time it has no opinion about who is silent")
   void aRestartedVoterHasNoOpinion() {
-    Cell cell = restarted();
-    cell.now = cell.now.plus(TTL).plus(Given.LEASE.suspectTime()).minus(Duration.ofNanos(1));
-    assertThat(slot(cell).opinion()).isFalse();
-    cell.now = cell.now.plus(Duration.ofNanos(1));
-    assertThat(slot(cell).opinion()).isTrue();
+    VoterCluster cluster = restarted();
+    cluster.now = cluster.now.plus(TTL).plus(Given.LEASE.suspectTime()).minus(Duration.ofNanos(1));
+    assertThat(slot(cluster).opinion()).isFalse();
+    cluster.now = cluster.now.plus(Duration.ofNanos(1));
+    assertThat(slot(cluster).opinion()).isTrue();
   }
 
   @Test
   @DisplayName("V1, V3: the formation's maximum TTL counts, whatever this node's file says by now")
   void theFormationsTtlCounts() {
     Duration longer = TTL.multipliedBy(3);
-    Cell cell = restarted(Optional.of(longer));
-    cell.now = cell.now.plus(longer).minus(Duration.ofNanos(1));
-    assertThat(asked(cell)).isInstanceOf(Message.LeaseRefused.class);
-    cell.now = cell.now.plus(Duration.ofNanos(1));
-    assertThat(asked(cell)).isInstanceOf(Message.LeaseAck.class);
-    assertThat(slot(cell).remainingMillis()).isEqualTo(longer.toMillis());
-    assertThat(slot(cell).opinion()).isFalse();
-    cell.now = cell.now.plus(Given.LEASE.suspectTime());
-    assertThat(slot(cell).opinion()).isTrue();
+    VoterCluster cluster = restarted(Optional.of(longer));
+    cluster.now = cluster.now.plus(longer).minus(Duration.ofNanos(1));
+    assertThat(asked(cluster)).isInstanceOf(Message.LeaseRefused.class);
+    cluster.now = cluster.now.plus(Duration.ofNanos(1));
+    assertThat(asked(cluster)).isInstanceOf(Message.LeaseAck.class);
+    assertThat(slot(cluster).remainingMillis()).isEqualTo(longer.toMillis());
+    assertThat(slot(cluster).opinion()).isFalse();
+    cluster.now = cluster.now.plus(Given.LEASE.suspectTime());
+    assertThat(slot(cluster).opinion()).isTrue();
   }
 
   @Test
   @DisplayName("V3: a leader that steps down still knows which voter has no opinion")
   void aFormerLeaderRemembersWhoHasJustStarted() {
-    Cell cell = Cell.formed();
-    cell.restart(Given.B);
-    cell.run(Given.TIMEOUT);
-    cell.isolate(Given.W);
-    cell.tell(Given.A, Given.W, new Message.AcceptRefused(Given.REVISION, new Term(40)));
-    assertThat(cell.leaders()).isEmpty();
-    assertThat(VoterHealthReport.of(cell.of(Given.W), cell.now))
+    VoterCluster cluster = VoterCluster.formed();
+    cluster.restart(Given.B);
+    cluster.run(Given.TIMEOUT);
+    cluster.isolate(Given.W);
+    cluster.tell(Given.A, Given.W, new Message.AcceptRefused(Given.REVISION, new Term(40)));
+    assertThat(cluster.leaders()).isEmpty();
+    assertThat(VoterHealthReport.of(cluster.of(Given.W), cluster.now))
         .anyMatch(health -> health.voter().equals(Given.B) && health.unable().isPresent());
   }
 
@@ -102,29 +102,29 @@ class V3OpinionTest {
   @DisplayName("V3: a learner that is admitted waits for the formation's maximum TTL")
   void aLearnerWaitsForTheFormationsTtl() {
     Duration longer = TTL.multipliedBy(3);
-    Cell cell = restarted();
+    VoterCluster cluster = restarted();
     Replica named = successorOfB(Given.revoked(), Optional.of(longer));
-    cell.start(Given.B, named, named.incarnation().orElseThrow());
-    assertThat(told(cell, Given.REVISION).remainingMillis()).isEqualTo(longer.toMillis());
+    cluster.start(Given.B, named, named.incarnation().orElseThrow());
+    assertThat(told(cluster, Given.REVISION).remainingMillis()).isEqualTo(longer.toMillis());
   }
 
   @Test
   @DisplayName("R1: a renewal ends the silence, and the token that the state names is watched")
   void aRenewalEndsTheSilence() {
-    Cell cell = restarted();
-    cell.now = cell.now.plus(TTL);
-    assertThat(slot(cell).silentMillis()).isEqualTo(TTL.toMillis());
-    asked(cell);
-    assertThat(slot(cell).silentMillis()).isZero();
-    assertThat(slot(cell).watched()).contains(Given.T1);
+    VoterCluster cluster = restarted();
+    cluster.now = cluster.now.plus(TTL);
+    assertThat(slot(cluster).silentMillis()).isEqualTo(TTL.toMillis());
+    asked(cluster);
+    assertThat(slot(cluster).silentMillis()).isZero();
+    assertThat(slot(cluster).watched()).contains(Given.T1);
   }
 
   @Test
   @DisplayName("L7: an ack carries the voter and the revision of its voter set")
   void anAckCarriesTheVoterSet() {
-    Cell cell = restarted();
-    cell.now = cell.now.plus(TTL);
-    Message.LeaseAck ack = (Message.LeaseAck) asked(cell);
+    VoterCluster cluster = restarted();
+    cluster.now = cluster.now.plus(TTL);
+    Message.LeaseAck ack = (Message.LeaseAck) asked(cluster);
     assertThat(ack.voter().isSame(Given.voter(Given.B))).isTrue();
     assertThat(ack.votersSince()).isEqualTo(Given.revision(0, 1));
   }
@@ -132,51 +132,51 @@ class V3OpinionTest {
   @Test
   @DisplayName("V4: a Release empties the slot and is acked")
   void aReleaseEmptiesTheSlot() {
-    Cell cell = restarted();
-    cell.now = cell.now.plus(TTL);
-    asked(cell);
-    cell.tell(Given.A, Given.B, new Message.Release(Given.T1, Given.ON_A, new Round(2)));
-    assertThat(cell.of(Given.B).slot()).isEqualTo(new LeaseSlot.Empty());
+    VoterCluster cluster = restarted();
+    cluster.now = cluster.now.plus(TTL);
+    asked(cluster);
+    cluster.tell(Given.A, Given.B, new Message.Release(Given.T1, Given.ON_A, new Round(2)));
+    assertThat(cluster.of(Given.B).slot()).isEqualTo(new LeaseSlot.Empty());
   }
 
   @Test
   @DisplayName("V2: a voter that the accepted state does not name gives nothing")
   void aVoterThatTheStateDoesNotNameGrantsNothing() {
-    Cell cell = restarted();
+    VoterCluster cluster = restarted();
     Replica lost =
         new Replica(
             Given.B,
             Optional.of(Given.successor(Given.B).incarnation()),
             new Term(3),
             Optional.empty(),
-            cell.of(Given.B).replica().accepted(),
+            cluster.of(Given.B).replica().accepted(),
             Optional.empty(),
             true);
-    cell.start(Given.B, lost, Given.successor(Given.B).incarnation());
-    cell.now = cell.now.plus(TTL);
-    assertThat(asked(cell)).isInstanceOf(Message.LeaseRefused.class);
+    cluster.start(Given.B, lost, Given.successor(Given.B).incarnation());
+    cluster.now = cluster.now.plus(TTL);
+    assertThat(asked(cluster)).isInstanceOf(Message.LeaseRefused.class);
   }
 
   @Test
   @DisplayName("V3: a learner's slot is not free, though the committed state names it already")
   void aLearnersSlotIsNotFree() {
-    Cell cell = restarted();
+    VoterCluster cluster = restarted();
     Replica named = successorOfB(Given.revoked());
-    cell.start(Given.B, named, named.incarnation().orElseThrow());
-    assertThat(told(cell, Given.revision(3, 16)).free()).as("not admitted yet").isFalse();
-    assertThat(told(cell, Given.REVISION).free()).as("admitted just now").isFalse();
-    cell.now = cell.now.plus(TTL);
-    assertThat(told(cell, Given.REVISION).free()).isTrue();
+    cluster.start(Given.B, named, named.incarnation().orElseThrow());
+    assertThat(told(cluster, Given.revision(3, 16)).free()).as("not admitted yet").isFalse();
+    assertThat(told(cluster, Given.REVISION).free()).as("admitted just now").isFalse();
+    cluster.now = cluster.now.plus(TTL);
+    assertThat(told(cluster, Given.REVISION).free()).isTrue();
   }
 
   @Test
   @DisplayName("V2: a leader keeps a voter's word on its slot with what the voter had accepted")
   void aReportedGrantIsKeptWithTheVotersAcceptedRevision() {
-    Cell cell = Cell.formed();
-    Term term = cell.leading(Given.W).term();
+    VoterCluster cluster = VoterCluster.formed();
+    Term term = cluster.leading(Given.W).term();
     SlotReport free =
         new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
-    cell.tell(
+    cluster.tell(
         Given.B,
         Given.W,
         new Message.BeatReply(
@@ -187,28 +187,29 @@ class V3OpinionTest {
             free,
             Optional.empty(),
             Optional.of(Format.NEWEST)));
-    assertThat(cell.of(Given.W).observations().slot(Given.B).orElseThrow().what())
+    assertThat(cluster.of(Given.W).observations().slot(Given.B).orElseThrow().what())
         .isEqualTo(new Observations.ToldSlot(Given.voter(Given.B), Given.REVISION, free));
-    cell.tell(
+    cluster.tell(
         Given.B, Given.W, new Message.Promise(term, Given.voter(Given.B), Optional.empty(), free));
-    assertThat(cell.of(Given.W).observations().slot(Given.B).orElseThrow().what().accepted())
+    assertThat(cluster.of(Given.W).observations().slot(Given.B).orElseThrow().what().accepted())
         .isEqualTo(Revision.NONE);
   }
 
-  private static Message asked(Cell cell) {
-    VoterStep step = cell.tell(Given.A, Given.B, REQUEST);
+  private static Message asked(VoterCluster cluster) {
+    VoterStep step = cluster.tell(Given.A, Given.B, REQUEST);
     assertThat(step.persist()).isEmpty();
-    return Cell.sent(step).getFirst();
+    return VoterCluster.sent(step).getFirst();
   }
 
-  private static SlotReport slot(Cell cell) {
-    return told(cell, Given.REVISION);
+  private static SlotReport slot(VoterCluster cluster) {
+    return told(cluster, Given.REVISION);
   }
 
-  private static SlotReport told(Cell cell, Revision committed) {
+  private static SlotReport told(VoterCluster cluster, Revision committed) {
     VoterStep step =
-        cell.tell(Given.W, Given.B, new Message.Beat(new Term(3), committed, 1, Optional.empty()));
-    return Cell.sent(step).stream()
+        cluster.tell(
+            Given.W, Given.B, new Message.Beat(new Term(3), committed, 1, Optional.empty()));
+    return VoterCluster.sent(step).stream()
         .filter(Message.BeatReply.class::isInstance)
         .map(message -> ((Message.BeatReply) message).slot())
         .findFirst()
@@ -274,18 +275,18 @@ class V3OpinionTest {
   }
 
   /** Voters that just restarted and had accepted that a is the primary under T1. */
-  private static Cell restarted() {
+  private static VoterCluster restarted() {
     return restarted(Optional.empty());
   }
 
-  private static Cell restarted(Optional<Duration> ttl) {
-    Cell cell = new Cell();
-    cell.cut(envelope -> true);
-    for (NodeId node : Cell.ORDER) {
+  private static VoterCluster restarted(Optional<Duration> ttl) {
+    VoterCluster cluster = new VoterCluster();
+    cluster.cut(envelope -> true);
+    for (NodeId node : VoterCluster.ORDER) {
       Replica kept = journal(node, Given.lasting(Given.state(Given.primary()), ttl));
-      cell.start(node, kept, Given.voter(node).incarnation());
+      cluster.start(node, kept, Given.voter(node).incarnation());
     }
-    return cell;
+    return cluster;
   }
 
   static Replica journal(NodeId node, Phase phase) {

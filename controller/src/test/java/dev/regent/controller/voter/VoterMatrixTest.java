@@ -114,12 +114,12 @@ class VoterMatrixTest {
   }
 
   private static VoterStep tell(VoterState state, NodeId from, Message message) {
-    Cell cell = new Cell();
-    cell.voters.put(state.setup().self(), state);
-    cell.voters.putIfAbsent(from, state);
+    VoterCluster cluster = new VoterCluster();
+    cluster.voters.put(state.setup().self(), state);
+    cluster.voters.putIfAbsent(from, state);
     return VoterRules.decide(
         state,
-        new VoterInput.Received(cell.envelope(from, state.setup().self(), message)),
+        new VoterInput.Received(cluster.envelope(from, state.setup().self(), message)),
         Given.NOW,
         Given.WALL);
   }
@@ -127,11 +127,11 @@ class VoterMatrixTest {
   /** Unformed, learner, voter, asking, candidate and leader; the leader in every phase. */
   private static List<VoterState> states() {
     List<VoterState> all = new ArrayList<>();
-    Cell blank = Cell.blank();
+    VoterCluster blank = VoterCluster.blank();
     all.add(blank.of(Given.A));
     all.add(
         VoterRules.initial(
-            Cell.setup(Given.A),
+            VoterCluster.setup(Given.A),
             new Replica(
                 Given.A,
                 Optional.of(Given.successor(Given.A).incarnation()),
@@ -150,7 +150,7 @@ class VoterMatrixTest {
 
   private static VoterState voter(Phase phase) {
     return VoterRules.initial(
-        Cell.setup(Given.A), V3OpinionTest.journal(Given.A, phase), Given.NOW);
+        VoterCluster.setup(Given.A), V3OpinionTest.journal(Given.A, phase), Given.NOW);
   }
 
   /** Returns the voter during its pre-vote, as a candidate and as the leader. */

@@ -26,15 +26,15 @@ final class AddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  private final ClusterSettings cell;
+  private final ClusterSettings cluster;
   private final NodeId self;
   private final ClusterSystem system;
   private final Map<DatabaseName, String> warned = new HashMap<>();
   private Optional<String> loopback = Optional.empty();
   private boolean isResolved;
 
-  AddressWatch(ClusterSettings cell, NodeId self, ClusterSystem system) {
-    this.cell = cell;
+  AddressWatch(ClusterSettings cluster, NodeId self, ClusterSystem system) {
+    this.cluster = cluster;
     this.self = self;
     this.system = system;
   }
@@ -47,11 +47,11 @@ final class AddressWatch {
   private void check() {
     // The daemon bound its ports when it started, so a later change of the name changes nothing.
     if (!isResolved) {
-      List<String> hosts = cell.nodes().stream().map(NodeSettings::host).toList();
-      loopback = loopback(cell.node(self).orElseThrow().host(), hosts, AddressWatch::resolve);
+      List<String> hosts = cluster.nodes().stream().map(NodeSettings::host).toList();
+      loopback = loopback(cluster.node(self).orElseThrow().host(), hosts, AddressWatch::resolve);
       isResolved = true;
     }
-    cell.databases().forEach(database -> check(database.name()));
+    cluster.databases().forEach(database -> check(database.name()));
   }
 
   /** A warning is repeated, because a voter that restarts forgets it. */

@@ -15,7 +15,7 @@ final class AgentActors {
   private AgentActors() {}
 
   static ActorSystem<AgentCommand> start(
-      ClusterSystem cell, AgentPorts ports, Predicate<Message> isAllowed) {
+      ClusterSystem cluster, AgentPorts ports, Predicate<Message> isAllowed) {
     DatabaseName database = ports.setup().database().name();
     ActorSystem<AgentCommand> agent =
         ActorSystem.create(
@@ -24,7 +24,7 @@ final class AgentActors {
             ConfigFactory.parseResources("regent-agent.conf")
                 .withFallback(ConfigFactory.defaultReference())
                 .resolve());
-    cell.registerAgent(
+    cluster.registerAgent(
         database,
         envelope -> {
           if (isAllowed.test(envelope.message())) {

@@ -83,7 +83,7 @@ public final class Daemon implements AutoCloseable {
   private final Keepers keepers;
   private final Journal journal;
   private final Optional<MemberTls> tls;
-  private final ClusterSystem cell;
+  private final ClusterSystem cluster;
   private final CompletableFuture<ClusterSystem> started = new CompletableFuture<>();
   private final NodeAccess access;
   private final List<RootSocket> sockets = new ArrayList<>();
@@ -106,17 +106,17 @@ public final class Daemon implements AutoCloseable {
         CompletableFuture.supplyAsync(security::readyTls, Thread::startVirtualThread);
     this.journal = Journal.open(settings.local().journal());
     this.tls = await(readying);
-    this.cell = startCluster();
-    started.complete(cell);
+    this.cluster = startCluster();
+    started.complete(cluster);
     await(opening).forEach(dataNodes::add);
-    this.access = new NodeAccess(settings, cell, List.copyOf(dataNodes), clock);
+    this.access = new NodeAccess(settings, cluster, List.copyOf(dataNodes), clock);
     access.use(new Diagnostics(file, settings));
     startAgents();
     dataNodes.forEach(node -> node.awaitLease(LEASE_FIRST));
     serveHttp();
-    DeferredStart.begin(settings.cell(), settings.local().self(), cell);
+    DeferredStart.begin(settings.cluster(), settings.local().self(), cluster);
     checkDisk();
-    new AddressWatch(settings.cell(), settings.local().self(), cell).start();
+    new AddressWatch(settings.cluster(), settings.local().self(), cluster).start();
   }
 
   /**
@@ -148,10 +148,10 @@ public final class Daemon implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(new Thread(daemon::end, "stop"));
       daemon.handleSignals();
       services.forEach((name, taker) -> daemon.listen(run -> RootSocket.open(run, name, taker)));
-      NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+      NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
       LOG.info("ready node={} http={}", self.id(), self.httpEndpoint());
       Supervisor.of(System.getenv())
-          .map(it -> new SupervisorHeartbeat(it, () -> daemon.cell.system().executionContext()))
+          .map(it -> new SupervisorHeartbeat(it, () -> daemon.cluster.system().executionContext()))
           .ifPresent(SupervisorHeartbeat::start);
       daemon.ended.await();
       return 0;
@@ -179,7 +179,7 @@ public final class Daemon implements AutoCloseable {
     Map<DatabaseName, ServerStopper> servers =
         dataNodes.stream()
             .collect(Collectors.toMap(node -> node.database().name(), DataNode::stopper));
-    new NodeShutdown(access, settings.cell(), settings.local().self(), servers)
+    new NodeShutdown(access, settings.cluster(), settings.local().self(), servers)
         .handleSignals(System.getenv(), this::stopGuards);
   }
 
@@ -197,7 +197,7 @@ public final class Daemon implements AutoCloseable {
   private void awaitVolumes() throws Refused {
     var local = settings.local();
     List<Path> directories = new ArrayList<>();
-    for (DatabaseSettings database : settings.cell().databases()) {
+    for (DatabaseSettings database : settings.cluster().databases()) {
       local
           .postgres(database.name())
           .filter(_ ->
@@ -235,7 +235,7 @@ public final class Daemon implements AutoCloseable {
     var start = new DataNode.Start(started, clock, security.latest(), keepers);
     List<DataNode> opened = new ArrayList<>();
     try {
-      for (DatabaseSettings database : settings.cell().databases()) {
+      for (DatabaseSettings database : settings.cluster().databases()) {
         Optional<LocalPostgres> postgres = settings.local().postgres(database.name());
         if (postgres.isPresent()) {
           opened.add(openDataNode(database, postgres.get(), start));
@@ -279,7 +279,7 @@ public final class Daemon implements AutoCloseable {
   private ClusterSystem startCluster() throws Refused {
     return ClusterSystem.start(
         new ClusterSetup(
-            settings.cell(),
+            settings.cluster(),
             settings.settingsHash(),
             settings.local().self(),
             journal,
@@ -307,15 +307,15 @@ public final class Daemon implements AutoCloseable {
 
   private void startAgents() {
     var local = settings.local();
-    for (DatabaseSettings database : settings.cell().databases()) {
-      DatabaseHooks hooks = DatabaseHooks.start(local, database.name(), cell, clock::now);
+    for (DatabaseSettings database : settings.cluster().databases()) {
+      DatabaseHooks hooks = DatabaseHooks.start(local, database.name(), cluster, clock::now);
       access.startNotifier(database.name(), hooks);
       access.startWitnessWal(database.name(), Path.of(local.stateDirectory()), tls);
       var wiring =
           new DataNode.AgentWiring(local.self(), local.stateDirectory(), hooks, clock, this::lost);
       for (DataNode node : dataNodes) {
         if (node.database().equals(database)) {
-          agents.add(node.start(cell, settings.cell(), wiring));
+          agents.add(node.start(cluster, settings.cluster(), wiring));
           node.expireKept(local.asideRetention());
         }
       }
@@ -345,16 +345,16 @@ public final class Daemon implements AutoCloseable {
    * unless PostgreSQL is already running. In that case it continues without HTTP and retries.
    */
   private void serveHttp() throws Refused {
-    HttpOptions plain = HttpOptions.of(settings.cell(), settings.local());
+    HttpOptions plain = HttpOptions.of(settings.cluster(), settings.local());
     List<HttpService> services = new ArrayList<>();
     services.add(new HttpService(access, plain, HealthHandover.start(dataNodes, access, clock)));
-    cell.listen(services.getFirst());
+    cluster.listen(services.getFirst());
     if (tls.isPresent()) {
-      security.start(tls.get(), access, cell, this::lost);
+      security.start(tls.get(), access, cluster, this::lost);
       services.add(new HttpService(access, forCommands(tls.get()), HttpService.Turns.ALWAYS));
-      cell.listen(services.getLast());
+      cluster.listen(services.getLast());
     }
-    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
     tls.ifPresent(keys -> listen(run -> LocalHttpProxy.open(run, keys, self)));
     boolean running = dataNodes.stream().anyMatch(DataNode::wasRunning);
     if (!running) {
@@ -377,13 +377,13 @@ public final class Daemon implements AutoCloseable {
   }
 
   private HttpOptions forCommands(MemberTls keys) {
-    return HttpOptions.of(settings.cell(), settings.local(), keys, security.latest());
+    return HttpOptions.of(settings.cluster(), settings.local(), keys, security.latest());
   }
 
   @Override
   public void close() {
     agents.forEach(ActorSystem::terminate);
-    cell.close();
+    cluster.close();
     try {
       for (RootSocket socket : sockets) {
         socket.close();

@@ -121,9 +121,8 @@ final class DataNode implements AutoCloseable {
               .orElse(plain);
       server.requireNoStranger();
       server.exposure().ifPresent(warning -> LOG.warn("{}", warning));
-      GuardClient guard =
-          GuardLauncher.attach(
-              guardSettings, LOG::info, new DownReport(database, start.cell(), start.clock()::now));
+      DownReport down = new DownReport(database, start.cluster(), start.clock()::now);
+      GuardClient guard = GuardLauncher.attach(guardSettings, LOG::info, down);
       start.keepers().place(database.name()).ifPresent(it -> RenewalWatch.startKeeper(guard, it));
       if (engineSettings.security().isEmpty()) {
         SignedSettings.setAside(guardSettings.stateDirectory());
@@ -156,18 +155,18 @@ final class DataNode implements AutoCloseable {
 
   /** Starts the agent and the services, after which the node takes part in the cluster. */
   ActorSystem<AgentCommand> start(
-      ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
-    orders.start(cell).ifPresent(housekeeping::add);
-    ServiceLink link = link(cell);
+      ClusterSystem cluster, ClusterSettings settings, AgentWiring wiring) {
+    orders.start(cluster).ifPresent(housekeeping::add);
+    ServiceLink link = link(cluster);
     var poolerLink =
         new PoolerService.Link(
-            cell.view(database.name()), link::committed, orders::inForce, wiring.clock()::now);
+            cluster.view(database.name()), link::committed, orders::inForce, wiring.clock()::now);
     pooler = postgres().map(it -> new PoolerService(it, poolerLink));
     pooler.ifPresent(PoolerService::holdClientsOfStoppedServer);
-    AgentPorts ports = ports(cell, settings, wiring);
-    startServices(cell, wiring, link);
+    AgentPorts ports = ports(cluster, settings, wiring);
+    startServices(cluster, wiring, link);
     guard.onLost(() -> wiring.lost().accept("the guard is gone or serves a newer daemon"));
-    ActorSystem<AgentCommand> agent = AgentActors.start(cell, ports, orders::allows);
+    ActorSystem<AgentCommand> agent = AgentActors.start(cluster, ports, orders::allows);
     stopper.complete(new ServerStopper(engine, agent, this::lastReport, guard));
     var reportWanted = new AgentCommand.Input(new AgentInput.ReportWanted());
     Runnable sendReport = () -> agent.tell(reportWanted);
@@ -180,11 +179,11 @@ final class DataNode implements AutoCloseable {
     return agent;
   }
 
-  ServiceLink link(ClusterSystem cell) {
-    return new ServiceLink(cell, database.name(), this::lastReport, health, orders);
+  ServiceLink link(ClusterSystem cluster) {
+    return new ServiceLink(cluster, database.name(), this::lastReport, health, orders);
   }
 
-  private AgentPorts ports(ClusterSystem cell, ClusterSettings settings, AgentWiring wiring) {
+  private AgentPorts ports(ClusterSystem cluster, ClusterSettings settings, AgentWiring wiring) {
     Consumer<NodeReport> hook = wiring.hooks().onRoleChange(engine.warnings());
     return new AgentPorts(
         new AgentSetup(
@@ -198,8 +197,8 @@ final class DataNode implements AutoCloseable {
         Workers.virtualThreads(),
         wiring.clock()::now,
         InstantSource.system(),
-        envelope -> cell.router().send(envelope),
-        () -> LocalVoter.of(cell.view(database.name()).state()),
+        envelope -> cluster.router().send(envelope),
+        () -> LocalVoter.of(cluster.view(database.name()).state()),
         report -> {
           latest.set(new Observations.Heard<>(report, wiring.clock().now()));
           report.lease().ifPresent(_ -> leased.countDown());
@@ -207,28 +206,29 @@ final class DataNode implements AutoCloseable {
           pooler.ifPresent(service -> service.observe(report));
           postgres().ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
         },
-        (milestone, token) -> cell.milestones(database.name()).add(milestone, token.revision()),
+        (milestone, token) -> cluster.milestones(database.name()).add(milestone, token.revision()),
         wiring.lost(),
         wiring.hooks().gate(),
-        cell.view(database.name()).measures(),
+        cluster.view(database.name()).measures(),
         recordSilences(wiring),
         () -> pooler.flatMap(PoolerService::report).map(addresses::complete),
         () -> health.flatMap(HealthService::report));
   }
 
-  private void startServices(ClusterSystem cell, AgentWiring wiring, ServiceLink link) {
-    housekeeping.addAll(addresses.start(cell, wiring, guardSettings.runDirectory()));
+  private void startServices(ClusterSystem cluster, AgentWiring wiring, ServiceLink link) {
+    housekeeping.addAll(addresses.start(cluster, wiring, guardSettings.runDirectory()));
     postgres()
-        .flatMap(it -> database.site().map(new SiteWatch(database, cell, it, wiring)::start))
+        .flatMap(it -> database.site().map(new SiteWatch(database, cluster, it, wiring)::start))
         .ifPresent(housekeeping::addAll);
-    backups.ifPresent(service -> service.start(link, cell.view(database.name())));
+    backups.ifPresent(service -> service.start(link, cluster.view(database.name())));
     health.ifPresent(service -> housekeeping.addAll(service.start(link.forHealth(wiring))));
     var upgradeLink = new UpgradeService.Link(link::committed, link.report(), link::ask);
     upgrades =
         postgres().map(it -> new UpgradeService(it, upgradeLink, InstalledServers.LOCAL::of));
-    upgrades.ifPresent(service -> housekeeping.add(service.start(cell.view(database.name()))));
+    upgrades.ifPresent(service -> housekeeping.add(service.start(cluster.view(database.name()))));
     postgres()
-        .flatMap(it -> backups.map(service -> new RestoreService(it.server(), cell, service::tool)))
+        .flatMap(
+            it -> backups.map(service -> new RestoreService(it.server(), cluster, service::tool)))
         .ifPresent(service -> housekeeping.add(service.start()));
   }
 
@@ -273,10 +273,10 @@ final class DataNode implements AutoCloseable {
   /**
    * What a data node needs from a daemon that is starting.
    *
-   * @param cell completes when this node's part of the cluster is up
+   * @param cluster completes when this node's part of the cluster is up
    */
   record Start(
-      CompletableFuture<ClusterSystem> cell,
+      CompletableFuture<ClusterSystem> cluster,
       BootClock clock,
       Supplier<ClusterSettings> latest,
       Keepers keepers) {}

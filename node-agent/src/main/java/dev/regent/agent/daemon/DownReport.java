@@ -44,15 +44,15 @@ final class DownReport implements GuardLauncher.Replacement {
   private static final Duration BEAT = Duration.ofMillis(20);
 
   private final DatabaseSettings database;
-  private final CompletableFuture<ClusterSystem> cell;
+  private final CompletableFuture<ClusterSystem> cluster;
   private final Supplier<MonotonicTime> clock;
 
   DownReport(
       DatabaseSettings database,
-      CompletableFuture<ClusterSystem> cell,
+      CompletableFuture<ClusterSystem> cluster,
       Supplier<MonotonicTime> clock) {
     this.database = database;
-    this.cell = cell;
+    this.cluster = cluster;
     this.clock = clock;
   }
 
@@ -60,7 +60,7 @@ final class DownReport implements GuardLauncher.Replacement {
   @Override
   public void begins() {
     try {
-      ClusterSystem system = cell.get(OWN_START.toMillis(), TimeUnit.MILLISECONDS);
+      ClusterSystem system = cluster.get(OWN_START.toMillis(), TimeUnit.MILLISECONDS);
       MonotonicTime end = clock.get().plus(PATIENCE);
       while (clock.get().isBefore(end) && voter(system).flatMap(VoterState::leader).isEmpty()) {
         Thread.sleep(BEAT);
@@ -77,10 +77,10 @@ final class DownReport implements GuardLauncher.Replacement {
 
   @Override
   public void stopped(Session ended) {
-    if (!cell.isDone() || cell.isCompletedExceptionally()) {
+    if (!cluster.isDone() || cluster.isCompletedExceptionally()) {
       return;
     }
-    ClusterSystem system = cell.join();
+    ClusterSystem system = cluster.join();
     LocalVoter own = LocalVoter.of(voter(system));
     Message.Report last = new Message.Report(down(ended, clock.get()));
     Stream.concat(database.nodes().stream(), own.nodes().stream())

@@ -49,12 +49,12 @@ final class Keepers {
    */
   Keepers(LoadResult.Loaded settings, Supplier<ClusterSettings> latest) throws Refused {
     this.latest = latest;
-    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
-    for (DatabaseSettings database : settings.cell().databases()) {
+    NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
+    for (DatabaseSettings database : settings.cluster().databases()) {
       if (database.nodes().contains(self.id())) {
         Path run = Path.of(settings.local().runDirectory(), database.name().name());
         try {
-          open(database.name(), run, settings.cell().keeperEndpoint(self, database.name()));
+          open(database.name(), run, settings.cluster().keeperEndpoint(self, database.name()));
         } catch (IOException e) {
           throw new Refused(
               "cannot prepare the lease renewal in %s: %s".formatted(run, Failure.describe(e)), e);

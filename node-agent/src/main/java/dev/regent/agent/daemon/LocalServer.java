@@ -53,7 +53,7 @@ public record LocalServer(
         Path.of(local.runDirectory(), name),
         Path.of(local.stateDirectory(), name),
         database.vip().map(vip -> new GuardSettings.VipSettings(vip.addresses(), vip.device())),
-        watchdog(local.watchdog(), settings.cell().lease()),
+        watchdog(local.watchdog(), settings.cluster().lease()),
         GuardSettings.OWN_SESSION,
         switch (postgres.engine()) {
           case POSTGRESQL -> ServerKind.POSTGRESQL;
@@ -86,7 +86,7 @@ public record LocalServer(
    * @throws Refused if binaries or password files are missing
    */
   public PostgresSettings engine() throws Refused {
-    return engine(settings::cell);
+    return engine(settings::cluster);
   }
 
   /** Returns engine settings that follow later changes. {@code latest} must not block. */
@@ -112,7 +112,7 @@ public record LocalServer(
         postgres.osUser(),
         SecretStore.passwords(local.secrets()),
         database.mode(),
-        settings.cell().lease().ttl(),
+        settings.cluster().lease().ttl(),
         pgbouncers(),
         postgres.copyProgram().map(Path::of),
         extra,
@@ -125,7 +125,7 @@ public record LocalServer(
   private void requireWithinEngine() throws Refused {
     boolean insistsOnTls =
         settings
-            .cell()
+            .cluster()
             .security()
             .map(ClusterSecurity::postgresTls)
             .filter(tls -> tls != PostgresTls.OFF && tls != PostgresTls.OFFER)
@@ -160,7 +160,7 @@ public record LocalServer(
     return settings.local().postgres().stream()
         .flatMap(postgres ->
             settings
-                .cell()
+                .cluster()
                 .database(postgres.database())
                 .flatMap(database -> new LocalServer(settings, database, postgres).container())
                 .stream())
@@ -178,15 +178,15 @@ public record LocalServer(
             .map(VipSettings::host);
     String host = database.dataNode(settings.local().self()).orElseThrow().endpoint().host();
     return new ServerSecurity(
-        settings.cell().security().orElseThrow().postgresTls(),
+        settings.cluster().security().orElseThrow().postgresTls(),
         authorities,
         Path.of(settings.local().stateDirectory(), database.name().name()),
         Stream.concat(Stream.of(host), vips).toList(),
         endpoint -> isOfDataNode(latest.get(), endpoint));
   }
 
-  private boolean isOfDataNode(ClusterSettings cell, Endpoint endpoint) {
-    return cell.database(database.name()).stream()
+  private boolean isOfDataNode(ClusterSettings cluster, Endpoint endpoint) {
+    return cluster.database(database.name()).stream()
         .flatMap(one -> one.servers().stream())
         .anyMatch(node -> node.endpoint().equals(endpoint));
   }

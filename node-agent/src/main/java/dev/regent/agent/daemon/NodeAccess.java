@@ -66,7 +66,7 @@ import java.util.function.UnaryOperator;
 /** The HTTP server's access to this node. */
 final class NodeAccess implements DatabaseAccess {
   private final NodeId self;
-  private final ClusterSettings cell;
+  private final ClusterSettings cluster;
   private final ClusterSystem system;
   private final List<DataNode> dataNodes;
   private final BootClock clock;
@@ -82,7 +82,7 @@ final class NodeAccess implements DatabaseAccess {
   NodeAccess(
       LoadResult.Loaded settings, ClusterSystem system, List<DataNode> dataNodes, BootClock clock) {
     this.self = settings.local().self();
-    this.cell = settings.cell();
+    this.cluster = settings.cluster();
     this.system = system;
     this.dataNodes = dataNodes;
     this.clock = clock;
@@ -93,14 +93,14 @@ final class NodeAccess implements DatabaseAccess {
 
   @Override
   public List<DatabaseName> databases() {
-    return cell.databases().stream()
+    return cluster.databases().stream()
         .map(DatabaseSettings::name)
         .sorted(Comparator.comparing((DatabaseName name) -> !nodes(name).contains(self)))
         .toList();
   }
 
   private List<NodeId> nodes(DatabaseName database) {
-    return cell.databases().stream()
+    return cluster.databases().stream()
         .filter(one -> one.name().equals(database))
         .flatMap(one -> one.nodes().stream())
         .toList();
@@ -166,7 +166,7 @@ final class NodeAccess implements DatabaseAccess {
         database,
         Notifier.start(
             new Notifier.Setup(
-                cell.name(), database, self, program, isGenuine, inForce, webhookAuthorities),
+                cluster.name(), database, self, program, isGenuine, inForce, webhookAuthorities),
             system,
             clock::now));
   }
@@ -218,7 +218,7 @@ final class NodeAccess implements DatabaseAccess {
 
   private CompletionStage<CommandResult> askSigned(
       DatabaseName database, Command command, Duration timeout) {
-    if (cell.security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
+    if (cluster.security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
       return system.ask(database, command, timeout);
     }
     return CompletableFuture.completedFuture(command)
@@ -260,7 +260,7 @@ final class NodeAccess implements DatabaseAccess {
 
   /** The leader knows neither the ports of other database clusters nor this machine. */
   private Optional<String> poolerObstacle(DatabaseName database, PoolerPlan plan) {
-    var conflicts = new PoolerPortConflicts(cell, this::pooler);
+    var conflicts = new PoolerPortConflicts(cluster, this::pooler);
     Optional<PoolerPlan> current = pooler(database);
     Optional<PoolerPlan> first = Optional.of(plan).filter(_ -> current.isEmpty());
     Optional<String> address =
@@ -346,7 +346,7 @@ final class NodeAccess implements DatabaseAccess {
 
   /** Shows a problem of the whole node in the status of each database cluster, or ends it. */
   void warn(WarningCode code, Optional<String> problem) {
-    cell.databases().forEach(database -> system.tell(database.name(), code, problem));
+    cluster.databases().forEach(database -> system.tell(database.name(), code, problem));
   }
 
   private void recordAccessChange(String text) {
@@ -385,7 +385,7 @@ final class NodeAccess implements DatabaseAccess {
     } else {
       StoreService.start(
           new StoreService.Node(
-              cell.node(self).orElseThrow(),
+              cluster.node(self).orElseThrow(),
               database,
               state.resolve(database.name(), "witness-wal"),
               tls),

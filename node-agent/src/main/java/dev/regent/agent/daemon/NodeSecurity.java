@@ -34,7 +34,7 @@ final class NodeSecurity {
 
   NodeSecurity(Path file, LoadResult.Loaded settings) throws Refused {
     this.settings = settings;
-    this.files = new CredentialReloader(file, settings.cell());
+    this.files = new CredentialReloader(file, settings.cluster());
     try {
       this.store = new TrustStore(TrustFile.of(settings.local()), settings.local().self(), files);
     } catch (IOException unusable) {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Connects a data node's services to its replica of the ledger and to its agent's reports. */
 record ServiceLink(
-    ClusterSystem cell,
+    ClusterSystem cluster,
     DatabaseName database,
     Supplier<Optional<NodeReport>> report,
     Optional<HealthService> health,
@@ -32,7 +32,7 @@ record ServiceLink(
 
   @Override
   public Optional<DatabaseState> committed() {
-    return cell.view(database).state().flatMap(VoterState::committedState).map(orders::inForce);
+    return cluster.view(database).state().flatMap(VoterState::committedState).map(orders::inForce);
   }
 
   @Override
@@ -53,7 +53,8 @@ record ServiceLink(
   }
 
   boolean isAccepted(Command command) {
-    return cell.ask(database, orders.signed(command), LIMIT)
+    return cluster
+        .ask(database, orders.signed(command), LIMIT)
         .handle((result, _) -> result instanceof CommandResult.Accepted)
         .toCompletableFuture()
         .join();
@@ -62,13 +63,13 @@ record ServiceLink(
   HealthService.Link forHealth(DataNode.AgentWiring wiring) {
     Supplier<List<NodeReport>> others =
         () ->
-            cell.view(database).state().stream()
+            cluster.view(database).state().stream()
                 .flatMap(voter -> voter.freshReports(wiring.clock().now()).stream())
                 .filter(other -> !other.session().node().equals(wiring.self()))
                 .toList();
     return new HealthService.Link(
         this::committed,
-        () -> cell.view(database).state().flatMap(voter -> voter.replica().state()),
+        () -> cluster.view(database).state().flatMap(voter -> voter.replica().state()),
         report,
         others,
         this::isAccepted,

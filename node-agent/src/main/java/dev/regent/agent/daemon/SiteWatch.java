@@ -39,7 +39,7 @@ final class SiteWatch {
   private static final Duration SLOWLY = Duration.ofSeconds(1);
 
   private final DatabaseSettings database;
-  private final ClusterSystem cell;
+  private final ClusterSystem cluster;
   private final PostgresEngine engine;
   private final DataNode.AgentWiring wiring;
 
@@ -53,11 +53,11 @@ final class SiteWatch {
 
   SiteWatch(
       DatabaseSettings database,
-      ClusterSystem cell,
+      ClusterSystem cluster,
       PostgresEngine engine,
       DataNode.AgentWiring wiring) {
     this.database = database;
-    this.cell = cell;
+    this.cluster = cluster;
     this.engine = engine;
     this.wiring = wiring;
   }
@@ -87,7 +87,8 @@ final class SiteWatch {
   /** Publishes this site's committed state for as long as this node is part of a majority. */
   private Duration tell(SiteChannel line) {
     Optional<VoterState> voter =
-        cell.view(database.name())
+        cluster
+            .view(database.name())
             .state()
             .filter(one -> Quorum.of(one, wiring.clock().now()).held());
     if (voter.isEmpty()) {
@@ -111,7 +112,7 @@ final class SiteWatch {
 
   private Duration ask(SiteChannel line, DataNodeSettings node) {
     Optional<DatabaseState> state =
-        cell.view(database.name()).state().flatMap(voter -> voter.replica().state());
+        cluster.view(database.name()).state().flatMap(voter -> voter.replica().state());
     if (state.flatMap(DatabaseState::site).isEmpty()) {
       state.ifPresent(_ -> note(node, record(Optional.empty())));
       return SLOWLY;
@@ -135,7 +136,8 @@ final class SiteWatch {
 
   /** Asks the leader to record a report, and returns the problem if that fails. */
   private Optional<String> record(Optional<SiteReport> report) {
-    return cell.ask(database.name(), new Command.RecordSite(report, wiring.self().name()), SLOWLY)
+    return cluster
+        .ask(database.name(), new Command.RecordSite(report, wiring.self().name()), SLOWLY)
         .thenApply(result ->
             result instanceof CommandResult.Refused refused
                     && refused.kind() != CommandResult.Kind.UNKNOWN

@@ -171,7 +171,7 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
   @Override
   public void install(LoadResult.Loaded settings) throws IOException {
     LocalSettings local = settings.local();
-    DatabaseSettings database = settings.cell().databases().getFirst();
+    DatabaseSettings database = settings.cluster().databases().getFirst();
     try {
       List<JournalEvent> journal =
           SoleVoter.founding(
@@ -199,14 +199,14 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
         List.of(self),
         settings.settingsHash(),
         record.map(ClusterRecord::mode).orElse(database.mode()),
-        settings.cell().lease().ttl());
+        settings.cluster().lease().ttl());
   }
 
   private List<LedgerEvent> events(LoadResult.Loaded settings, DatabaseSettings database)
       throws IOException {
     ServerSettings kept = SharedSettings.written(copy.server().layout());
     List<LedgerEvent> events = new ArrayList<>();
-    events.add(new LedgerEvent.MembersRecorded(settings.cell().members(database)));
+    events.add(new LedgerEvent.MembersRecorded(settings.cluster().members(database)));
     if (!kept.parameters().isEmpty()) {
       events.add(new LedgerEvent.ParametersChanged(kept.parameters(), List.of(), source.by()));
     }

@@ -95,7 +95,7 @@ public final class Survivor {
   }
 
   private List<Member> configured() {
-    return server.settings().cell().members(server.database());
+    return server.settings().cluster().members(server.database());
   }
 
   /** Refuses a recovery that is not needed, or that this node's data cannot support. */

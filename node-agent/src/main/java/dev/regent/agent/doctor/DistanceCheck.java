@@ -27,13 +27,13 @@ final class DistanceCheck {
 
   /** Returns nothing if no other node runs, which {@link PortChecks} reports. */
   static Optional<Diagnosis> of(LoadResult.Loaded settings) {
-    return settings.cell().nodes().stream()
+    return settings.cluster().nodes().stream()
         .filter(node -> !node.id().equals(settings.local().self()))
         .gather(Gatherers.mapConcurrent(PortChecks.AT_ONCE, DistanceCheck::measure))
         .flatMap(Optional::stream)
         .max(Map.Entry.comparingByValue())
         .map(far ->
-            judge(far.getKey(), far.getValue(), settings.cell().election().longestRoundTrip()));
+            judge(far.getKey(), far.getValue(), settings.cluster().election().longestRoundTrip()));
   }
 
   static Diagnosis judge(NodeId node, Duration roundTrip, Duration allowed) {

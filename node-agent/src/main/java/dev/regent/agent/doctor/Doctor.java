@@ -51,7 +51,7 @@ public final class Doctor {
     MachineChecks.id(root).flatMap(others::clones).ifPresent(findings::add);
     for (LocalPostgres postgres : settings.local().postgres()) {
       settings
-          .cell()
+          .cluster()
           .database(postgres.database())
           .flatMap(DatabaseSettings::vip)
           .filter(vip -> ServerChecks.vip(vip).level() == Diagnosis.Level.OK)
@@ -80,7 +80,8 @@ public final class Doctor {
     findings.add(MachineChecks.kernel(KernelRelease.running()));
     findings.add(MachineChecks.clock());
     if (!settings.local().postgres().isEmpty()) {
-      Duration timeout = GuardSettings.WatchdogSettings.timeoutFor(settings.cell().lease().ttl());
+      Duration timeout =
+          GuardSettings.WatchdogSettings.timeoutFor(settings.cluster().lease().ttl());
       findings.add(MachineChecks.watchdog(settings.local().watchdog(), timeout, running));
     }
     findings.add(DiskChecks.speed("disk of the state directory", () -> Account.SELF, state));
@@ -93,7 +94,7 @@ public final class Doctor {
   }
 
   private List<Diagnosis> server(LocalPostgres postgres, boolean running) {
-    Optional<DatabaseSettings> database = settings.cell().database(postgres.database());
+    Optional<DatabaseSettings> database = settings.cluster().database(postgres.database());
     Path data = Path.of(postgres.dataDirectory());
     List<Diagnosis> findings = new ArrayList<>();
     findings.add(

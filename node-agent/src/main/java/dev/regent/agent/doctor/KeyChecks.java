@@ -37,7 +37,7 @@ final class KeyChecks {
       if (tls.isEmpty()) {
         return List.of();
       }
-      NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+      NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
       List<Diagnosis> findings = new ArrayList<>();
       findings.add(Diagnosis.ok(OWN, "this machine's key matches regent.cluster.security.keys"));
       SecretStore.authority(settings)
@@ -47,7 +47,7 @@ final class KeyChecks {
                       "authority",
                       ("%s, which must be the same on all" + " data nodes")
                           .formatted(authority.key().digest()))));
-      settings.cell().nodes().stream()
+      settings.cluster().nodes().stream()
           .filter(node -> !node.equals(self))
           .gather(Gatherers.mapConcurrent(PortChecks.AT_ONCE, node -> ask(tls.get(), self, node)))
           .flatMap(Optional::stream)
@@ -64,8 +64,8 @@ final class KeyChecks {
   static List<NodeId> strangers(LoadResult.Loaded settings) {
     try {
       MemberTls tls = NodeKey.tls(settings, (who, key) -> {}).orElseThrow();
-      NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
-      return settings.cell().nodes().stream()
+      NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
+      return settings.cluster().nodes().stream()
           .filter(node -> !node.equals(self))
           .parallel()
           .filter(node -> PortChecks.answers(self.host(), node.httpEndpoint()))

@@ -31,7 +31,7 @@ record OtherNodes(Map<NodeId, String> metrics) {
 
   static OtherNodes ask(LoadResult.Loaded settings) {
     return new OtherNodes(
-        settings.cell().nodes().stream()
+        settings.cluster().nodes().stream()
             .filter(node -> !node.id().equals(settings.local().self()))
             .parallel()
             .collect(Collectors.toMap(node -> node.id(), node -> metrics(node.httpEndpoint()))));

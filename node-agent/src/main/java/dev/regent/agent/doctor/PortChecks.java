@@ -37,27 +37,28 @@ final class PortChecks {
 
   /** Checks this node's own ports, unless it is running and therefore uses them itself. */
   static List<Diagnosis> own(LoadResult.Loaded settings, boolean running) {
-    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
     return running ? List.of() : ports(settings, self).map(PortChecks::listen).toList();
   }
 
   private static Stream<Endpoint> ports(LoadResult.Loaded settings, NodeSettings node) {
     return Stream.concat(
         Stream.of(node.clusterEndpoint(), node.httpEndpoint()),
-        settings.cell().security().stream().map(_ -> node.httpsEndpoint()));
+        settings.cluster().security().stream().map(_ -> node.httpsEndpoint()));
   }
 
   /** Returns the ports that other machines must reach on this node, such as {@code 7400/tcp}. */
   static List<String> needed(LoadResult.Loaded settings) {
-    NodeSettings self = settings.cell().node(settings.local().self()).orElseThrow();
+    NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
     Stream<Endpoint> servers =
-        settings.cell().databases().stream()
+        settings.cluster().databases().stream()
             .flatMap(database -> database.dataNode(self.id()).stream())
             .map(DataNodeSettings::endpoint);
     Stream<String> keepers =
-        settings.cell().databases().stream()
+        settings.cluster().databases().stream()
             .filter(database -> database.nodes().contains(self.id()))
-            .map(database -> settings.cell().keeperEndpoint(self, database.name()).port() + "/udp");
+            .map(database ->
+                settings.cluster().keeperEndpoint(self, database.name()).port() + "/udp");
     Stream<Endpoint> poolers =
         settings.local().postgres().stream()
             .flatMap(postgres -> pooler(settings, postgres).stream())
@@ -66,7 +67,7 @@ final class PortChecks {
     Stream<String> listeners =
         Stream.of(
                 ports(settings, self),
-                Stream.of(ClusterSystem.membershipEndpoint(settings.cell(), self)),
+                Stream.of(ClusterSystem.membershipEndpoint(settings.cluster(), self)),
                 servers,
                 poolers)
             .flatMap(all -> all.map(Endpoint::port))
@@ -114,13 +115,13 @@ final class PortChecks {
     // The nodes of a secured cluster admit each other by address, and a machine may have several.
     String from =
         settings
-            .cell()
+            .cluster()
             .security()
-            .flatMap(_ -> settings.cell().node(settings.local().self()))
+            .flatMap(_ -> settings.cluster().node(settings.local().self()))
             .map(NodeSettings::host)
             .orElse(ANY);
     Stream<Endpoint> daemons =
-        settings.cell().nodes().stream()
+        settings.cluster().nodes().stream()
             .filter(node -> !node.id().equals(settings.local().self()))
             .flatMap(node -> ports(settings, node));
     return Stream.concat(daemons, otherServers(settings))
@@ -131,7 +132,7 @@ final class PortChecks {
   /** Returns the other servers of the database clusters in which this node is a data node. */
   private static Stream<Endpoint> otherServers(LoadResult.Loaded settings) {
     return settings.local().postgres().stream()
-        .flatMap(postgres -> settings.cell().database(postgres.database()).stream())
+        .flatMap(postgres -> settings.cluster().database(postgres.database()).stream())
         .flatMap(database -> database.dataNodes().stream())
         .filter(node -> !node.node().equals(settings.local().self()))
         .map(node -> node.endpoint());

@@ -38,13 +38,13 @@ public final class DatabaseHooks {
 
   private final LocalSettings local;
   private final DatabaseName database;
-  private final ClusterSystem cell;
+  private final ClusterSystem cluster;
   private final HookHistory history = new HookHistory(this::ask);
 
-  private DatabaseHooks(LocalSettings local, DatabaseName database, ClusterSystem cell) {
+  private DatabaseHooks(LocalSettings local, DatabaseName database, ClusterSystem cluster) {
     this.local = local;
     this.database = database;
-    this.cell = cell;
+    this.cluster = cluster;
   }
 
   /**
@@ -53,9 +53,9 @@ public final class DatabaseHooks {
   public static DatabaseHooks start(
       LocalSettings local,
       DatabaseName database,
-      ClusterSystem cell,
+      ClusterSystem cluster,
       Supplier<MonotonicTime> clock) {
-    DatabaseHooks hooks = new DatabaseHooks(local, database, cell);
+    DatabaseHooks hooks = new DatabaseHooks(local, database, cluster);
     Thread.ofVirtual().name("hook-history").start(hooks.history);
     local.hooks().fence().ifPresent(file -> hooks.fenceBy(file, clock));
     return hooks;
@@ -63,7 +63,8 @@ public final class DatabaseHooks {
 
   private void fenceBy(String file, Supplier<MonotonicTime> clock) {
     FenceHook hook = new FenceHook(program("fence-program", file, LIMIT), this::ask, history);
-    cell.view(database)
+    cluster
+        .view(database)
         .subscribe(snapshot -> {
           if (snapshot instanceof VoterView.Snapshot.Up(var voter)) {
             hook.see(voter, clock.get());
@@ -122,7 +123,7 @@ public final class DatabaseHooks {
   }
 
   private Optional<Entry> newest() {
-    return cell.view(database).state().flatMap(voter -> voter.replica().accepted());
+    return cluster.view(database).state().flatMap(voter -> voter.replica().accepted());
   }
 
   private HookProgram program(String hook, String file, Duration limit) {
@@ -132,7 +133,7 @@ public final class DatabaseHooks {
 
   private Optional<CommandResult> ask(Command command) {
     try {
-      return Optional.of(cell.ask(database, command, ANSWER).toCompletableFuture().join());
+      return Optional.of(cluster.ask(database, command, ANSWER).toCompletableFuture().join());
     } catch (CompletionException noAnswer) {
       LOG.warn("the history may lack an event of this node: {}", Failure.describe(noAnswer));
       return Optional.empty();

@@ -52,7 +52,7 @@ public final class RestoreService {
   private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
 
   private final ServerContext live;
-  private final ClusterSystem cell;
+  private final ClusterSystem cluster;
   private final Supplier<Optional<PgBackRest>> tool;
   private final RestoreSwap swap;
 
@@ -69,9 +69,9 @@ public final class RestoreService {
   private Optional<RestoredCopy> copy = Optional.empty();
 
   public RestoreService(
-      ServerContext live, ClusterSystem cell, Supplier<Optional<PgBackRest>> tool) {
+      ServerContext live, ClusterSystem cluster, Supplier<Optional<PgBackRest>> tool) {
     this.live = live;
-    this.cell = cell;
+    this.cluster = cluster;
     this.tool = tool;
     this.swap = new RestoreSwap(live);
   }
@@ -82,7 +82,7 @@ public final class RestoreService {
         .daemon()
         .name("restore-watch")
         .start(() -> {
-          cell.view(live.settings().database()).await(state -> state.restores().isPresent());
+          cluster.view(live.settings().database()).await(state -> state.restores().isPresent());
           Periodic.repeat(
               INTERVAL,
               () -> {
@@ -95,7 +95,7 @@ public final class RestoreService {
 
   /** Returns the state only if it is known to be committed (L5). */
   private Optional<DatabaseState> committed() {
-    return cell.view(live.settings().database()).state().flatMap(VoterState::committedState);
+    return cluster.view(live.settings().database()).state().flatMap(VoterState::committedState);
   }
 
   private void follow(DatabaseState state) {
@@ -280,7 +280,10 @@ public final class RestoreService {
 
   private boolean isCommitted(Command command) throws InterruptedException {
     try {
-      return cell.ask(live.settings().database(), command, ANSWER_LIMIT).toCompletableFuture().get()
+      return cluster
+              .ask(live.settings().database(), command, ANSWER_LIMIT)
+              .toCompletableFuture()
+              .get()
           instanceof CommandResult.Accepted;
     } catch (ExecutionException unanswered) {
       return false;

@@ -74,25 +74,25 @@ record ClusterFile(Path place, String text) {
   /** Returns whether this text is valid, includes the new machine, and keeps all earlier nodes. */
   private boolean has(ClusterMachine machine, DatabaseName database, Path node) throws IOException {
     return load(Files.readString(node), SharedFileName.beside(node), text)
-            instanceof LoadResult.Loaded(ClusterSettings cell, var _, var _)
+            instanceof LoadResult.Loaded(ClusterSettings cluster, var _, var _)
         && ConfigLoader.load(node)
             instanceof LoadResult.Loaded(ClusterSettings before, var _, var _)
-        && cell.nodes().containsAll(before.nodes())
-        && cell.node(machine.name()).isPresent()
-        && cell.security().flatMap(it -> it.key(machine.name())).isPresent()
-        && cell.database(database).filter(it -> it.nodes().contains(machine.name())).isPresent();
+        && cluster.nodes().containsAll(before.nodes())
+        && cluster.node(machine.name()).isPresent()
+        && cluster.security().flatMap(it -> it.key(machine.name())).isPresent()
+        && cluster.database(database).filter(it -> it.nodes().contains(machine.name())).isPresent();
   }
 
   /**
    * Loads the configuration as a node would if these texts were its own file and the shared file.
    */
-  static LoadResult load(String node, SharedFileName name, String cell) throws IOException {
+  static LoadResult load(String node, SharedFileName name, String cluster) throws IOException {
     Path aside = Files.createTempDirectory("regent-cell");
     Path own = aside.resolve("node.conf");
     Path shared = name.in(own);
     try {
       Files.writeString(own, node);
-      Files.writeString(shared, cell);
+      Files.writeString(shared, cluster);
       return ConfigLoader.load(own);
     } finally {
       Files.deleteIfExists(own);

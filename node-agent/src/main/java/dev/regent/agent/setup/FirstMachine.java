@@ -68,12 +68,12 @@ public record FirstMachine(
             new JoinServer.Invitation(tokens, InvitingMachine.LIFETIME),
             say)) {
       show.accept(tokens);
-      ClusterDraft cell = gathering.await(new ClusterDraft(database, vip, List.of(self)));
+      ClusterDraft cluster = gathering.await(new ClusterDraft(database, vip, List.of(self)));
       Authority authority = Authority.make(files.state());
       Offer offer =
           new Offer(
               database,
-              SharedFileName.CLUSTER.toOffered(cell.text()),
+              SharedFileName.CLUSTER.toOffered(cluster.text()),
               Optional.of(origin.passwords()),
               Optional.of(authority),
               false);

@@ -99,7 +99,7 @@ public record InvitingMachine(
             new JoinServer.Invitation(List.of(token), LIFETIME),
             say)) {
       show.accept(token);
-      gathering.await(cell(vacancy));
+      gathering.await(cluster(vacancy));
       return take(gathering.guests().getFirst(), vacancy, admitter);
     }
   }
@@ -116,7 +116,7 @@ public record InvitingMachine(
             machine.host(),
             machine.key(),
             vacancy.votes(),
-            settings.cell().security().orElseThrow().key(name));
+            settings.cluster().security().orElseThrow().key(name));
     ClusterFile shared = ClusterFile.beside(node);
     Optional<ClusterFile> grown =
         vacancy.replaced().isEmpty() ? shared.with(machine, database, node) : Optional.empty();
@@ -144,7 +144,7 @@ public record InvitingMachine(
   }
 
   private NodeSettings self() {
-    return settings.cell().node(settings.local().self()).orElseThrow();
+    return settings.cluster().node(settings.local().self()).orElseThrow();
   }
 
   /** Adds the secrets to the shared file. A witness gets none. */
@@ -167,12 +167,13 @@ public record InvitingMachine(
   /**
    * Describes the present cluster. This machine comes first, because a new one is compared with it.
    */
-  private ClusterDraft cell(Vacancy vacancy) {
-    ClusterSettings cell = settings.cell();
-    Optional<VipSettings> vip = cell.database(database).flatMap(DatabaseSettings::vip);
-    ClusterSecurity security = cell.security().orElseThrow();
+  private ClusterDraft cluster(Vacancy vacancy) {
+    ClusterSettings cluster = settings.cluster();
+    Optional<VipSettings> vip = cluster.database(database).flatMap(DatabaseSettings::vip);
+    ClusterSecurity security = cluster.security().orElseThrow();
     List<ClusterMachine> machines =
-        Stream.concat(Stream.of(self()), cell.nodes().stream().filter(node -> !node.equals(self())))
+        Stream.concat(
+                Stream.of(self()), cluster.nodes().stream().filter(node -> !node.equals(self())))
             .filter(node -> !vacancy.absent().contains(node.id()))
             .map(node ->
                 new ClusterMachine(
@@ -194,7 +195,7 @@ public record InvitingMachine(
     ClusterSettings files =
         switch (ConfigLoader.loadWithoutTrustList(node)) {
           case LoadResult.Invalid invalid -> throw new SetupRefused(invalid.message());
-          case LoadResult.Loaded loaded -> loaded.cell();
+          case LoadResult.Loaded loaded -> loaded.cluster();
         };
     TrustList list = TrustFile.read(TrustFile.of(settings.local()));
     // The lowest possible number lets the daemon's own entries take the place of these.

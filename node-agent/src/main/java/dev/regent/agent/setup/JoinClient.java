@@ -92,7 +92,7 @@ record JoinClient(Part part, Consumer<String> say) {
     }
     try {
       return reach(first, from, InvitingMachine.PORT, SHORT_PATIENCE);
-    } catch (IOException noSuchCell) {
+    } catch (IOException noSuchCluster) {
       try {
         return reach(first, from, FirstMachine.PORT, PATIENCE);
       } catch (IOException silent) {

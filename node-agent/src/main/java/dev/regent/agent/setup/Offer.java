@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * The configuration and secrets that a joining machine receives.
  *
- * @param cell the shared file, in the form of {@link SharedFileName#toOffered}
+ * @param cluster the shared file, in the form of {@link SharedFileName#toOffered}
  * @param passwords the passwords of Regent's roles, or empty if the machine already has them or
  *     must not know them
  * @param authority the cluster's certificate authority, if it has one
@@ -20,28 +20,28 @@ import java.util.Optional;
  */
 record Offer(
     DatabaseName database,
-    String cell,
+    String cluster,
     Optional<RolePasswords> passwords,
     Optional<Authority> authority,
     boolean running) {
   private static final int PASSWORDS = 3;
 
   SharedFileName fileName() {
-    return SharedFileName.ofOffered(cell);
+    return SharedFileName.ofOffered(cluster);
   }
 
   String fileText() {
-    return fileName().fromOffered(cell);
+    return fileName().fromOffered(cluster);
   }
 
   /** Returns this offer without its secrets, which a witness must not receive. */
   Offer forWitness() {
-    return new Offer(database, cell, Optional.empty(), Optional.empty(), running);
+    return new Offer(database, cluster, Optional.empty(), Optional.empty(), running);
   }
 
   void write(DataOutputStream out) throws IOException {
     out.writeUTF(database.name());
-    out.writeUTF(cell);
+    out.writeUTF(cluster);
     out.writeByte((passwords.isPresent() ? PASSWORDS : 0) + (authority.isPresent() ? 1 : 0));
     if (passwords.isPresent()) {
       out.writeUTF(passwords.get().superuser());
@@ -56,7 +56,7 @@ record Offer(
 
   static Offer read(DataInputStream in) throws IOException {
     DatabaseName database = new DatabaseName(in.readUTF());
-    String cell = in.readUTF();
+    String cluster = in.readUTF();
     int secrets = in.readUnsignedByte();
     boolean hasPasswords = secrets >= PASSWORDS;
     int authorities = hasPasswords ? secrets - PASSWORDS : secrets;
@@ -69,7 +69,7 @@ record Offer(
             : Optional.empty();
     Optional<Authority> authority =
         authorities == 1 ? Optional.of(Authority.parse(in.readUTF())) : Optional.empty();
-    return new Offer(database, cell, passwords, authority, in.readBoolean());
+    return new Offer(database, cluster, passwords, authority, in.readBoolean());
   }
 
   /** Omits the secrets. */

@@ -53,7 +53,7 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
     }
     MemberKey key = own.key();
     Map<NodeId, JoinToken> tokens = new TreeMap<>();
-    settings.cell().nodes().stream()
+    settings.cluster().nodes().stream()
         .filter(one -> !one.equals(own.self()))
         .forEach(one ->
             tokens.put(one.id(), JoinToken.make(one.role(), key.digest(), new SecureRandom())));
@@ -62,13 +62,14 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
         new JoinServer.Invitation(List.copyOf(tokens.values()), InvitingMachine.LIFETIME);
     try (JoinServer gathering = JoinServer.at(address, key, invitation, say)) {
       tokens.forEach(show);
-      DatabaseName database = settings.cell().databases().getFirst().name();
-      ClusterDraft cell =
+      DatabaseName database = settings.cluster().databases().getFirst().name();
+      ClusterDraft cluster =
           gathering.await(
               new ClusterDraft(
                   database, Optional.empty(), List.of(own.describe(address.getAddress()))));
       Offer offer =
-          new Offer(database, section(cell), Optional.empty(), Optional.of(authority(own)), false);
+          new Offer(
+              database, section(cluster), Optional.empty(), Optional.of(authority(own)), false);
       pause.begin();
       prepare(own, gathering.guests(), offer);
     }
@@ -80,11 +81,11 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
         : Authority.make(Path.of(settings.local().stateDirectory()));
   }
 
-  private String section(ClusterDraft cell) throws SetupRefused {
+  private String section(ClusterDraft cluster) throws SetupRefused {
     StringBuilder keys = new StringBuilder();
-    for (ClusterMachine machine : cell.machines()) {
+    for (ClusterMachine machine : cluster.machines()) {
       if (settings
-          .cell()
+          .cluster()
           .node(machine.name())
           .filter(one -> one.role() == machine.role())
           .isEmpty()) {

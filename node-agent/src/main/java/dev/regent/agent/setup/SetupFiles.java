@@ -1,7 +1,7 @@
 package dev.regent.agent.setup;
 
-import static dev.regent.agent.setup.SharedFileName.CELL;
 import static dev.regent.agent.setup.SharedFileName.CLUSTER;
+import static dev.regent.agent.setup.SharedFileName.FORMER;
 
 import com.typesafe.config.ConfigUtil;
 import dev.regent.agent.doctor.Diagnosis;
@@ -119,7 +119,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
         List.of(
             node,
             shared(CLUSTER),
-            shared(CELL),
+            shared(FORMER),
             secrets(),
             trustList(),
             state.resolve("journal.sqlite"))) {
@@ -212,7 +212,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
     Files.deleteIfExists(trustList());
     Files.deleteIfExists(shared(CLUSTER));
-    Files.deleteIfExists(shared(CELL));
+    Files.deleteIfExists(shared(FORMER));
     for (String role : ROLES) {
       Files.deleteIfExists(secrets().resolve(role + ".password"));
     }

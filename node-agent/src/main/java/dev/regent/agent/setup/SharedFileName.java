@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 enum SharedFileName {
   CLUSTER("cluster.conf"),
-  CELL("cell.conf");
+  FORMER("cell.conf");
 
   private static final String MARK = "# On newer nodes, this is cluster.conf.\n";
   private static final Pattern SECTION = Pattern.compile("(?m)^(\\h*regent\\.)(cluster|cell)\\b");
@@ -30,18 +30,18 @@ enum SharedFileName {
 
   /** Returns the name in use beside a node's own file. If both exist, the include decides. */
   static SharedFileName beside(Path node) throws IOException {
-    if (!Files.exists(CELL.in(node))) {
+    if (!Files.exists(FORMER.in(node))) {
       return CLUSTER;
     }
     Pattern include = Pattern.compile("(?m)^\\h*include\\b.*[\"/]cluster(\\.conf)?\"");
     return Files.exists(CLUSTER.in(node)) && include.matcher(TextFile.read(node)).find()
         ? CLUSTER
-        : CELL;
+        : FORMER;
   }
 
   /** Returns the name that the sender of this text uses. */
   static SharedFileName ofOffered(String offered) {
-    return offered.startsWith(MARK) ? CLUSTER : CELL;
+    return offered.startsWith(MARK) ? CLUSTER : FORMER;
   }
 
   String fileName() {

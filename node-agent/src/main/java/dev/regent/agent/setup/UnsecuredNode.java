@@ -30,7 +30,7 @@ final class UnsecuredNode implements JoinClient.Part {
   private boolean hasWrittenAuthority;
 
   UnsecuredNode(Path node, LoadResult.Loaded settings) throws SetupRefused {
-    if (settings.cell().security().isPresent()) {
+    if (settings.cluster().security().isPresent()) {
       throw new SetupRefused("this machine is already secured; see regent doctor");
     }
     this.node = node;
@@ -45,7 +45,7 @@ final class UnsecuredNode implements JoinClient.Part {
   }
 
   NodeSettings self() {
-    return settings.cell().node(settings.local().self()).orElseThrow();
+    return settings.cluster().node(settings.local().self()).orElseThrow();
   }
 
   Path secrets() {
@@ -90,11 +90,11 @@ final class UnsecuredNode implements JoinClient.Part {
             "%s has another %s; move it away".formatted(secrets(), Authority.FILE));
       }
     }
-    String section = file.equals(node) ? offer.cell() : name.fromOffered(offer.cell());
+    String section = file.equals(node) ? offer.cluster() : name.fromOffered(offer.cluster());
     new ClusterFile(file, Files.readString(file) + section).write();
     switch (ConfigLoader.load(node)) {
       case LoadResult.Invalid invalid -> throw new IOException(invalid.message());
-      case LoadResult.Loaded loaded when loaded.cell().security().isEmpty() ->
+      case LoadResult.Loaded loaded when loaded.cluster().security().isEmpty() ->
           throw new IOException(node + " does not include it");
       case LoadResult.Loaded _ -> {}
     }

@@ -22,18 +22,18 @@ public final class NodeShutdown {
   /** For a node that has these servers; a witness has none. */
   public NodeShutdown(
       DatabaseAccess access,
-      ClusterSettings cell,
+      ClusterSettings cluster,
       NodeId self,
       Map<DatabaseName, ? extends StoppableServer> servers) {
     this.databases =
-        cell.databases().stream()
+        cluster.databases().stream()
             .map(database ->
                 new DatabaseShutdown(
                     new ClusterState(
                         access,
                         database,
                         self,
-                        new Profile(cell.lease(), cell.election(), database.timings())),
+                        new Profile(cluster.lease(), cluster.election(), database.timings())),
                     Optional.ofNullable(servers.get(database.name()))))
             .toList();
   }

@@ -62,7 +62,7 @@ class LocalSecurityTest {
         (LoadResult.Loaded)
             ConfigLoader.load(Files.writeString(directory.resolve("node.conf"), text));
     return new LocalServer(
-            loaded, loaded.cell().databases().getFirst(), loaded.local().postgres().getFirst())
+            loaded, loaded.cluster().databases().getFirst(), loaded.local().postgres().getFirst())
         .engine()
         .security();
   }

@@ -36,8 +36,8 @@ class NodeAccessTest {
   void aNodeWithoutAVoteSaysAtOnceWhomToAsk() throws IOException {
     LoadResult.Loaded settings = settings();
     try (Journal journal = Journal.open(settings.local().journal());
-        ClusterSystem cell = ClusterSystem.start(setup(settings, journal))) {
-      NodeAccess access = new NodeAccess(settings, cell, List.of(), CLOCK);
+        ClusterSystem cluster = ClusterSystem.start(setup(settings, journal))) {
+      NodeAccess access = new NodeAccess(settings, cluster, List.of(), CLOCK);
 
       assertThat(access.databases()).containsExactly(ORDERS, ACCOUNTS);
       assertThat(access.downReason(ACCOUNTS)).contains("no vote").contains("[b, c, w]");
@@ -85,8 +85,8 @@ class NodeAccessTest {
 
   private static ClusterSetup setup(LoadResult.Loaded settings, Journal journal) {
     return new ClusterSetup(
-        settings.cell(),
-        SettingsHash.of(settings.cell()),
+        settings.cluster(),
+        SettingsHash.of(settings.cluster()),
         settings.local().self(),
         journal,
         Path.of(settings.local().stateDirectory()),
@@ -94,7 +94,7 @@ class NodeAccessTest {
         CLOCK::now,
         Instant::now,
         new Random(1),
-        settings::cell,
+        settings::cluster,
         Optional.empty(),
         _ -> KeeperLink.NONE);
   }

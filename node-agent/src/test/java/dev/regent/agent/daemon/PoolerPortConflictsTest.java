@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PoolerPortConflictsTest {
   private final ClusterSettings cluster =
       ((LoadResult.Loaded) ConfigLoader.load(Path.of("../config/examples/three-nodes/a.conf")))
-          .cell();
+          .cluster();
 
   @ParameterizedTest
   @CsvSource({

@@ -37,8 +37,8 @@ class PortsTableTest {
 
   private final LoadResult.Loaded settings =
       (LoadResult.Loaded) ConfigLoader.load(Path.of("../config/examples/three-nodes/a.conf"));
-  private final NodeSettings node = settings.cell().node(settings.local().self()).orElseThrow();
-  private final DatabaseSettings database = settings.cell().databases().getFirst();
+  private final NodeSettings node = settings.cluster().node(settings.local().self()).orElseThrow();
+  private final DatabaseSettings database = settings.cluster().databases().getFirst();
 
   @Test
   void theManualListsTheDefaultPorts() throws IOException {
@@ -129,8 +129,8 @@ class PortsTableTest {
     """
         .formatted(
             node.clusterEndpoint().port(),
-            settings.cell().keeperEndpoint(node, database.name()).port(),
-            ClusterSystem.membershipEndpoint(settings.cell(), node).port(),
+            settings.cluster().keeperEndpoint(node, database.name()).port(),
+            ClusterSystem.membershipEndpoint(settings.cluster(), node).port(),
             node.httpEndpoint().port(),
             node.httpsEndpoint().port(),
             InvitingMachine.PORT,

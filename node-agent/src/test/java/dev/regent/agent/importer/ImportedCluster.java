@@ -40,7 +40,7 @@ record ImportedCluster(Path nodeFile, LoadResult.Loaded loaded, List<KeyMapping>
   }
 
   DatabaseSettings database() {
-    return loaded.cell().databases().getFirst();
+    return loaded.cluster().databases().getFirst();
   }
 
   LocalPostgres postgres() {

@@ -53,7 +53,7 @@ class PatroniImportTest {
     assertThat(read.write(out)).hasSize(4);
 
     LoadResult.Loaded loaded = (LoadResult.Loaded) ConfigLoader.load(out.resolve("db2.conf"));
-    var database = loaded.cell().databases().getFirst();
+    var database = loaded.cluster().databases().getFirst();
     assertThat(database.name().name()).isEqualTo("shop-main");
     assertThat(database.dataNodes()).allMatch(node -> node.endpoint().port() == 5433);
     assertThat(database.mode().name()).isEqualTo("AVAILABILITY");
@@ -113,7 +113,7 @@ class PatroniImportTest {
     assertThat(PatroniImport.of(files, List.of()).write(out)).isNotEmpty();
 
     LoadResult.Loaded loaded = (LoadResult.Loaded) ConfigLoader.load(out.resolve("db1.conf"));
-    assertThat(loaded.cell().databases().getFirst().dataNodes())
+    assertThat(loaded.cluster().databases().getFirst().dataNodes())
         .extracting(node -> node.priority())
         .isSorted()
         .doesNotHaveDuplicates();

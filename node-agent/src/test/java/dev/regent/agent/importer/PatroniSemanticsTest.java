@@ -70,7 +70,7 @@ class PatroniSemanticsTest {
             postgresql: {name: acid-0, scope: *scope, listen: '*:5433', data_dir: /data}
             """);
     assertThat(cluster.loaded().local().self().name()).isEqualTo("acid-0");
-    assertThat(cluster.loaded().cell().name()).isEqualTo("acid-test");
+    assertThat(cluster.loaded().cluster().name()).isEqualTo("acid-test");
     assertThat(cluster.database().dataNodes().getFirst().endpoint()).hasToString("10.0.0.1:5433");
   }
 
@@ -86,7 +86,7 @@ class PatroniSemanticsTest {
             """);
     assertThat(cluster.database().dataNodes().getFirst().endpoint()).hasToString("10.0.0.7:5434");
     assertThat(cluster.postgres().listenAddresses()).isEqualTo("::1,10.0.0.7");
-    assertThat(cluster.loaded().cell().nodes()).anyMatch(node -> node.httpPort() == 8010);
+    assertThat(cluster.loaded().cluster().nodes()).anyMatch(node -> node.httpPort() == 8010);
     assertThat(cluster.manualSteps()).contains("10.0.0.7:5434", "Make data-directory absolute");
   }
 

@@ -53,18 +53,18 @@ class InviteTest {
   private Optional<NodeId> replaced = Optional.empty();
 
   @BeforeEach
-  void formACell() throws Exception {
+  void formACluster() throws Exception {
     wanted = version(own("a").major());
     ClusterMachine a =
         own("a").describe(NodeRole.DATA, InetAddress.getByName(FIRST), files("a").state());
-    ClusterDraft cell =
+    ClusterDraft cluster =
         new ClusterDraft(ORDERS, Optional.empty(), List.of(a))
             .with(machine(NodeRole.DATA, "b", "127.0.67.2"))
             .with(machine(NodeRole.WITNESS, "w", "127.0.67.3"));
     Offer offer =
         new Offer(
             ORDERS,
-            SharedFileName.CLUSTER.toOffered(cell.text()),
+            SharedFileName.CLUSTER.toOffered(cluster.text()),
             Optional.of(new RolePasswords("one", "two", "three")),
             Optional.of(Authority.make(directory)),
             true);
@@ -86,7 +86,7 @@ class InviteTest {
     return new Machines(directory).files(name);
   }
 
-  private Path cellFile(String name) {
+  private Path clusterFile(String name) {
     return files(name).node().resolveSibling("cluster.conf");
   }
 
@@ -161,7 +161,7 @@ class InviteTest {
           .doesNotContain("plpgsql", "C.UTF-8");
     }
     assertThat(files("c").node()).doesNotExist();
-    assertThat(load(files("a")).cell().nodes()).hasSize(3);
+    assertThat(load(files("a")).cluster().nodes()).hasSize(3);
   }
 
   @Test
@@ -179,8 +179,8 @@ class InviteTest {
     assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
 
     assertThat(load(files("c")).local().self()).isEqualTo(b);
-    assertThat(load(files("c")).cell()).isEqualTo(load(files("a")).cell());
-    assertThat(load(files("a")).cell().node(b).orElseThrow().host()).isEqualTo("127.0.67.4");
+    assertThat(load(files("c")).cluster()).isEqualTo(load(files("a")).cluster());
+    assertThat(load(files("a")).cluster().node(b).orElseThrow().host()).isEqualTo("127.0.67.4");
   }
 
   private static Requirements version(int major) {
@@ -204,7 +204,7 @@ class InviteTest {
           TrustFile.of(a.local()),
           TrustList.EMPTY
               .with(
-                  machine.entries(new TrustOverlay(a.cell(), TrustList.EMPTY, a.local().self())),
+                  machine.entries(new TrustOverlay(a.cluster(), TrustList.EMPTY, a.local().self())),
                   Instant.EPOCH)
               .text());
     } catch (NodeRequest.Refused refused) {
@@ -214,18 +214,20 @@ class InviteTest {
 
   @Test
   void aStandbyGetsFilesAndPasswordsAndIsListed() throws Exception {
-    Files.writeString(cellFile("a"), "# Ours.\n" + Files.readString(cellFile("a")));
+    Files.writeString(clusterFile("a"), "# Ours.\n" + Files.readString(clusterFile("a")));
 
     assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
 
     LoadResult.Loaded c = load(files("c"));
     assertThat(c.settingsHash()).isEqualTo(load(files("a")).settingsHash());
-    assertThat(c.cell().security().orElseThrow().keys()).hasSize(4);
-    DatabaseSettings orders = c.cell().database(ORDERS).orElseThrow();
+    assertThat(c.cluster().security().orElseThrow().keys()).hasSize(4);
+    DatabaseSettings orders = c.cluster().database(ORDERS).orElseThrow();
     assertThat(orders.dataNode(new NodeId("c"))).isPresent();
     assertThat(orders.voters()).hasSize(3);
-    assertThat(Files.readString(cellFile("a"))).startsWith("# Ours.").contains("regent.cluster {");
-    assertThat(cellFile("c")).hasSameTextualContentAs(cellFile("a"));
+    assertThat(Files.readString(clusterFile("a")))
+        .startsWith("# Ours.")
+        .contains("regent.cluster {");
+    assertThat(clusterFile("c")).hasSameTextualContentAs(clusterFile("a"));
     assertThat(Files.readString(files("c").state().resolve("secrets/regent_repl.password")))
         .isEqualTo("two\n");
     assertThat(files("c").state().resolve("secrets/authority.pem"))
@@ -237,19 +239,19 @@ class InviteTest {
     Path node = files("a").node();
     Path old = node.resolveSibling("cell.conf");
     Files.writeString(
-        old, Files.readString(cellFile("a")).replace("regent.cluster", "regent.cell"));
+        old, Files.readString(clusterFile("a")).replace("regent.cluster", "regent.cell"));
     Files.writeString(node, Files.readString(node).replace("cluster.conf", "cell.conf"));
 
     assertThat(join("v", 5, NodeRole.WITNESS)).isEqualTo("done");
 
     assertThat(files("v").node().resolveSibling("cell.conf")).hasSameTextualContentAs(old);
-    assertThat(cellFile("v")).doesNotExist();
+    assertThat(clusterFile("v")).doesNotExist();
     assertThat(load(files("v")).settingsHash()).isEqualTo(load(files("a")).settingsHash());
   }
 
   @Test
   void theOfferedTextHasOnlyTheSectionNameThatOlderReleasesKnow() throws Exception {
-    String mixed = Files.readString(cellFile("a")) + "regent.cell.name = other\n";
+    String mixed = Files.readString(clusterFile("a")) + "regent.cell.name = other\n";
     assertThat(SharedFileName.CLUSTER.toOffered(mixed))
         .contains("regent.cell {")
         .doesNotContain("regent.cluster");
@@ -259,19 +261,19 @@ class InviteTest {
   void aWitnessVotesAndKnowsNoPassword() throws Exception {
     assertThat(join("v", 5, NodeRole.WITNESS)).isEqualTo("done");
 
-    assertThat(load(files("a")).cell().database(ORDERS).orElseThrow().voters()).hasSize(4);
+    assertThat(load(files("a")).cluster().database(ORDERS).orElseThrow().voters()).hasSize(4);
     assertThat(files("v").state().resolve("secrets")).doesNotExist();
   }
 
   @Test
   void anObstacleOnTheNewMachineLeavesTheSharedFileUnchanged() throws Exception {
-    String before = Files.readString(cellFile("a"));
+    String before = Files.readString(clusterFile("a"));
     Files.createDirectories(directory.resolve("c-data/base"));
 
     assertThat(join("c", 4, NodeRole.DATA)).contains("c-data is not empty");
 
     assertThat(files("c").node()).doesNotExist();
-    assertThat(Files.readString(cellFile("a"))).isEqualTo(before);
+    assertThat(Files.readString(clusterFile("a"))).isEqualTo(before);
   }
 
   private InvitingMachine.Vacancy vacancy(NodeRole role) {
@@ -286,13 +288,13 @@ class InviteTest {
   void aFileOfAnotherFormIsLeftAlone() throws Exception {
     String other =
         "regent.node.http-names = []\n"
-            + Files.readString(cellFile("a"))
+            + Files.readString(clusterFile("a"))
                 .replace("data-nodes = [", "data-nodes = ${regent.node.http-names} [");
-    Files.writeString(cellFile("a"), other);
+    Files.writeString(clusterFile("a"), other);
 
     assertThat(join("c", 4, NodeRole.DATA)).isEqualTo("done");
 
-    assertThat(cellFile("a")).hasContent(other);
-    assertThat(load(files("c")).cell().nodes()).hasSize(4);
+    assertThat(clusterFile("a")).hasContent(other);
+    assertThat(load(files("c")).cluster().nodes()).hasSize(4);
   }
 }

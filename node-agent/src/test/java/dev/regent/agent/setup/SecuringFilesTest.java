@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("process")
 @Execution(ExecutionMode.SAME_THREAD) // The port for joining is fixed.
 class SecuringFilesTest {
-  private static final String CELL =
+  private static final String CLUSTER =
       """
       regent.cell {
         name = shop
@@ -41,7 +41,7 @@ class SecuringFilesTest {
   void allMachinesOrNoneAreSecuredAndTheWitnessGetsNoAuthority() throws Exception {
     for (String name : NODES) {
       Files.createDirectories(file(name, "state/secrets"));
-      Files.writeString(file(name, "cell.conf"), CELL);
+      Files.writeString(file(name, "cell.conf"), CLUSTER);
       String server =
           name.equals("w") ? "" : "postgres = [{ database = orders, data-directory = data }]";
       Files.writeString(
@@ -65,10 +65,10 @@ class SecuringFilesTest {
     assertThat(NODES).filteredOn(this::hasAuthority).containsExactly("a", "b");
     assertThat(NODES)
         .allSatisfy(name -> {
-          assertThat(on(name).settings().cell().security())
+          assertThat(on(name).settings().cluster().security())
               .isPresent()
-              .isEqualTo(on("a").settings().cell().security());
-          assertThat(file(name, "cell.conf.open")).hasContent(CELL);
+              .isEqualTo(on("a").settings().cluster().security());
+          assertThat(file(name, "cell.conf.open")).hasContent(CLUSTER);
         });
   }
 
@@ -77,7 +77,8 @@ class SecuringFilesTest {
     for (String name : NODES) {
       String word = name.equals("b") ? "cell" : "cluster";
       Files.createDirectories(file(name, "state/secrets"));
-      Files.writeString(file(name, word + ".conf"), CELL.replace("regent.cell", "regent." + word));
+      Files.writeString(
+          file(name, word + ".conf"), CLUSTER.replace("regent.cell", "regent." + word));
       String server =
           name.equals("w") ? "" : "postgres = [{ database = orders, data-directory = data }]";
       Files.writeString(
@@ -113,7 +114,7 @@ class SecuringFilesTest {
   }
 
   private void assertOpen() {
-    NODES.forEach(name -> assertThat(file(name, "cell.conf")).hasContent(CELL));
+    NODES.forEach(name -> assertThat(file(name, "cell.conf")).hasContent(CLUSTER));
   }
 
   private boolean hasAuthority(String name) {

@@ -123,7 +123,7 @@ class SetupTest {
     assertThat(Stream.of(first, b, w).map(SetupTest::result)).containsOnly("done");
     assertThat(Stream.of("a", "b", "w").map(name -> loaded(files(name)).settingsHash()).distinct())
         .hasSize(1);
-    assertThat(loaded(files("w")).cell().security().orElseThrow().keys()).hasSize(3);
+    assertThat(loaded(files("w")).cluster().security().orElseThrow().keys()).hasSize(3);
     assertThat(Files.readString(secret("b"))).isEqualTo(Files.readString(secret("a"))).isNotBlank();
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret("b"))))
         .isEqualTo("rw-------");
@@ -145,7 +145,7 @@ class SetupTest {
     Future<Boolean> w = join("w", 3, token(NodeRole.WITNESS));
 
     assertThat(Stream.of(first, b, w).map(SetupTest::result)).containsOnly("done");
-    assertThat(loaded(files("w")).cell().nodes())
+    assertThat(loaded(files("w")).cluster().nodes())
         .extracting(node -> node.zone().orElseThrow().name())
         .containsExactly("east", "west", "north");
   }

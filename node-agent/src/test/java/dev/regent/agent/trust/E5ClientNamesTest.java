@@ -60,7 +60,7 @@ class E5ClientNamesTest {
   @BeforeEach
   void load(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("node.conf"), FILE);
-    cluster = ((LoadResult.Loaded) ConfigLoader.loadWithoutTrustList(file)).cell();
+    cluster = ((LoadResult.Loaded) ConfigLoader.loadWithoutTrustList(file)).cluster();
   }
 
   private ClientNames names(DatabaseName database) {

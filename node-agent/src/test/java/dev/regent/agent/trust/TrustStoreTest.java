@@ -82,7 +82,7 @@ class TrustStoreTest {
             directory.resolve("node.conf"),
             text.formatted(
                 key("a").digest(), key("b").digest(), key("w").digest(), "1".repeat(64)));
-    file = ((LoadResult.Loaded) ConfigLoader.loadWithoutTrustList(node)).cell();
+    file = ((LoadResult.Loaded) ConfigLoader.loadWithoutTrustList(node)).cluster();
   }
 
   private TrustStore open(NodeId node) throws IOException {

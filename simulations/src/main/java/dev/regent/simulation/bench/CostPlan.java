@@ -8,12 +8,12 @@ import java.util.List;
 /**
  * The measurements of resource usage that a command line requests.
  *
- * @param cell whether to measure a single cluster
+ * @param cluster whether to measure a single cluster
  * @param peers whether to measure Patroni and its companion programs too
  * @param rest how long to observe each idle system
  * @param databases the numbers of database clusters on one witness, in order; empty to skip them
  */
-record CostPlan(int runs, boolean cell, boolean peers, Duration rest, List<Integer> databases) {
+record CostPlan(int runs, boolean cluster, boolean peers, Duration rest, List<Integer> databases) {
   private static final int RUNS_MAX = 100;
   private static final int REST_SECONDS = 60;
   private static final int REST_SECONDS_MIN = 10;

@@ -10,8 +10,8 @@ import dev.regent.simulation.bench.contender.PeerPackages;
 import dev.regent.simulation.bench.contender.Product;
 import dev.regent.simulation.bench.contender.ProgramVersions;
 import dev.regent.simulation.bench.contender.Replicated;
-import dev.regent.simulation.bench.cost.CellCost;
-import dev.regent.simulation.bench.cost.CellMeasurement;
+import dev.regent.simulation.bench.cost.ClusterCost;
+import dev.regent.simulation.bench.cost.ClusterMeasurement;
 import dev.regent.simulation.bench.cost.CostReport;
 import dev.regent.simulation.bench.cost.CostTable;
 import dev.regent.simulation.bench.fleet.FleetCost;
@@ -68,11 +68,11 @@ final class CostSession {
 
   int run() throws IOException {
     for (int run = 1; run <= plan.runs(); run++) {
-      if (plan.cell()) {
-        heard(cell(REGENT, REGENT_NAME, run));
+      if (plan.cluster()) {
+        heard(cluster(REGENT, REGENT_NAME, run));
       }
       if (plan.peers()) {
-        heard(cell(PATRONI, PATRONI_NAME, run));
+        heard(cluster(PATRONI, PATRONI_NAME, run));
       }
       for (int databases : plan.databases()) {
         heard(fleet(databases, run));
@@ -82,9 +82,9 @@ final class CostSession {
     return report.isRegentMeasured() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private void heard(CellCost cell) {
-    desk.screen().say(CostTable.line(cell));
-    report = report.with(cell);
+  private void heard(ClusterCost cluster) {
+    desk.screen().say(CostTable.line(cluster));
+    report = report.with(cluster);
     desk.keep(report.json(), CostTable.of(report));
   }
 
@@ -94,13 +94,13 @@ final class CostSession {
     desk.keep(report.json(), CostTable.of(report));
   }
 
-  private CellCost cell(ComparedSystem entry, String name, int run) throws IOException {
+  private ClusterCost cluster(ComparedSystem entry, String name, int run) throws IOException {
     var site = desk.site();
     site.say().accept("run %d: %s".formatted(run, name));
-    return LabHosts.with(site, stage -> cell(stage, entry, name, run));
+    return LabHosts.with(site, stage -> cluster(stage, entry, name, run));
   }
 
-  private CellCost cell(LabHosts stage, ComparedSystem entry, String name, int run) {
+  private ClusterCost cluster(LabHosts stage, ComparedSystem entry, String name, int run) {
     Contender contender = entry.on(stage);
     stage.endFirst(contender::close);
     try {
@@ -108,11 +108,11 @@ final class CostSession {
       if (entry.product() == Product.PATRONI) {
         new Frontends(stage).start();
       }
-      return CellMeasurement.of(
-          stage, contender, new CellMeasurement.Subject(name, run), plan.rest());
+      return ClusterMeasurement.of(
+          stage, contender, new ClusterMeasurement.Subject(name, run), plan.rest());
     } catch (CannotStart | DrillFailed failed) {
       keepLogs(stage, "cost-%s-%d".formatted(entry.product().id(), run));
-      return new CellCost(
+      return new ClusterCost(
           name, run, Optional.empty(), List.of(), List.of(String.valueOf(failed.getMessage())));
     }
   }

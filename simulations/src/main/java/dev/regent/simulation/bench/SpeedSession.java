@@ -7,7 +7,7 @@ import dev.regent.simulation.bench.contender.Contender;
 import dev.regent.simulation.bench.contender.Level;
 import dev.regent.simulation.bench.contender.PlainPair;
 import dev.regent.simulation.bench.contender.Product;
-import dev.regent.simulation.bench.contender.RegentCell;
+import dev.regent.simulation.bench.contender.RegentCluster;
 import dev.regent.simulation.bench.contender.Replicated;
 import dev.regent.simulation.bench.report.JsonReport;
 import dev.regent.simulation.bench.speed.Column;
@@ -75,7 +75,7 @@ final class SpeedSession {
   }
 
   private static Contender regent(LabHosts hosts, UnpackedPackage release) {
-    return new RegentCell(
+    return new RegentCluster(
         hosts,
         new ComparedSystem(Product.REGENT, Level.DEFAULT, Replicated.SYNC),
         Optional.of(release));

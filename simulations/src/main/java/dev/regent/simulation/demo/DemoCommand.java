@@ -83,22 +83,22 @@ public final class DemoCommand implements SubCommand {
     }
   }
 
-  private static int run(DemoOptions options, LocalCluster cell, Screen screen, Path urls)
+  private static int run(DemoOptions options, LocalCluster cluster, Screen screen, Path urls)
       throws IOException {
-    ShutdownHook ending = ShutdownHook.watch(() -> end(cell, urls));
+    ShutdownHook ending = ShutdownHook.watch(() -> end(cluster, urls));
     try {
-      cell.start(options.keep());
-      if (!cell.plan().secured()) {
-        ClusterFiles.writeUrls(urls, cell.plan());
+      cluster.start(options.keep());
+      if (!cluster.plan().secured()) {
+        ClusterFiles.writeUrls(urls, cluster.plan());
       }
-      return show(options, cell, screen);
+      return show(options, cluster, screen);
     } finally {
       ending.close();
     }
   }
 
-  private static void end(LocalCluster cell, Path urls) {
-    cell.close();
+  private static void end(LocalCluster cluster, Path urls) {
+    cluster.close();
     try {
       Files.deleteIfExists(urls);
     } catch (IOException leftThere) {
@@ -106,13 +106,13 @@ public final class DemoCommand implements SubCommand {
     }
   }
 
-  private static int show(DemoOptions options, LocalCluster cell, Screen screen)
+  private static int show(DemoOptions options, LocalCluster cluster, Screen screen)
       throws IOException {
     return switch (options.mode()) {
-      case SHOW -> new InteractiveDemo(cell, screen).run();
-      case POOLER -> new PoolerDemo(cell, screen).run();
-      case DRILL -> new DrillRun(options, cell, screen).run();
-      case MEASURE -> new Measurement(cell, screen).run();
+      case SHOW -> new InteractiveDemo(cluster, screen).run();
+      case POOLER -> new PoolerDemo(cluster, screen).run();
+      case DRILL -> new DrillRun(options, cluster, screen).run();
+      case MEASURE -> new Measurement(cluster, screen).run();
     };
   }
 }

@@ -23,25 +23,25 @@ final class DrillRun implements Drills.Audience {
   private static final int HISTORY_LINES = 25;
 
   private final DemoOptions options;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
   private final List<Fault> faults;
   private final List<DrillResult> results = new ArrayList<>();
 
-  DrillRun(DemoOptions options, LocalCluster cell, Screen screen) {
+  DrillRun(DemoOptions options, LocalCluster cluster, Screen screen) {
     this.options = options;
-    this.cell = cell;
+    this.cluster = cluster;
     this.screen = screen;
     this.faults = options.only().isEmpty() ? Faults.all() : Faults.named(options.only());
   }
 
   int run() throws IOException {
     MonotonicTime start = ProbeClock.now();
-    screen.say("starting nodes a, b and w in " + cell.plan().root());
-    cell.awaitReady();
+    screen.say("starting nodes a, b and w in " + cluster.plan().root());
+    cluster.awaitReady();
     screen.say("ready after %d ms".formatted(ProbeClock.now().since(start).toMillis()));
     screen.print(DrillTable.header());
-    Drills drills = new Drills(cell, Loads.named(options.load()).orElseThrow(), this);
+    Drills drills = new Drills(cluster, Loads.named(options.load()).orElseThrow(), this);
     drills.run(faults, options.runs());
     screen.print(DrillTable.medians(results));
     if (options.json().isPresent()) {
@@ -75,27 +75,29 @@ final class DrillRun implements Drills.Audience {
       clean();
       return ExitCodes.OK;
     }
-    screen.say("the files are kept; logs: %s/*/log/".formatted(cell.plan().root()));
+    screen.say("the files are kept; logs: %s/*/log/".formatted(cluster.plan().root()));
     return ExitCodes.FAILED;
   }
 
   private void clean() throws IOException {
     if (!options.keep()) {
-      cell.close();
-      new ClusterFiles(cell.plan()).clear();
+      cluster.close();
+      new ClusterFiles(cluster.plan()).clear();
     }
   }
 
   private void explain() {
-    cell.nodes()
+    cluster
+        .nodes()
         .forEach(node -> {
-          List<String> lines = cell.history(node);
+          List<String> lines = cluster.history(node);
           screen.say("history on %s (the last %d lines):".formatted(node, HISTORY_LINES));
           lines
               .subList(Math.max(0, lines.size() - HISTORY_LINES), lines.size())
               .forEach(line -> screen.say("  " + line));
         });
-    cell.plan()
+    cluster
+        .plan()
         .nodes()
         .forEach(node -> screen.say("log of %s: %s".formatted(node.id(), node.files().log())));
   }

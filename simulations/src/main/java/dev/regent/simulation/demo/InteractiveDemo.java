@@ -16,23 +16,24 @@ import java.util.stream.Collectors;
 
 /** Prints where to connect and what to try, and then runs until it is stopped. */
 final class InteractiveDemo {
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
 
-  InteractiveDemo(LocalCluster cell, Screen screen) {
-    this.cell = cell;
+  InteractiveDemo(LocalCluster cluster, Screen screen) {
+    this.cluster = cluster;
     this.screen = screen;
   }
 
   int run() {
     MonotonicTime start = ProbeClock.now();
-    screen.say("starting nodes a, b (PostgreSQL) and w (witness) in " + cell.plan().root());
-    cell.awaitReady();
+    screen.say("starting nodes a, b (PostgreSQL) and w (witness) in " + cluster.plan().root());
+    cluster.awaitReady();
     screen.print(
         "Ready after %.1f s: %s is primary.%n%n"
             .formatted(
                 ProbeClock.now().since(start).toMillis() / 1000.0,
-                cell.status()
+                cluster
+                    .status()
                     .flatMap(ClusterStatus::primary)
                     .map(Object::toString)
                     .orElse("no node")));
@@ -45,7 +46,7 @@ final class InteractiveDemo {
   }
 
   private String guide() {
-    ClusterPlan plan = cell.plan();
+    ClusterPlan plan = cluster.plan();
     Path here = Path.of("").toAbsolutePath();
     String a = pid(plan, 0);
     String b = pid(plan, 1);
@@ -81,7 +82,7 @@ final class InteractiveDemo {
   }
 
   private String pid(ClusterPlan plan, int node) {
-    Optional<Long> pid = cell.control(plan.dataNodes().get(node).id()).daemon();
+    Optional<Long> pid = cluster.control(plan.dataNodes().get(node).id()).daemon();
     return pid.map(String::valueOf).orElse("PID");
   }
 

@@ -38,20 +38,20 @@ final class Measurement {
   private static final int PROMOTIONS = 5;
   private static final int SCRATCH_PORT = 25432;
 
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
 
-  Measurement(LocalCluster cell, Screen screen) {
-    this.cell = cell;
+  Measurement(LocalCluster cluster, Screen screen) {
+    this.cluster = cluster;
     this.screen = screen;
   }
 
   int run() throws IOException {
-    cell.awaitReady();
+    cluster.awaitReady();
     Map<NodeId, Long> ready = new TreeMap<>();
-    cell.nodes().forEach(node -> ready.put(node, readyMillis(node)));
+    cluster.nodes().forEach(node -> ready.put(node, readyMillis(node)));
     screen.say("watching the idle daemons for %d s".formatted(WATCH.toSeconds()));
-    cell.awaitReady();
+    cluster.awaitReady();
     Await.pass(SETTLE);
     screen.print(
         "%-6s %12s %12s %14s %16s%n"
@@ -60,14 +60,14 @@ final class Measurement {
     screen.say("switching over");
     screen.print("grant until the first accepted write, ms: %s%n".formatted(grantsToWrites()));
     screen.say("measuring PostgreSQL's own promotion on a scratch pair of servers");
-    cell.close();
+    cluster.close();
     screen.print(promotions());
     return ExitCodes.OK;
   }
 
   /** Measures a daemon's restart until it answers over HTTP, with PostgreSQL already running. */
   private long readyMillis(NodeId node) {
-    NodeControl control = cell.control(node);
+    NodeControl control = cluster.control(node);
     Await.pass(CALM);
     control.hold();
     control.daemon().ifPresent(Signals::kill);
@@ -81,13 +81,13 @@ final class Measurement {
 
   private void idle(Map<NodeId, Long> ready) throws IOException {
     Map<NodeId, ProcessUse> before = new TreeMap<>();
-    for (NodeId node : cell.nodes()) {
-      before.put(node, use(cell.control(node).daemon()));
+    for (NodeId node : cluster.nodes()) {
+      before.put(node, use(cluster.control(node).daemon()));
     }
     Await.pass(WATCH);
-    for (NodeId node : cell.nodes()) {
-      ProcessUse after = use(cell.control(node).daemon());
-      ProcessUse guard = use(cell.control(node).guard());
+    for (NodeId node : cluster.nodes()) {
+      ProcessUse after = use(cluster.control(node).daemon());
+      ProcessUse guard = use(cluster.control(node).guard());
       screen.print(
           "%-6s %12d %12d %14.1f %16d%n"
               .formatted(
@@ -109,9 +109,9 @@ final class Measurement {
       Await.until(
           START_LIMIT,
           "the cluster is redundant",
-          () -> cell.status().filter(ClusterStatus::redundant).isPresent());
+          () -> cluster.status().filter(ClusterStatus::redundant).isPresent());
       Await.pass(CALM);
-      millis.add(GrantToWrite.measure(cell, number).toMillis());
+      millis.add(GrantToWrite.measure(cluster, number).toMillis());
     }
     return millis;
   }
@@ -119,14 +119,14 @@ final class Measurement {
   private String promotions() throws IOException {
     List<Long> millis = new ArrayList<>();
     for (int i = 0; i < PROMOTIONS; i++) {
-      Path scratch = cell.plan().root().resolve("scratch");
+      Path scratch = cluster.plan().root().resolve("scratch");
       ClusterFiles.deleteTree(scratch);
       FreePorts ports = new FreePorts();
       List<Integer> two =
           List.of(
               ports.find(SCRATCH_PORT, List.of("127.0.0.1")),
               ports.find(SCRATCH_PORT, List.of("127.0.0.1")));
-      try (UnmanagedPair pair = UnmanagedPair.start(scratch, cell.programs(), two)) {
+      try (UnmanagedPair pair = UnmanagedPair.start(scratch, cluster.programs(), two)) {
         millis.add(pair.promotionFloor().toMillis());
       } catch (SQLException failed) {
         throw new CannotStart("the scratch servers failed: " + failed.getMessage(), failed);

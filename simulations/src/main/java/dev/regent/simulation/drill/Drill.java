@@ -72,16 +72,16 @@ final class Drill {
    *     IDs
    * @throws DrillFailed if the drill could not begin, in which case no fault was injected
    */
-  static Observed run(Strike strike, RunningCluster cell, int number) {
-    RedundancyWatch.awaitCalm(cell, REDUNDANCY_LIMIT);
-    return new Drill(strike, Scene.of(cell)).run(number);
+  static Observed run(Strike strike, RunningCluster cluster, int number) {
+    RedundancyWatch.awaitCalm(cluster, REDUNDANCY_LIMIT);
+    return new Drill(strike, Scene.of(cluster)).run(number);
   }
 
   private Observed run(int number) {
     Fault.Ready ready = prepare();
-    try (Probes probes = started(ready, () -> Probes.start(places(scene.cell()), number));
+    try (Probes probes = started(ready, () -> Probes.start(places(scene.cluster()), number));
         Load.Running load = started(ready, () -> strike.load().begin(scene.loadPlace()));
-        RedundancyWatch watch = RedundancyWatch.start(scene.cell())) {
+        RedundancyWatch watch = RedundancyWatch.start(scene.cluster())) {
       MonotonicTime struck = ProbeClock.now();
       strike(ready, probes, struck);
       load.stop();
@@ -112,9 +112,9 @@ final class Drill {
     }
   }
 
-  private static Probes.Places places(RunningCluster cell) {
+  private static Probes.Places places(RunningCluster cluster) {
     return new Probes.Places(
-        cell.servers(), cell.client(), Thread::new, cell::threadsOn, LOCAL_BEAT);
+        cluster.servers(), cluster.client(), Thread::new, cluster::threadsOn, LOCAL_BEAT);
   }
 
   /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
@@ -153,7 +153,7 @@ final class Drill {
           "clients write again through one of " + others,
           () -> others.stream().anyMatch(node -> probes.hasWritten(struck, Optional.of(node))));
     }
-    MonotonicTime enough = struck.plus(fault.atLeast(scene.cell().timings()));
+    MonotonicTime enough = struck.plus(fault.atLeast(scene.cluster().timings()));
     if (ProbeClock.now().isBefore(enough)) {
       Await.pass(enough.since(ProbeClock.now()));
     }

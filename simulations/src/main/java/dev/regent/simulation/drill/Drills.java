@@ -10,19 +10,19 @@ import java.util.function.Consumer;
 
 /** Runs drills one after another on one cluster. */
 public final class Drills {
-  private final RunningCluster cell;
+  private final RunningCluster cluster;
   private final Audience audience;
   private final AcknowledgedRows promised = new AcknowledgedRows();
   private final Load load;
   private int number;
 
   /** Creates drills without a background load. */
-  public Drills(RunningCluster cell, Audience audience) {
-    this(cell, Load.none(), audience);
+  public Drills(RunningCluster cluster, Audience audience) {
+    this(cluster, Load.none(), audience);
   }
 
-  public Drills(RunningCluster cell, Load load, Audience audience) {
-    this.cell = cell;
+  public Drills(RunningCluster cluster, Load load, Audience audience) {
+    this.cluster = cluster;
     this.load = load;
     this.audience = audience;
   }
@@ -82,7 +82,7 @@ public final class Drills {
     audience.begins(fault, run);
     Drill.Strike strike = new Drill.Strike(fault, load);
     try {
-      return Verdict.of(Drill.run(strike, cell, ++number), promised, run);
+      return Verdict.of(Drill.run(strike, cluster, ++number), promised, run);
     } catch (DrillFailed failed) {
       return DrillResult.impossible(strike, run, failed.what());
     }

@@ -38,20 +38,20 @@ public final class GrantToWrite {
    * @param number a number that is used only once for each database
    * @throws DrillFailed if the switchover does not finish within a minute
    */
-  public static Duration measure(RunningCluster cell, int number) {
-    Scene scene = Scene.of(cell);
+  public static Duration measure(RunningCluster cluster, int number) {
+    Scene scene = Scene.of(cluster);
     NodeId next = scene.standby().node();
     var plan = new Writer.Plan(number, BEAT, List.of(scene.standby()));
-    try (Writer client = Writer.start(plan, cell.client())) {
-      var _ = cell.switchover(next);
+    try (Writer client = Writer.start(plan, cluster.client())) {
+      var _ = cluster.switchover(next);
       Await.until(LIMIT, next + " is written to", () -> !client.commits().acknowledged().isEmpty());
       Await.until(
           LIMIT,
           next + " serves clients",
-          () -> cell.status().flatMap(ClusterStatus::primary).filter(next::equals).isPresent());
+          () -> cluster.status().flatMap(ClusterStatus::primary).filter(next::equals).isPresent());
       Commit first = client.commits().acknowledged().getFirst();
       Instant written = Instant.now().minus(ProbeClock.now().since(first.acknowledged()));
-      return Duration.between(lastGrant(cell.logs()), written);
+      return Duration.between(lastGrant(cluster.logs()), written);
     }
   }
 

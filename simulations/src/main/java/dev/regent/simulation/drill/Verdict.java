@@ -79,7 +79,7 @@ final class Verdict {
   /** Returns the final primary. It waits for a status, because the leader may just be changing. */
   private Optional<NodeId> settledPrimary() {
     try {
-      return Optional.of(Scene.of(observed.scene().cell()).primary().node());
+      return Optional.of(Scene.of(observed.scene().cluster()).primary().node());
     } catch (DrillFailed nobody) {
       problems.add(nobody.getMessage());
       return Optional.empty();
@@ -94,8 +94,8 @@ final class Verdict {
 
   private int lost() {
     try {
-      Scene now = Scene.of(observed.scene().cell());
-      Login login = now.cell().client();
+      Scene now = Scene.of(observed.scene().cluster());
+      Login login = now.cluster().client();
       Map<Integer, BitSet> primary = Rows.of(now.primary(), login);
       if (observed.redundantSince().isPresent()) {
         compare(now, login);

@@ -6,22 +6,22 @@ import java.util.Optional;
 /**
  * A history as a node exported it.
  *
- * @param cell the cluster's settings, if the export includes them
+ * @param cluster the cluster's settings, if the export includes them
  * @param transitions the transitions, oldest first
  */
-record Dump(String database, Optional<Cell> cell, List<Transition> transitions) {
+record Dump(String database, Optional<Cluster> cluster, List<Transition> transitions) {
   Dump {
     transitions = List.copyOf(transitions);
   }
 
   /** The part of the settings that a history carries. */
-  record Cell(
+  record Cluster(
       List<String> dataNodes,
       List<String> witnesses,
       String mode,
       int confirmations,
       long suspectTimeMs) {
-    Cell {
+    Cluster {
       dataNodes = List.copyOf(dataNodes);
       witnesses = List.copyOf(witnesses);
     }

@@ -77,9 +77,9 @@ final class DumpReader {
     if (transitions.isEmpty()) {
       throw wrong("entries", "there are none; expected at least one transition");
     }
-    Optional<Dump.Cell> cell =
-        root.hasNonNull("cell") ? Optional.of(cell(root.path("cell"))) : Optional.empty();
-    return new Dump(text("name", root, "name"), cell, transitions);
+    Optional<Dump.Cluster> cluster =
+        root.hasNonNull("cell") ? Optional.of(cluster(root.path("cell"))) : Optional.empty();
+    return new Dump(text("name", root, "name"), cluster, transitions);
   }
 
   private JsonNode parse(String text) throws BadDump {
@@ -152,18 +152,18 @@ final class DumpReader {
     }
   }
 
-  private Dump.Cell cell(JsonNode cell) throws BadDump {
+  private Dump.Cluster cluster(JsonNode cluster) throws BadDump {
     List<String> modes = names(ProtectionMode.values());
-    String mode = text("cell", cell, "mode");
+    String mode = text("cell", cluster, "mode");
     if (!modes.contains(mode)) {
       throw unknown("cell.mode", mode, modes);
     }
-    return new Dump.Cell(
-        nodes("cell.dataNodes", cell.path("dataNodes")),
-        nodes("cell.witnesses", cell.path("witnesses")),
+    return new Dump.Cluster(
+        nodes("cell.dataNodes", cluster.path("dataNodes")),
+        nodes("cell.witnesses", cluster.path("witnesses")),
         mode,
-        (int) number("cell", cell, "confirmations"),
-        number("cell", cell, "suspectTimeMs"));
+        (int) number("cell", cluster, "confirmations"),
+        number("cell", cluster, "suspectTimeMs"));
   }
 
   private List<String> nodes(String place, JsonNode array) throws BadDump {

@@ -39,17 +39,17 @@ public final class Incident {
 
   private final String name;
   private final Dump dump;
-  private final IncidentCell cell;
+  private final IncidentCluster cluster;
   private final Recorded recorded;
   private final List<Cause> causes;
 
-  private Incident(String name, Dump dump, IncidentCell cell) {
+  private Incident(String name, Dump dump, IncidentCluster cluster) {
     this.name = name;
     this.dump = dump;
-    this.cell = cell;
-    boolean isFirst = Recorded.of(dump, LEAD, cell).primary().equals(cell.first());
-    this.recorded = Recorded.of(dump, isFirst ? LEAD : LEAD_WITH_SWITCHOVER, cell);
-    this.causes = Translation.of(cell, recorded);
+    this.cluster = cluster;
+    boolean isFirst = Recorded.of(dump, LEAD, cluster).primary().equals(cluster.first());
+    this.recorded = Recorded.of(dump, isFirst ? LEAD : LEAD_WITH_SWITCHOVER, cluster);
+    this.causes = Translation.of(cluster, recorded);
   }
 
   /**
@@ -61,7 +61,7 @@ public final class Incident {
   public static Incident read(String file, String text) throws BadDump {
     Dump dump = DumpReader.read(file, text);
     String name = file.substring(file.lastIndexOf('/') + 1).replaceFirst("\\.json$", "");
-    return new Incident(name, dump, IncidentCell.of(file, dump));
+    return new Incident(name, dump, IncidentCluster.of(file, dump));
   }
 
   Recorded recorded() {
@@ -74,7 +74,7 @@ public final class Incident {
 
   /** Returns the initial switchover to the recorded primary, if the replay needs one. */
   private Optional<Step> lead() {
-    return recorded.primary().equals(cell.first())
+    return recorded.primary().equals(cluster.first())
         ? Optional.empty()
         : Optional.of(new Step(Duration.ZERO, StepVerb.SWITCHOVER_TO, List.of(recorded.primary())));
   }
@@ -93,7 +93,7 @@ public final class Incident {
         name,
         "the incident of " + name,
         "the history of database " + dump.database(),
-        cell.settings(),
+        cluster.settings(),
         steps,
         last.plus(AFTER),
         false,
@@ -104,7 +104,7 @@ public final class Incident {
   }
 
   private List<Expectation> expected() {
-    return cell.settings().mode() == ProtectionMode.PERFORMANCE
+    return cluster.settings().mode() == ProtectionMode.PERFORMANCE
         ? List.of(new Expectation(Claim.ONE_PRIMARY, List.of()))
         : List.of(
             new Expectation(Claim.ONE_PRIMARY, List.of()),
@@ -113,7 +113,7 @@ public final class Incident {
 
   /** Returns the caveats that an operator must know before trusting the replay, as sentences. */
   public List<String> remarks() {
-    List<String> remarks = new ArrayList<>(cell.assumed());
+    List<String> remarks = new ArrayList<>(cluster.assumed());
     if (!recorded.formed().isEmpty()) {
       remarks.add(
           "the first %d transitions are left out: a replay begins with a stable cluster"

@@ -32,12 +32,12 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
    *
    * @param lead the time of the first transition, which leaves room for its cause
    */
-  static Recorded of(Dump dump, Duration lead, IncidentCell cell) {
+  static Recorded of(Dump dump, Duration lead, IncidentCluster cluster) {
     List<Transition> all = dump.transitions();
-    int from = rest(all, cell.order().getFirst());
+    int from = rest(all, cluster.order().getFirst());
     List<Transition> formed = all.subList(0, from);
     List<Transition> rest = all.subList(from, all.size());
-    String primary = holder(formed, rest).orElse(cell.first());
+    String primary = holder(formed, rest).orElse(cluster.first());
     List<Moment> moments = new ArrayList<>();
     Duration at = lead;
     int shortened = 0;

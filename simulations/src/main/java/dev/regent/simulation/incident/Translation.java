@@ -32,7 +32,7 @@ final class Translation {
   private static final Duration REJOINING = Duration.ofMillis(2_500);
   private static final Duration LOOKING = Duration.ofMillis(1_500);
 
-  private final IncidentCell cell;
+  private final IncidentCluster cluster;
   private final Profile profile;
   private final List<Moment> moments;
   private final List<Cause> causes = new ArrayList<>();
@@ -49,19 +49,19 @@ final class Translation {
   private String primary;
   private String leader;
 
-  private Translation(IncidentCell cell, Recorded recorded) {
-    this.cell = cell;
-    this.profile = cell.settings().profile();
+  private Translation(IncidentCluster cluster, Recorded recorded) {
+    this.cluster = cluster;
+    this.profile = cluster.settings().profile();
     this.moments = recorded.moments();
     this.primary = recorded.primary();
-    this.leader = cell.order().getFirst();
-    cell.settings().dataNodes().forEach(node -> members.add(node.name()));
+    this.leader = cluster.order().getFirst();
+    cluster.settings().dataNodes().forEach(node -> members.add(node.name()));
     members.remove(primary);
   }
 
   /** Returns one cause for each recorded moment, in order. */
-  static List<Cause> of(IncidentCell cell, Recorded recorded) {
-    Translation translation = new Translation(cell, recorded);
+  static List<Cause> of(IncidentCluster cluster, Recorded recorded) {
+    Translation translation = new Translation(cluster, recorded);
     for (int i = 0; i < recorded.moments().size(); i++) {
       translation.read(i);
     }
@@ -203,7 +203,7 @@ final class Translation {
     Moment moment = moments.get(index);
     String before = leader;
     leader = moment.transition().who();
-    boolean handsBack = leader.equals(cell.order().getFirst());
+    boolean handsBack = leader.equals(cluster.order().getFirst());
     boolean isKnown = away.containsKey(before) || isSilenceNear(index) || handsBack;
     if (leader.equals(before)) {
       remark(moment, "the same node leads again; what interrupted it is not recorded");

@@ -106,7 +106,7 @@ final class LabHelp {
 
   /** Returns the addresses of a running lab, and the commands to connect to it. */
   static String of(LabSetup site, Lab lab) {
-    ClusterPlan plan = lab.cell().plan();
+    ClusterPlan plan = lab.cluster().plan();
     Topology topology = lab.network().topology();
     StringBuilder hosts = new StringBuilder();
     for (Host host : topology.hosts()) {

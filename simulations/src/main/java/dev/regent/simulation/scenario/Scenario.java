@@ -48,9 +48,9 @@ public record Scenario(
   }
 
   /** Returns a copy with other cluster settings. */
-  public Scenario in(WorldSettings cell) {
+  public Scenario in(WorldSettings cluster) {
     return new Scenario(
-        id, title, source, cell, steps, length, cold, settles, expected, scheme, real);
+        id, title, source, cluster, steps, length, cold, settles, expected, scheme, real);
   }
 
   /** Returns the expectations for real hosts. */

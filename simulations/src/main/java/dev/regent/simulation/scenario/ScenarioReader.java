@@ -18,7 +18,7 @@ public final class ScenarioReader {
       List.of(
           "title", "source", "cluster", "steps", "length", "start", "settles", "expect", "scheme",
           "real");
-  private static final List<String> CELL =
+  private static final List<String> CLUSTER =
       List.of(
           "data-nodes",
           "witnesses",
@@ -80,9 +80,9 @@ public final class ScenarioReader {
 
   private Scenario scenario(String id) throws BadScenario {
     // Releases before 0.3.0 called the section "cell".
-    String cluster = text.has("cell") && !text.has("cluster") ? "cell" : "cluster";
-    text.allow(KEYS.stream().map(key -> key.equals("cluster") ? cluster : key).toList());
-    text.section(cluster).ifPresent(this::readCell);
+    String section = text.has("cell") && !text.has("cluster") ? "cell" : "cluster";
+    text.allow(KEYS.stream().map(key -> key.equals("cluster") ? section : key).toList());
+    text.section(section).ifPresent(this::readCluster);
     boolean cold = text.text("start").map(this::isCold).orElse(false);
     words = cold ? Scenario.names(settings) : Scenario.nodeWords(settings);
     List<Step> steps = steps();
@@ -123,97 +123,101 @@ public final class ScenarioReader {
     return new RealSettings(section.required("why"), expectations(section));
   }
 
-  private void readCell(ScenarioText cell) {
-    cell.allow(CELL);
-    WorldSettings usual = usual(cell.text("seed").map(it -> seed(cell, it)).orElse(1L));
+  private void readCluster(ScenarioText cluster) {
+    cluster.allow(CLUSTER);
+    WorldSettings usual = usual(cluster.text("seed").map(it -> seed(cluster, it)).orElse(1L));
     settings =
         new WorldSettings(
             usual.seed(),
-            nodes(cell, "data-nodes").orElse(usual.dataNodes()),
-            nodes(cell, "witnesses").orElse(usual.witnesses()),
-            cell.text("mode").map(it -> mode(cell, it)).orElse(usual.mode()),
-            cell.text("confirmations").map(it -> number(cell, it)).orElse(usual.confirmations()),
-            cell.text("profile").map(it -> profile(cell, it)).orElse(usual.profile()),
+            nodes(cluster, "data-nodes").orElse(usual.dataNodes()),
+            nodes(cluster, "witnesses").orElse(usual.witnesses()),
+            cluster.text("mode").map(it -> mode(cluster, it)).orElse(usual.mode()),
+            cluster
+                .text("confirmations")
+                .map(it -> number(cluster, it))
+                .orElse(usual.confirmations()),
+            cluster.text("profile").map(it -> profile(cluster, it)).orElse(usual.profile()),
             true,
-            cell.text("writes-every").map(it -> millis(cell, it)).orElse(usual.writesEach()),
-            priorities(cell),
-            nodes(cell, "spares").orElse(usual.spares()),
+            cluster.text("writes-every").map(it -> millis(cluster, it)).orElse(usual.writesEach()),
+            priorities(cluster),
+            nodes(cluster, "spares").orElse(usual.spares()),
             usual.fidelity(),
-            cell.text("guards-renew").map(it -> guardsRenew(cell, it)).orElse(false),
+            cluster.text("guards-renew").map(it -> guardsRenew(cluster, it)).orElse(false),
             usual.zones());
-    cell.section("zones").ifPresent(zones -> settings = ZoneWords.read(zones, settings));
+    cluster.section("zones").ifPresent(zones -> settings = ZoneWords.read(zones, settings));
     int voters = settings.dataNodes().size() + settings.witnesses().size();
     if (voters != 3 && voters != 5) {
-      cell.refuseKey("data-nodes", voters + " voters", "3 or 5 nodes together");
+      cluster.refuseKey("data-nodes", voters + " voters", "3 or 5 nodes together");
     }
   }
 
-  private static Optional<List<NodeId>> nodes(ScenarioText cell, String key) {
-    return cell.has(key)
-        ? Optional.of(cell.list(key).stream().map(each -> new NodeId(each.text())).toList())
+  private static Optional<List<NodeId>> nodes(ScenarioText cluster, String key) {
+    return cluster.has(key)
+        ? Optional.of(cluster.list(key).stream().map(each -> new NodeId(each.text())).toList())
         : Optional.empty();
   }
 
-  private static List<Integer> priorities(ScenarioText cell) {
-    return cell.list("priorities").stream().map(each -> priority(cell, each)).toList();
+  private static List<Integer> priorities(ScenarioText cluster) {
+    return cluster.list("priorities").stream().map(each -> priority(cluster, each)).toList();
   }
 
-  private static int priority(ScenarioText cell, ScenarioText.Element word) {
+  private static int priority(ScenarioText cluster, ScenarioText.Element word) {
     boolean fits = word.text().matches("[0-9]{1,3}|1000");
     if (!fits) {
-      cell.refuseLine(word.line(), "no priority: " + word.text(), "0 to 1000");
+      cluster.refuseLine(word.line(), "no priority: " + word.text(), "0 to 1000");
     }
     return fits ? Integer.parseInt(word.text()) : 0;
   }
 
-  private static ProtectionMode mode(ScenarioText cell, String word) {
+  private static ProtectionMode mode(ScenarioText cluster, String word) {
     List<ProtectionMode> all = List.of(ProtectionMode.values());
     return all.stream()
         .filter(mode -> mode.name().toLowerCase(Locale.ROOT).equals(word))
         .findFirst()
         .orElseGet(() -> {
-          cell.refuseKey("mode", "no such mode: " + word, all.toString().toLowerCase(Locale.ROOT));
+          cluster.refuseKey(
+              "mode", "no such mode: " + word, all.toString().toLowerCase(Locale.ROOT));
           return ProtectionMode.AVAILABILITY;
         });
   }
 
-  private static Profile profile(ScenarioText cell, String word) {
+  private static Profile profile(ScenarioText cluster, String word) {
     return Profile.named(word)
         .orElseGet(() -> {
-          cell.refuseKey("profile", "no such profile: " + word, "lan, fast, default, relaxed");
+          cluster.refuseKey("profile", "no such profile: " + word, "lan, fast, default, relaxed");
           return Profile.DEFAULT;
         });
   }
 
-  private static boolean guardsRenew(ScenarioText cell, String word) {
+  private static boolean guardsRenew(ScenarioText cluster, String word) {
     if (!word.equals("true") && !word.equals("false")) {
-      cell.refuseKey("guards-renew", "not a truth value: " + word, "true, false");
+      cluster.refuseKey("guards-renew", "not a truth value: " + word, "true, false");
     }
     return word.equals("true");
   }
 
-  private static long seed(ScenarioText cell, String word) {
+  private static long seed(ScenarioText cluster, String word) {
     if (word.matches("[0-9]{1,18}")) {
       return Long.parseLong(word);
     }
-    cell.refuseKey("seed", "not a number: " + word, "0 to 999999999999999999");
+    cluster.refuseKey("seed", "not a number: " + word, "0 to 999999999999999999");
     return 0;
   }
 
-  private static int number(ScenarioText cell, String word) {
+  private static int number(ScenarioText cluster, String word) {
     if (word.matches("[0-9]{1,9}")) {
       return Integer.parseInt(word);
     }
-    cell.refuseKey("confirmations", "not a number: " + word, "0 to 999999999");
+    cluster.refuseKey("confirmations", "not a number: " + word, "0 to 999999999");
     return 0;
   }
 
-  private static long millis(ScenarioText cell, String word) {
+  private static long millis(ScenarioText cluster, String word) {
     return Times.parse(word)
         .map(Duration::toMillis)
         .filter(millis -> millis > 0)
         .orElseGet(() -> {
-          cell.refuseKey("writes-every", "not such a time: " + word, Times.ALLOWED);
+          cluster.refuseKey("writes-every", "not such a time: " + word, Times.ALLOWED);
           return WRITES_EACH_MILLIS;
         });
   }

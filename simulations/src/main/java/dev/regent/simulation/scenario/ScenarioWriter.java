@@ -14,30 +14,30 @@ public final class ScenarioWriter {
 
   /** Returns the text of the file, without the sections {@code scheme} and {@code real}. */
   public static String text(Scenario scenario) {
-    WorldSettings cell = scenario.settings();
+    WorldSettings cluster = scenario.settings();
     StringBuilder text = new StringBuilder();
     text.append("title = \"%s\"%n".formatted(scenario.title()));
     text.append("source = \"%s\"%n".formatted(scenario.source()));
     text.append("cluster {\n");
-    text.append("  data-nodes = [%s]%n".formatted(names(cell.dataNodes())));
-    text.append("  witnesses = [%s]%n".formatted(names(cell.witnesses())));
-    if (!cell.priorities().isEmpty()) {
+    text.append("  data-nodes = [%s]%n".formatted(names(cluster.dataNodes())));
+    text.append("  witnesses = [%s]%n".formatted(names(cluster.witnesses())));
+    if (!cluster.priorities().isEmpty()) {
       String each =
-          cell.priorities().stream().map(String::valueOf).collect(Collectors.joining(", "));
+          cluster.priorities().stream().map(String::valueOf).collect(Collectors.joining(", "));
       text.append("  priorities = [%s]%n".formatted(each));
     }
-    if (!cell.spares().isEmpty()) {
-      text.append("  spares = [%s]%n".formatted(names(cell.spares())));
+    if (!cluster.spares().isEmpty()) {
+      text.append("  spares = [%s]%n".formatted(names(cluster.spares())));
     }
-    for (Zone zone : cell.zoneNames()) {
-      text.append("  zones.\"%s\" = [%s]%n".formatted(zone, names(cell.nodesIn(zone))));
+    for (Zone zone : cluster.zoneNames()) {
+      text.append("  zones.\"%s\" = [%s]%n".formatted(zone, names(cluster.nodesIn(zone))));
     }
-    text.append("  mode = %s%n".formatted(cell.mode().name().toLowerCase(Locale.ROOT)));
-    text.append("  confirmations = %d%n".formatted(cell.confirmations()));
-    text.append("  profile = %s%n".formatted(cell.profile().word()));
-    text.append(cell.guardsRenew() ? "  guards-renew = true\n" : "");
-    text.append("  seed = %d%n".formatted(cell.seed()));
-    text.append("  writes-every = %dms%n}%n".formatted(cell.writesEach()));
+    text.append("  mode = %s%n".formatted(cluster.mode().name().toLowerCase(Locale.ROOT)));
+    text.append("  confirmations = %d%n".formatted(cluster.confirmations()));
+    text.append("  profile = %s%n".formatted(cluster.profile().word()));
+    text.append(cluster.guardsRenew() ? "  guards-renew = true\n" : "");
+    text.append("  seed = %d%n".formatted(cluster.seed()));
+    text.append("  writes-every = %dms%n}%n".formatted(cluster.writesEach()));
     text.append("start = %s%n".formatted(scenario.cold() ? "cold" : "settled"));
     text.append("settles = %s%n".formatted(scenario.settles()));
     text.append("length = %s%n".formatted(exact(scenario.length())));

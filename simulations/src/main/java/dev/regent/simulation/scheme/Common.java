@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeTimes;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeTimes;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
@@ -13,7 +13,7 @@ import dev.regent.simulation.world.WorldSettings;
  * @param bootsServer whether the server starts at boot
  */
 record Common(
-    Cell cell,
+    SchemeCluster cluster,
     boolean daemonCrashes,
     boolean isolationIsSeen,
     boolean bootsDaemon,
@@ -39,12 +39,12 @@ record Common(
             knobs.time("server.rewind", "3s"),
             knobs.time("server.backup", "10s"));
     boolean synchronous = knobs.word("replication", "async", "sync").equals("sync");
-    Cell cell = Cell.atRest(settings, times, synchronous);
+    SchemeCluster cluster = SchemeCluster.atRest(settings, times, synchronous);
     if (knobs.word("network.gratuitous-arp", "accepted", "refused").equals("refused")) {
-      cell.clients().refuseArp();
+      cluster.clients().refuseArp();
     }
     return new Common(
-        cell,
+        cluster,
         knobs
             .word("daemon.ends-by", usual.daemonEnds, other(usual.daemonEnds, "crash", "stop"))
             .equals("crash"),
@@ -58,7 +58,7 @@ record Common(
   /** Makes the servers start at boot, if the deployment is configured to do so. */
   void bootServers() {
     if (bootsServer) {
-      cell.dataHosts().forEach(host -> host.onBoot(host.database()::start));
+      cluster.dataHosts().forEach(host -> host.onBoot(host.database()::start));
     }
   }
 

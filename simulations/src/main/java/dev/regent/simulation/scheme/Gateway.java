@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -12,15 +12,15 @@ import java.util.TreeMap;
  * answers.
  */
 final class Gateway {
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Routers routers;
   private final boolean pinged;
   private final long each;
   private final int failures;
   private final SortedMap<String, Integer> failed = new TreeMap<>();
 
-  Gateway(Cell cell, Routers routers, ModelSettings knobs) {
-    this.cell = cell;
+  Gateway(SchemeCluster cluster, Routers routers, ModelSettings knobs) {
+    this.cluster = cluster;
     this.routers = routers;
     this.pinged = knobs.flag("gateway.pinged", false);
     this.each = knobs.time("gateway.interval", "1s");
@@ -31,32 +31,32 @@ final class Gateway {
     if (!pinged) {
       return;
     }
-    if (cell.witnesses().isEmpty()) {
+    if (cluster.witnesses().isEmpty()) {
       throw new IllegalArgumentException("gateway.pinged needs a witness, which is the gateway");
     }
-    for (SchemeHost host : cell.dataHosts()) {
-      loop(host, cell.random().between(1, each));
+    for (SchemeHost host : cluster.dataHosts()) {
+      loop(host, cluster.random().between(1, each));
       host.onBoot(() -> loop(host, 0));
     }
   }
 
   private void loop(SchemeHost host, long first) {
     Life life = host.process("ping");
-    cell.agenda().after(first, life, () -> ping(host, life));
+    cluster.agenda().after(first, life, () -> ping(host, life));
   }
 
   private void ping(SchemeHost host, Life life) {
-    SchemeHost gateway = cell.witnesses().getFirst();
-    boolean answers = gateway.runs() && cell.wires().daemonsConnect(host.id(), gateway.id());
+    SchemeHost gateway = cluster.witnesses().getFirst();
+    boolean answers = gateway.runs() && cluster.wires().daemonsConnect(host.id(), gateway.id());
     int count = answers ? 0 : failed.getOrDefault(host.toString(), 0) + 1;
     boolean wasStopped = failed.getOrDefault(host.toString(), 0) >= failures;
     failed.put(host.toString(), count);
     if (count == failures) {
-      cell.decision(host, "the gateway did not answer %d pings".formatted(failures));
+      cluster.decision(host, "the gateway did not answer %d pings".formatted(failures));
       routers.of(host).stop();
     } else if (answers && wasStopped) {
       routers.of(host).start();
     }
-    cell.agenda().after(each, life, () -> ping(host, life));
+    cluster.agenda().after(each, life, () -> ping(host, life));
   }
 }

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,20 +11,20 @@ import java.util.TreeMap;
  * clock time into the one row, and a standby sees the last value that was replicated.
  */
 final class Heartbeats {
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final long window;
   private final BitSet rows = new BitSet();
   private final SortedMap<Integer, Long> times = new TreeMap<>();
 
   /** Rows count as fresh for {@code window} nanoseconds. */
-  Heartbeats(Cell cell, long window) {
-    this.cell = cell;
+  Heartbeats(SchemeCluster cluster, long window) {
+    this.cluster = cluster;
     this.window = window;
   }
 
   /** Models {@code update sr_delay set sr_date = now()}. */
   void write(SchemeHost primary) {
-    int row = cell.clients().writeUnasked(primary);
+    int row = cluster.clients().writeUnasked(primary);
     rows.set(row);
     times.put(row, primary.clock());
   }

@@ -2,9 +2,9 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 
@@ -22,20 +22,20 @@ final class KeepalivedCheckScriptModel implements OnKeepalived {
       new Routers.Usual(100, 95, true, new Script(-5, "2s", 2, 1));
 
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Routers routers;
   private final Operator operator;
   private final boolean stopsKeepalived;
 
   KeepalivedCheckScriptModel(Common common, ModelSettings knobs) {
     this.common = common;
-    this.cell = common.cell();
+    this.cluster = common.cluster();
     this.stopsKeepalived =
         knobs.word("check.reports", "stop-keepalived", "exit-status").equals("stop-keepalived");
     this.routers =
         new Routers(
             common, knobs, KEEPALIVED, host -> new Scripts(() -> check(host), Notify.NOBODY));
-    this.operator = new Operator(cell, knobs, this::rejoin);
+    this.operator = new Operator(cluster, knobs, this::rejoin);
   }
 
   @Override
@@ -56,26 +56,26 @@ final class KeepalivedCheckScriptModel implements OnKeepalived {
       if (!stopsKeepalived) {
         return Check.Result.FAILURE;
       }
-      cell.decision(host, "check_pg.sh finds no process, so it stops keepalived");
+      cluster.decision(host, "check_pg.sh finds no process, so it stops keepalived");
       routers.of(host).stop();
       return Check.Result.SUCCESS;
     }
     if (host.hasVip() && !database.saysInProduction()) {
       database.promote(() -> {});
-    } else if (host.hasVip() && !cell.streaming().hasStandby(host)) {
-      cell.decision(host, "check_pg.sh: can't find standby");
+    } else if (host.hasVip() && !cluster.streaming().hasStandby(host)) {
+      cluster.decision(host, "check_pg.sh: can't find standby");
     }
     return Check.Result.SUCCESS;
   }
 
   /** Deletes the data and then takes a base backup. It does not start keepalived again. */
   private void rejoin(SchemeHost host, SchemeHost primary) {
-    cell.action(host, "rm -rf data, then pg_basebackup from " + primary);
+    cluster.action(host, "rm -rf data, then pg_basebackup from " + primary);
     host.database()
         .copy(
             primary,
             complete -> {
-              cell.action(host, complete ? "pg_basebackup completed" : "pg_basebackup failed");
+              cluster.action(host, complete ? "pg_basebackup completed" : "pg_basebackup failed");
               host.database().start();
             });
   }

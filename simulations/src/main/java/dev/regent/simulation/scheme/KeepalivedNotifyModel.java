@@ -2,9 +2,9 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
@@ -22,7 +22,7 @@ final class KeepalivedNotifyModel implements OnKeepalived {
       new Routers.Usual(100, 80, false, new Script(30, "5s", 3, 1));
 
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Routers routers;
   private final Operator operator;
   private final Heartbeats heartbeats;
@@ -31,14 +31,14 @@ final class KeepalivedNotifyModel implements OnKeepalived {
 
   KeepalivedNotifyModel(Common common, ModelSettings knobs) {
     this.common = common;
-    this.cell = common.cell();
-    this.heartbeats = new Heartbeats(cell, knobs.time("sr-delay.window", "60s"));
+    this.cluster = common.cluster();
+    this.heartbeats = new Heartbeats(cluster, knobs.time("sr-delay.window", "60s"));
     this.routers =
         new Routers(
             common, knobs, KEEPALIVED, host -> new Scripts(() -> check(host), scripts(host)));
-    this.gateway = new Gateway(cell, routers, knobs);
-    this.stonith = new Stonith(cell, knobs);
-    this.operator = new Operator(cell, knobs, KeepalivedNotifyModel::rejoin);
+    this.gateway = new Gateway(cluster, routers, knobs);
+    this.stonith = new Stonith(cluster, knobs);
+    this.operator = new Operator(cluster, knobs, KeepalivedNotifyModel::rejoin);
   }
 
   @Override
@@ -81,7 +81,7 @@ final class KeepalivedNotifyModel implements OnKeepalived {
 
       @Override
       public void fault() {
-        cell.action(host, "fault.sh stops keepalived and kills PostgreSQL");
+        cluster.action(host, "fault.sh stops keepalived and kills PostgreSQL");
         routers.of(host).stop();
         host.database().crash();
       }
@@ -95,7 +95,7 @@ final class KeepalivedNotifyModel implements OnKeepalived {
       return;
     }
     if (heartbeats.isFresh(host)) {
-      cell.decision(host, "failover.sh: the row in sr_delay is fresh, so no promotion");
+      cluster.decision(host, "failover.sh: the row in sr_delay is fresh, so no promotion");
       return;
     }
     stonith.thenOrSilent(host, () -> host.database().promote(() -> restart(host)));
@@ -103,9 +103,9 @@ final class KeepalivedNotifyModel implements OnKeepalived {
 
   /** Restarts the server, as the script does after a promotion. */
   private void restart(SchemeHost host) {
-    cell.action(host, "failover.sh restarts PostgreSQL");
+    cluster.action(host, "failover.sh restarts PostgreSQL");
     host.database().stop();
-    cell.after(Nanos.SECOND / 2, host.database()::start);
+    cluster.after(Nanos.SECOND / 2, host.database()::start);
   }
 
   /** Reconfigures the server as a standby and starts it, without a rewind. */

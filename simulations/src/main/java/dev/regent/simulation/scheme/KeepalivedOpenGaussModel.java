@@ -2,8 +2,8 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Life;
@@ -19,7 +19,7 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED = new Routers.Usual(100, 60, false, Script.NONE);
 
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Routers routers;
   private final Operator operator;
   private final long delayLoop;
@@ -30,14 +30,14 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
 
   KeepalivedOpenGaussModel(Common common, ModelSettings knobs) {
     this.common = common;
-    this.cell = common.cell();
+    this.cluster = common.cluster();
     this.delayLoop = knobs.time("check.delay-loop", "6s");
     this.retryDelay = knobs.time("check.delay-before-retry", "3s");
     this.miscTimeout = knobs.time("check.misc-timeout", "10s");
     this.standbyAsksPrimary = knobs.word("check.standby", "misc", "tcp").equals("misc");
     this.miscDynamic = knobs.flag("check.misc-dynamic", true);
     this.routers = new Routers(common, knobs, KEEPALIVED, this::scripts);
-    this.operator = new Operator(cell, knobs, KeepalivedOpenGaussModel::rebuild);
+    this.operator = new Operator(cluster, knobs, KeepalivedOpenGaussModel::rebuild);
   }
 
   private Scripts scripts(SchemeHost host) {
@@ -46,7 +46,9 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
           @Override
           public void started() {
             Life life = routers.of(host).life();
-            cell.agenda().after(cell.random().between(1, delayLoop), life, () -> check(host, life));
+            cluster
+                .agenda()
+                .after(cluster.random().between(1, delayLoop), life, () -> check(host, life));
           }
         };
     return new Scripts(() -> Check.Result.SUCCESS, checker);
@@ -66,12 +68,12 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
 
   /** Runs one check. A failure ends this keepalived, and its checks with it. */
   private void check(SchemeHost host, Life life) {
-    if (host != cell.primary() && standbyAsksPrimary) {
+    if (host != cluster.primary() && standbyAsksPrimary) {
       askPrimary(host, life);
     } else if (connects(host)) {
-      cell.agenda().after(delayLoop, life, () -> check(host, life));
+      cluster.agenda().after(delayLoop, life, () -> check(host, life));
     } else {
-      cell.agenda().after(retryDelay, life, () -> retry(host, life));
+      cluster.agenda().after(retryDelay, life, () -> retry(host, life));
     }
   }
 
@@ -85,43 +87,44 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
 
   private void retry(SchemeHost host, Life life) {
     if (connects(host)) {
-      cell.agenda().after(delayLoop, life, () -> check(host, life));
+      cluster.agenda().after(delayLoop, life, () -> check(host, life));
     } else {
-      cell.decision(host, "the check of its own port failed after 1 retry");
-      failover(host, host == cell.primary() ? cell.standbys().getFirst() : host);
+      cluster.decision(host, "the check of its own port failed after 1 retry");
+      failover(host, host == cluster.primary() ? cluster.standbys().getFirst() : host);
     }
   }
 
   /** Models {@code MISC_CHECK} with {@code check.sh}, which queries the primary over ssh. */
   private void askPrimary(SchemeHost host, Life life) {
-    SchemeHost asked = cell.primary();
+    SchemeHost asked = cluster.primary();
     boolean hangs =
         !asked.runs()
-            || !cell.wires().daemonsConnect(host.id(), asked.id())
+            || !cluster.wires().daemonsConnect(host.id(), asked.id())
             || (connects(asked) && !asked.database().admits());
     // gsql exits with 2 if it cannot connect, and misc_dynamic treats 2 to 255 as a weight.
     boolean fails = !asked.database().admits() && !miscDynamic;
     if (hangs) {
-      cell.agenda().after(miscTimeout, life, () -> primaryIsLost(host));
+      cluster.agenda().after(miscTimeout, life, () -> primaryIsLost(host));
     } else if (fails) {
       primaryIsLost(host);
     } else {
-      cell.agenda().after(delayLoop, life, () -> check(host, life));
+      cluster.agenda().after(delayLoop, life, () -> check(host, life));
     }
   }
 
   private void primaryIsLost(SchemeHost host) {
-    cell.decision(host, "check.sh failed on " + cell.primary());
+    cluster.decision(host, "check.sh failed on " + cluster.primary());
     failover(host, host);
   }
 
   /** Models {@code failoverdb.sh}: {@code pkill keepalived}, then {@code gs_ctl failover}. */
   private void failover(SchemeHost script, SchemeHost promoted) {
-    cell.action(script, "failoverdb.sh");
+    cluster.action(script, "failoverdb.sh");
     routers.of(script).stop();
-    boolean isReached = promoted.runs() && cell.wires().daemonsConnect(script.id(), promoted.id());
+    boolean isReached =
+        promoted.runs() && cluster.wires().daemonsConnect(script.id(), promoted.id());
     if (isReached) {
-      cell.after(Nanos.SECOND, () -> promoted.database().promote(() -> {}));
+      cluster.after(Nanos.SECOND, () -> promoted.database().promote(() -> {}));
     }
   }
 

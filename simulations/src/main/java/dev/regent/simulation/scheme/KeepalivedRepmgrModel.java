@@ -2,9 +2,9 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.world.base.Nanos;
@@ -22,17 +22,17 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
   private static final long DOCKER_LOOKS_EACH = Nanos.SECOND;
 
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Routers routers;
   private final List<Repmgrd> repmgrds;
   private final long containerRestart;
 
   KeepalivedRepmgrModel(Common common, ModelSettings knobs) {
     this.common = common;
-    this.cell = common.cell();
+    this.cluster = common.cluster();
     this.containerRestart = knobs.time("container.restart", "3s");
     Repmgrd.Settings settings = Repmgrd.Settings.of(knobs);
-    this.repmgrds = cell.dataHosts().stream().map(host -> new Repmgrd(host, settings)).toList();
+    this.repmgrds = cluster.dataHosts().stream().map(host -> new Repmgrd(host, settings)).toList();
     this.routers =
         new Routers(
             common, knobs, KEEPALIVED, host -> new Scripts(() -> check(host), Notify.NOBODY));
@@ -45,8 +45,8 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
 
   @Override
   public void begin() {
-    routers.begin(host -> host == cell.primary());
-    for (SchemeHost host : cell.dataHosts()) {
+    routers.begin(host -> host == cluster.primary());
+    for (SchemeHost host : cluster.dataHosts()) {
       repmgrd(host).start();
       if (common.bootsDaemon()) {
         host.onBoot(repmgrd(host)::start);
@@ -59,7 +59,7 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
   }
 
   private Repmgrd repmgrd(SchemeHost host) {
-    int place = cell.dataHosts().indexOf(host);
+    int place = cluster.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no daemon of this scheme on " + host);
     }
@@ -88,9 +88,11 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
     boolean hasFailed =
         host.runs() && database.state() == Database.State.STOPPED && !database.isStoppedInOrder();
     if (hasFailed) {
-      cell.agenda().after(containerRestart, host.process("container"), () -> startContainer(host));
+      cluster
+          .agenda()
+          .after(containerRestart, host.process("container"), () -> startContainer(host));
     }
-    cell.after(
+    cluster.after(
         hasFailed ? containerRestart + DOCKER_LOOKS_EACH : DOCKER_LOOKS_EACH,
         () -> watchContainer(host));
   }
@@ -100,8 +102,9 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
     if (database.state() != Database.State.STOPPED) {
       return;
     }
-    cell.action(host, "the container starts");
-    cell.primariesSeen(host)
+    cluster.action(host, "the container starts");
+    cluster
+        .primariesSeen(host)
         .findFirst()
         .ifPresentOrElse(
             primary -> {
@@ -129,13 +132,13 @@ final class KeepalivedRepmgrModel implements OnKeepalived {
 
   @Override
   public void daemonFreezes(SchemeHost host) {
-    repmgrd(host).life().freeze(cell.now());
+    repmgrd(host).life().freeze(cluster.now());
     routers.freeze(host);
   }
 
   @Override
   public void daemonWakes(SchemeHost host) {
-    repmgrd(host).life().wake(cell.now());
+    repmgrd(host).life().wake(cluster.now());
     routers.wake(host);
   }
 

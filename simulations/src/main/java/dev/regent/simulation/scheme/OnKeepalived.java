@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 
 /** A scheme whose daemon is keepalived, and in which an operator does a switchover by hand. */
 interface OnKeepalived extends Scheme {

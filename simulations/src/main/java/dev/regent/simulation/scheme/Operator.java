@@ -1,8 +1,8 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 final class Operator {
   private static final long LOOKS_EACH = 100 * Nanos.MILLI;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final long after;
   private final BiConsumer<SchemeHost, SchemeHost> rejoin;
   private final SortedMap<String, Long> downSince = new TreeMap<>();
@@ -25,8 +25,8 @@ final class Operator {
    * Creates an operator who calls {@code rejoin} with a server and the primary once the server has
    * been down for {@code operator.rejoins-after}. The default of 0 means never.
    */
-  Operator(Cell cell, ModelSettings knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
-    this.cell = cell;
+  Operator(SchemeCluster cluster, ModelSettings knobs, BiConsumer<SchemeHost, SchemeHost> rejoin) {
+    this.cluster = cluster;
     this.after = knobs.time("operator.rejoins-after", "0s");
     this.rejoin = rejoin;
   }
@@ -38,8 +38,8 @@ final class Operator {
   }
 
   private void look() {
-    cell.dataHosts().forEach(this::look);
-    cell.after(LOOKS_EACH, this::look);
+    cluster.dataHosts().forEach(this::look);
+    cluster.after(LOOKS_EACH, this::look);
   }
 
   private void look(SchemeHost host) {
@@ -49,14 +49,15 @@ final class Operator {
       downSince.remove(host.toString());
       return;
     }
-    long since = downSince.computeIfAbsent(host.toString(), _ -> cell.now());
-    boolean isDue = cell.now() - since >= after && host.runs();
+    long since = downSince.computeIfAbsent(host.toString(), _ -> cluster.now());
+    boolean isDue = cluster.now() - since >= after && host.runs();
     if (isDue && done.putIfAbsent(host.toString(), true) == null) {
-      cell.primariesSeen(host)
+      cluster
+          .primariesSeen(host)
           .findFirst()
           .ifPresentOrElse(
               primary -> {
-                cell.action(host, "the operator makes it a standby of " + primary);
+                cluster.action(host, "the operator makes it a standby of " + primary);
                 rejoin.accept(host, primary);
               },
               () -> done.remove(host.toString()));
@@ -65,13 +66,13 @@ final class Operator {
 
   /** Stops the primary, promotes the target, and starts the old primary as its standby. */
   static void switchover(SchemeHost to) {
-    Cell cell = to.cell();
+    SchemeCluster cluster = to.cluster();
     SchemeHost from =
-        cell.dataHosts().stream()
+        cluster.dataHosts().stream()
             .filter(host -> host.database().isPrimary())
             .findFirst()
             .orElseThrow(() -> new IllegalArgumentException("nobody to take over from"));
-    cell.action(from, "the operator stops it, to promote " + to);
+    cluster.action(from, "the operator stops it, to promote " + to);
     from.database().stop();
     to.database()
         .promote(() -> {

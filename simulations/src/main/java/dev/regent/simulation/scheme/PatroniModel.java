@@ -2,8 +2,8 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.Routers.Script;
 import dev.regent.simulation.scheme.Routers.Scripts;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.patroni.PatroniCluster;
 import dev.regent.simulation.scheme.patroni.PatroniSettings;
 import dev.regent.simulation.scheme.patroni.PatroniSettings.Proxy;
@@ -20,16 +20,16 @@ final class PatroniModel implements Scheme {
       new Routers.Usual(101, 100, true, new Script(2, "2s", 1, 1));
 
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster scheme;
   private final Routers routers;
   private final PatroniCluster cluster;
   private final String daemon;
 
   PatroniModel(Common common, ModelSettings knobs) {
     this.common = common;
-    this.cell = common.cell();
+    this.scheme = common.cluster();
     this.daemon = knobs.word("daemon", "patroni", "haproxy", "keepalived");
-    this.cluster = new PatroniCluster(cell, settings(knobs));
+    this.cluster = new PatroniCluster(scheme, settings(knobs));
     this.routers =
         new Routers(
             common, knobs, KEEPALIVED, host -> new Scripts(() -> check(host), Notify.NOBODY));
@@ -95,18 +95,18 @@ final class PatroniModel implements Scheme {
   @Override
   public void daemonFreezes(SchemeHost host) {
     switch (daemon) {
-      case "haproxy" -> cluster.proxy(host).freeze(cell.now());
+      case "haproxy" -> cluster.proxy(host).freeze(scheme.now());
       case "keepalived" -> routers.freeze(host);
-      default -> cluster.daemon(host).freeze(cell.now());
+      default -> cluster.daemon(host).freeze(scheme.now());
     }
   }
 
   @Override
   public void daemonWakes(SchemeHost host) {
     switch (daemon) {
-      case "haproxy" -> cluster.proxy(host).wake(cell.now());
+      case "haproxy" -> cluster.proxy(host).wake(scheme.now());
       case "keepalived" -> routers.wake(host);
-      default -> cluster.daemon(host).wake(cell.now());
+      default -> cluster.daemon(host).wake(scheme.now());
     }
   }
 

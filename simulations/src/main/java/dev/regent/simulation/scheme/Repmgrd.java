@@ -1,8 +1,8 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ final class Repmgrd {
   private static final long MONITORS_EACH = 2 * Nanos.SECOND;
 
   private final SchemeHost host;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Settings settings;
   private Life life = new Life("repmgrd");
   private int attempts;
@@ -44,7 +44,7 @@ final class Repmgrd {
 
   Repmgrd(SchemeHost host, Settings settings) {
     this.host = host;
-    this.cell = host.cell();
+    this.cluster = host.cluster();
     this.settings = settings;
   }
 
@@ -55,7 +55,7 @@ final class Repmgrd {
     life = host.process("repmgrd");
     attempts = 0;
     Life mine = life;
-    cell.agenda().after(cell.random().between(1, MONITORS_EACH), mine, () -> monitor(mine));
+    cluster.agenda().after(cluster.random().between(1, MONITORS_EACH), mine, () -> monitor(mine));
   }
 
   Life life() {
@@ -73,7 +73,7 @@ final class Repmgrd {
       attempts = 0;
     } else {
       attempts++;
-      cell.decision(
+      cluster.decision(
           host,
           "repmgrd cannot reach %s, attempt %d of %d"
               .formatted(own.upstream(), attempts, settings.attempts));
@@ -83,18 +83,18 @@ final class Repmgrd {
         elect(own.upstream());
       }
     }
-    cell.agenda().after(next, mine, () -> monitor(mine));
+    cluster.agenda().after(next, mine, () -> monitor(mine));
   }
 
   private boolean sees(SchemeHost other) {
-    return cell.reachable(host).anyMatch(each -> each == other) && other.database().admits();
+    return cluster.reachable(host).anyMatch(each -> each == other) && other.database().admits();
   }
 
   /** Returns the other nodes that take part in an election, without the failed primary. */
   private List<SchemeHost> siblings(SchemeHost failed) {
     return Stream.concat(
-            cell.dataHosts().stream().filter(other -> other.database().isInRecovery()),
-            settings.witness ? cell.witnesses().stream() : Stream.of())
+            cluster.dataHosts().stream().filter(other -> other.database().isInRecovery()),
+            settings.witness ? cluster.witnesses().stream() : Stream.of())
         .filter(other -> other != host && other != failed)
         .toList();
   }
@@ -103,23 +103,23 @@ final class Repmgrd {
     List<SchemeHost> siblings = siblings(failed);
     List<SchemeHost> visible =
         siblings.stream()
-            .filter(other -> cell.reachable(host).anyMatch(each -> each == other))
+            .filter(other -> cluster.reachable(host).anyMatch(each -> each == other))
             .filter(other -> !other.hasData() || other.database().isStandby())
             .toList();
     boolean isMinority = !siblings.isEmpty() && 2 * (visible.size() + 1) <= siblings.size() + 1;
     boolean isSeen = visible.stream().anyMatch(other -> canSee(other, failed));
     if (isMinority) {
-      cell.decision(host, "repmgrd sees no majority, so no promotion");
+      cluster.decision(host, "repmgrd sees no majority, so no promotion");
     } else if (settings.consensus && isSeen) {
-      cell.decision(host, "repmgrd: another node sees the primary, so no promotion");
+      cluster.decision(host, "repmgrd: another node sees the primary, so no promotion");
     } else if (best(visible) == host) {
-      cell.decision(host, "repmgrd promotes this node");
+      cluster.decision(host, "repmgrd promotes this node");
       host.database().promote(() -> lead(visible));
     }
   }
 
   private boolean canSee(SchemeHost other, SchemeHost failed) {
-    return failed.database().admits() && cell.wires().daemonsConnect(other.id(), failed.id());
+    return failed.database().admits() && cluster.wires().daemonsConnect(other.id(), failed.id());
   }
 
   private SchemeHost best(List<SchemeHost> visible) {

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Check;
 import dev.regent.simulation.scheme.vrrp.Notify;
 import dev.regent.simulation.scheme.vrrp.VrrpRouter;
@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /** The keepalived instances of all data nodes, which share one virtual IP address. */
 final class Routers {
   private final Common common;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final List<VrrpRouter> routers = new ArrayList<>();
 
   /**
@@ -37,12 +37,12 @@ final class Routers {
 
   Routers(Common common, ModelSettings knobs, Usual usual, Function<SchemeHost, Scripts> scripts) {
     this.common = common;
-    this.cell = common.cell();
+    this.cluster = common.cluster();
     VrrpSettings first = settings(knobs, usual, "", usual.primary);
     VrrpSettings others = settings(knobs, usual, "standby-", usual.standby);
-    for (SchemeHost host : cell.dataHosts()) {
+    for (SchemeHost host : cluster.dataHosts()) {
       Scripts mine = scripts.apply(host);
-      VrrpSettings settings = host == cell.primary() ? first : others;
+      VrrpSettings settings = host == cluster.primary() ? first : others;
       routers.add(new VrrpRouter(host, settings, mine.check, mine.onChange));
     }
     routers.forEach(router -> router.peers(routers));
@@ -67,7 +67,7 @@ final class Routers {
   }
 
   VrrpRouter of(SchemeHost host) {
-    int place = cell.dataHosts().indexOf(host);
+    int place = cluster.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no keepalived on " + host);
     }
@@ -76,8 +76,8 @@ final class Routers {
 
   /** Starts settled, with the address on the primary and the given result of each node's check. */
   void begin(Predicate<SchemeHost> checkSucceeds) {
-    for (SchemeHost host : cell.dataHosts()) {
-      of(host).beginAtRest(host == cell.primary(), checkSucceeds.test(host));
+    for (SchemeHost host : cluster.dataHosts()) {
+      of(host).beginAtRest(host == cluster.primary(), checkSucceeds.test(host));
       if (common.bootsDaemon()) {
         host.onBoot(() -> of(host).start());
       }
@@ -97,10 +97,10 @@ final class Routers {
   }
 
   void freeze(SchemeHost host) {
-    of(host).life().freeze(cell.now());
+    of(host).life().freeze(cluster.now());
   }
 
   void wake(SchemeHost host) {
-    of(host).life().wake(cell.now());
+    of(host).life().wake(cluster.now());
   }
 }

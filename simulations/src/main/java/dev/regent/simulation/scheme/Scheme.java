@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme;
 
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 
 /** The software of another deployment, modeled as far as the scenarios need it. */
 interface Scheme {

@@ -3,9 +3,9 @@ package dev.regent.simulation.scheme;
 import dev.regent.simulation.scenario.Recording;
 import dev.regent.simulation.scenario.Scenario;
 import dev.regent.simulation.scenario.SchemeSettings;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
-import dev.regent.simulation.scheme.cell.SchemeRecorder;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeRecorder;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -76,19 +76,20 @@ public final class Schemes {
     Scheme scheme = model.create.apply(common, knobs);
     knobs.refuseOthers();
     scheme.begin();
-    SortedMap<String, String> cast = cast(common.cell());
+    SortedMap<String, String> cast = cast(common.cluster());
     Steps steps = new Steps(common, scheme, cast);
     scenario.steps().forEach(steps::schedule);
-    return new SchemeRecorder(common.cell(), scheme::leads).run(scenario.length().toNanos(), cast);
+    return new SchemeRecorder(common.cluster(), scheme::leads)
+        .run(scenario.length().toNanos(), cast);
   }
 
-  private static SortedMap<String, String> cast(Cell cell) {
+  private static SortedMap<String, String> cast(SchemeCluster cluster) {
     SortedMap<String, String> cast = new TreeMap<>();
-    cast.put("primary", cell.primary().toString());
-    cast.put("leader", cell.primary().toString());
-    put(cast, "standby", cell.standbys());
-    put(cast, "standby2", cell.standbys().stream().skip(1).toList());
-    put(cast, "witness", cell.witnesses());
+    cast.put("primary", cluster.primary().toString());
+    cast.put("leader", cluster.primary().toString());
+    put(cast, "standby", cluster.standbys());
+    put(cast, "standby2", cluster.standbys().stream().skip(1).toList());
+    put(cast, "witness", cluster.witnesses());
     return cast;
   }
 

@@ -3,10 +3,10 @@ package dev.regent.simulation.scheme;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.scenario.Recording.Kind;
 import dev.regent.simulation.scenario.Step;
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
-import dev.regent.simulation.scheme.cell.Wires;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Wires;
 import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
@@ -23,14 +23,14 @@ import java.util.function.Function;
 final class Steps {
   private static final long JITTER = 500 * Nanos.MICRO;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Scheme scheme;
   private final Common common;
   private final SortedMap<String, String> cast;
   private final SortedMap<String, Consumer<Step>> table = new TreeMap<>();
 
   Steps(Common common, Scheme scheme, SortedMap<String, String> cast) {
-    this.cell = common.cell();
+    this.cluster = common.cluster();
     this.scheme = scheme;
     this.common = common;
     this.cast = cast;
@@ -51,10 +51,10 @@ final class Steps {
               .formatted(step.verb().form(), String.join(" | ", table.keySet())));
     }
     step.places().stream().filter(word -> word.matches("[a-z].*")).forEach(this::node);
-    cell.after(
+    cluster.after(
         step.at().toNanos(),
         () -> {
-          cell.mark(Kind.FAULT, step.text());
+          cluster.mark(Kind.FAULT, step.text());
           action.accept(step);
         });
   }
@@ -128,7 +128,7 @@ final class Steps {
   }
 
   private void putOperator() {
-    table.put("switchover", _ -> scheme.switchover(cell.standbys().getFirst()));
+    table.put("switchover", _ -> scheme.switchover(cluster.standbys().getFirst()));
     table.put("switchover to NODE", step -> scheme.switchover(host(step)));
     table.put("failover to NODE", step -> scheme.failover(host(step)));
     table.put("pause", step -> pause(step, true));
@@ -161,13 +161,13 @@ final class Steps {
     wires().both(from, to, Link::heal);
     for (NodeId node : List.of(from, to)) {
       wires().reconnectClients(node);
-      cell.host(node).link(true);
+      cluster.host(node).link(true);
     }
   }
 
   private void heal() {
     wires().heal();
-    cell.hosts().forEach(host -> host.link(true));
+    cluster.hosts().forEach(host -> host.link(true));
   }
 
   private void oneWay(Step step, BiConsumer<NodeId, NodeId> what) {
@@ -185,11 +185,11 @@ final class Steps {
   }
 
   private Wires wires() {
-    return cell.wires();
+    return cluster.wires();
   }
 
   private NodeId node(String word) {
-    return cell.hosts().stream()
+    return cluster.hosts().stream()
         .map(SchemeHost::id)
         .filter(id -> id.name().equals(cast.getOrDefault(word, word)))
         .findFirst()
@@ -197,7 +197,7 @@ final class Steps {
   }
 
   private SchemeHost host(Step step) {
-    return cell.host(node(step.places().getFirst()));
+    return cluster.host(node(step.places().getFirst()));
   }
 
   private Database server(Step step) {

@@ -37,7 +37,7 @@ class DeterminismTest {
   private record Run(long events, long moments, String trace) {}
 
   private static Run run(long seed, int failuresPerMille) {
-    World world = new World(Cells.settings(seed).at(new ActorFidelity(failuresPerMille)));
+    World world = new World(Clusters.settings(seed).at(new ActorFidelity(failuresPerMille)));
     WorldChecks.over(world);
     world.start();
     new Chaos(world, new SplitMix(seed)).begin();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("actor-faults")
 class RecoveryTest {
-  private static final List<NodeId> ALL = List.of(Cells.A, Cells.B, Cells.W);
+  private static final List<NodeId> ALL = List.of(Clusters.A, Clusters.B, Clusters.W);
 
   /** A failover writes a revocation, a grant and a promotion. */
   private static final int WRITES = 3;
@@ -28,15 +28,15 @@ class RecoveryTest {
 
   @Test
   void aVoterWithManyEventsComesBackFromItsNewestSnapshot() {
-    Cluster cluster = Cells.usual(1);
-    while (Cells.journal(cluster, Cells.W).highest() < EVENTS) {
+    Cluster cluster = Clusters.usual(1);
+    while (Clusters.journal(cluster, Clusters.W).highest() < EVENTS) {
       NodeId target = cluster.standby();
       cluster
           .ask(new Command.Switchover(Optional.of(target), false, "test"))
-          .expectPrimary(target, Cells.FAILOVER);
+          .expectPrimary(target, Clusters.FAILOVER);
       cluster.settle();
     }
-    assertThat(Cells.journal(cluster, Cells.W).snapshots()).isNotEmpty();
+    assertThat(Clusters.journal(cluster, Clusters.W).snapshots()).isNotEmpty();
 
     ALL.forEach(cluster::killDaemon);
     cluster.runFor(Duration.ofMillis(500));
@@ -44,7 +44,7 @@ class RecoveryTest {
 
     cluster.settle();
     for (NodeId node : ALL) {
-      assertThat(Cells.journal(cluster, node).readBySnapshot()).isGreaterThan(200);
+      assertThat(Clusters.journal(cluster, node).readBySnapshot()).isGreaterThan(200);
     }
   }
 
@@ -53,18 +53,18 @@ class RecoveryTest {
   void aDaemonMayDieInTheMiddleOfAnyWriteOfAFailover() {
     int kept = 0;
     int runs = 0;
-    for (NodeId victim : List.of(Cells.B, Cells.W)) {
+    for (NodeId victim : List.of(Clusters.B, Clusters.W)) {
       for (int write = 0; write < 2 * WRITES; write++) {
-        Cluster cluster = Cells.usual(20 + runs).powerOff(Cells.A);
+        Cluster cluster = Clusters.usual(20 + runs).powerOff(Clusters.A);
         awaitWrite(cluster, victim, 1 + write % WRITES);
-        long before = Cells.journal(cluster, victim).highest();
+        long before = Clusters.journal(cluster, victim).highest();
 
         cluster.killDaemon(victim);
 
-        kept += Cells.journal(cluster, victim).highest() > before ? 1 : 0;
+        kept += Clusters.journal(cluster, victim).highest() > before ? 1 : 0;
         runs++;
         cluster.runFor(Duration.ofMillis(700)).startDaemon(victim);
-        cluster.expectPrimary(Cells.B, Duration.ofSeconds(15)).powerOn(Cells.A).settle();
+        cluster.expectPrimary(Clusters.B, Duration.ofSeconds(15)).powerOn(Clusters.A).settle();
       }
     }
     assertThat(kept).isStrictlyBetween(0, runs);
@@ -72,7 +72,7 @@ class RecoveryTest {
 
   /** Runs until the node's write number {@code count}, counted from now, is in progress. */
   private static void awaitWrite(Cluster cluster, NodeId node, int count) {
-    StoredJournal journal = Cells.journal(cluster, node);
+    StoredJournal journal = Clusters.journal(cluster, node);
     long end = cluster.world().now() + 60 * Nanos.SECOND;
     int seen = 0;
     boolean before = true;
@@ -86,7 +86,7 @@ class RecoveryTest {
 
   @Test
   void aVoterWhoseWritesFailStartsOverFromItsJournalAndGoesOn() {
-    Cluster cluster = Cluster.settled(Cells.settings(3).at(new ActorFidelity(100)));
+    Cluster cluster = Cluster.settled(Clusters.settings(3).at(new ActorFidelity(100)));
     NodeId old = cluster.primary();
 
     cluster.powerOff(old).expectPrimaryOtherThan(old, Duration.ofSeconds(30));
@@ -97,7 +97,7 @@ class RecoveryTest {
 
   @Test
   void everyDaemonMayRestartAtOnce() {
-    Cluster cluster = Cells.usual(4);
+    Cluster cluster = Clusters.usual(4);
 
     ALL.forEach(cluster::killDaemon);
     cluster.runFor(Duration.ofMillis(500));
@@ -108,7 +108,7 @@ class RecoveryTest {
 
   @Test
   void aDaemonThatRestartsQuicklyRenewsTheTokenThatItsGuardKept() {
-    Cluster cluster = Cells.usual(5);
+    Cluster cluster = Clusters.usual(5);
     NodeId primary = cluster.primary();
 
     cluster.killDaemon(primary).runFor(Duration.ofMillis(1_500)).startDaemon(primary).settle();
@@ -119,9 +119,9 @@ class RecoveryTest {
 
   @Test
   void aVoterThatLostItsJournalIsAdmittedAgain() {
-    Cluster cluster = Cells.usual(6).loseJournal(Cells.W);
+    Cluster cluster = Clusters.usual(6).loseJournal(Clusters.W);
 
-    cluster.runFor(Duration.ofSeconds(1)).powerOn(Cells.W).settle();
+    cluster.runFor(Duration.ofSeconds(1)).powerOn(Clusters.W).settle();
 
     assertThat(cluster.count(LedgerEvent.VoterReplaced.class)).isOne();
   }

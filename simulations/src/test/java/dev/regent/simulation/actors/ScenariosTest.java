@@ -20,17 +20,17 @@ class ScenariosTest {
 
   @Test
   void threeEmptyNodesBecomeAPrimaryWithARedundantStandby() {
-    Cluster cluster = Cells.usual(1);
+    Cluster cluster = Clusters.usual(1);
 
-    assertThat(cluster.primary()).isEqualTo(Cells.A);
-    assertThat(cluster.state().sync().members()).isEqualTo(List.of(Cells.B));
+    assertThat(cluster.primary()).isEqualTo(Clusters.A);
+    assertThat(cluster.state().sync().members()).isEqualTo(List.of(Clusters.B));
     assertThat(cluster.count(LedgerEvent.PrimaryGranted.class)).isOne();
   }
 
   /** I12, with timers that come up to a tick late. */
   @Test
   void withoutFaultsNothingChanges() {
-    Cluster cluster = Cells.usual(2);
+    Cluster cluster = Clusters.usual(2);
     int before = cluster.events().size();
 
     cluster.runFor(Duration.ofMinutes(3));
@@ -41,13 +41,13 @@ class ScenariosTest {
   /** D002-power-off, D002-second-failure. */
   @Test
   void thePrimarysMachineLosesPowerAndLaterTheOtherDoesToo() {
-    Cluster cluster = Cells.usual(3);
+    Cluster cluster = Clusters.usual(3);
     NodeId first = cluster.primary();
     NodeId second = cluster.standby();
 
-    cluster.powerOff(first).expectPrimary(second, Cells.FAILOVER);
+    cluster.powerOff(first).expectPrimary(second, Clusters.FAILOVER);
     cluster.powerOn(first).settle();
-    cluster.powerOff(second).expectPrimary(first, Cells.FAILOVER);
+    cluster.powerOff(second).expectPrimary(first, Clusters.FAILOVER);
 
     cluster.powerOn(second).settle();
   }
@@ -55,13 +55,13 @@ class ScenariosTest {
   /** D000-nic-down, D000-nopreempt-return. */
   @Test
   void aPrimaryThatIsCutOffFencesItselfAndComesBackAsAStandby() {
-    Cluster cluster = Cells.usual(4);
+    Cluster cluster = Clusters.usual(4);
     NodeId old = cluster.primary();
 
     cluster.isolate(old).forLonger(cluster.thanLease());
 
     assertThat(cluster.world().server(old).isWritable()).isFalse();
-    NodeId now = cluster.expectPrimaryOtherThan(old, Cells.FAILOVER);
+    NodeId now = cluster.expectPrimaryOtherThan(old, Clusters.FAILOVER);
     cluster.heal().settle();
     assertThat(cluster.primary()).isEqualTo(now);
   }
@@ -69,23 +69,23 @@ class ScenariosTest {
   /** D001-firewall-drops-vrrp. */
   @Test
   void onlyWhatThePrimarySaysIsLost() {
-    Cluster cluster = Cells.usual(5);
+    Cluster cluster = Clusters.usual(5);
     NodeId old = cluster.primary();
 
-    cluster.cut(old, cluster.standby()).cut(old, Cells.W);
+    cluster.cut(old, cluster.standby()).cut(old, Clusters.W);
 
-    cluster.expectPrimaryOtherThan(old, Cells.FAILOVER);
+    cluster.expectPrimaryOtherThan(old, Clusters.FAILOVER);
     cluster.runFor(LONG).heal().settle();
   }
 
   /** D001-arbiter-fails. */
   @Test
   void theWitnessFailsFirstAndThenThePrimary() {
-    Cluster cluster = Cells.usual(6);
+    Cluster cluster = Clusters.usual(6);
     NodeId primary = cluster.primary();
 
-    cluster.powerOff(Cells.W).runFor(LONG).expectPrimary(primary, Duration.ZERO);
-    cluster.powerOff(primary).runFor(LONG).powerOn(Cells.W);
+    cluster.powerOff(Clusters.W).runFor(LONG).expectPrimary(primary, Duration.ZERO);
+    cluster.powerOff(primary).runFor(LONG).powerOn(Clusters.W);
 
     cluster.expectPrimaryOtherThan(primary, LONG);
     cluster.powerOn(primary).settle();
@@ -94,24 +94,24 @@ class ScenariosTest {
   /** D001-keepalived-dies-alone. */
   @Test
   void thePrimarysDaemonDiesAlone() {
-    Cluster cluster = Cells.usual(7);
+    Cluster cluster = Clusters.usual(7);
     NodeId old = cluster.primary();
 
     cluster.killDaemon(old);
 
-    cluster.expectPrimaryOtherThan(old, Cells.FAILOVER);
+    cluster.expectPrimaryOtherThan(old, Clusters.FAILOVER);
     cluster.startDaemon(old).settle();
   }
 
   /** D004-leader-daemon-frozen: the daemon wakes up with a full mailbox and overdue timers. */
   @Test
   void thePrimarysDaemonIsFrozen() {
-    Cluster cluster = Cells.usual(8);
+    Cluster cluster = Clusters.usual(8);
     NodeId old = cluster.primary();
 
     cluster.node(old).freezeDaemon(true);
 
-    cluster.expectPrimaryOtherThan(old, Cells.FAILOVER);
+    cluster.expectPrimaryOtherThan(old, Clusters.FAILOVER);
     cluster.runFor(LONG).node(old).freezeDaemon(false);
     cluster.settle();
   }
@@ -119,7 +119,7 @@ class ScenariosTest {
   /** D002-process-killed, D003-any-postgres-process. */
   @Test
   void thePostmasterIsKilledAndABackendOutlivesIt() {
-    Cluster cluster = Cells.usual(9);
+    Cluster cluster = Clusters.usual(9);
     NodeId old = cluster.primary();
 
     cluster.killPostmaster(old, true);
@@ -131,20 +131,20 @@ class ScenariosTest {
   /** The daemon ends with its guard, and the next daemon begins a new session. */
   @Test
   void daemonAndGuardDieTogether() {
-    Cluster cluster = Cells.usual(10);
+    Cluster cluster = Clusters.usual(10);
     NodeId old = cluster.primary();
 
     cluster.killGuard(old).runFor(Duration.ofSeconds(2)).startDaemon(old);
 
-    cluster.expectService(Cells.FAILOVER);
+    cluster.expectService(Clusters.FAILOVER);
     cluster.settle();
   }
 
   /** D001-both-restart. */
   @Test
   void powerReturnsToAllAtOnce() {
-    Cluster cluster = Cells.usual(11);
-    List<NodeId> all = List.of(Cells.A, Cells.B, Cells.W);
+    Cluster cluster = Clusters.usual(11);
+    List<NodeId> all = List.of(Clusters.A, Clusters.B, Clusters.W);
 
     all.forEach(cluster::powerOff);
     cluster.runFor(LONG);
@@ -156,19 +156,19 @@ class ScenariosTest {
   /** D003-standby-lost. */
   @Test
   void theOnlyStandbyIsLostAndThePrimaryGoesOnAlone() {
-    Cluster cluster = Cells.usual(12);
+    Cluster cluster = Clusters.usual(12);
     NodeId primary = cluster.primary();
 
     cluster.powerOff(cluster.standby()).runFor(LONG).expectService(Duration.ofSeconds(1));
 
     assertThat(cluster.primary()).isEqualTo(primary);
-    cluster.powerOn(Cells.B).settle();
+    cluster.powerOn(Clusters.B).settle();
   }
 
   /** D004-switchover. */
   @Test
   void aSwitchoverThereAndBack() {
-    Cluster cluster = Cells.usual(13);
+    Cluster cluster = Clusters.usual(13);
     for (int i = 0; i < 2; i++) {
       NodeId target = cluster.standby();
       cluster
@@ -181,10 +181,10 @@ class ScenariosTest {
   /** H6: the guard answers a pause only when its flag is on disk, and the actor waits for it. */
   @Test
   void everyDaemonRestartsInAPause() {
-    Cluster cluster = Cells.usual(14).ask(new Command.Pause("test"));
+    Cluster cluster = Clusters.usual(14).ask(new Command.Pause("test"));
     cluster.until(
         "paused", Duration.ofSeconds(2), () -> cluster.state().phase() instanceof Phase.Paused);
-    List<NodeId> all = List.of(Cells.A, Cells.B, Cells.W);
+    List<NodeId> all = List.of(Clusters.A, Clusters.B, Clusters.W);
 
     all.forEach(cluster::killDaemon);
     cluster.runFor(Duration.ofSeconds(3));

@@ -16,7 +16,7 @@ class CostPlanTest {
   }
 
   @Test
-  void oneCellHasNoFleetAndAFleetNoCell() throws CommandWords.Wrong {
+  void oneClusterHasNoFleetAndAFleetNoCluster() throws CommandWords.Wrong {
     assertThat(plan("--only", "cell", "--against", "none"))
         .isEqualTo(new CostPlan(1, true, false, Duration.ofSeconds(60), List.of()));
     assertThat(plan("--only", "fleet", "--databases", "7", "--rest", "10", "--runs", "2"))

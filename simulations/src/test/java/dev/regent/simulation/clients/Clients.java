@@ -22,12 +22,12 @@ final class Clients implements AutoCloseable {
 
   private final Map<Way, Writer> writers = new EnumMap<>(Way.class);
 
-  private Clients(LocalCluster cell, int number) {
+  private Clients(LocalCluster cluster, int number) {
     for (Way way : Way.values()) {
       NodeId name = new NodeId(way.name().toLowerCase(Locale.ROOT));
-      Server there = new Server(name, way.endpoint(), cell.scratch().resolve("nowhere"));
+      Server there = new Server(name, way.endpoint(), cluster.scratch().resolve("nowhere"));
       int id = number * Way.values().length + writers.size();
-      writers.put(way, Writer.start(new Writer.Plan(id, BEAT, List.of(there)), cell.client()));
+      writers.put(way, Writer.start(new Writer.Plan(id, BEAT, List.of(there)), cluster.client()));
     }
   }
 
@@ -36,8 +36,8 @@ final class Clients implements AutoCloseable {
    *
    * @param number must be unique within the database
    */
-  static Clients start(LocalCluster cell, int number) {
-    Clients clients = new Clients(cell, number);
+  static Clients start(LocalCluster cluster, int number) {
+    Clients clients = new Clients(cluster, number);
     clients.awaitAll();
     return clients;
   }

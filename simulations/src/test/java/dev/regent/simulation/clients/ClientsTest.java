@@ -114,43 +114,43 @@ class ClientsTest {
     ADDRESSES.forEach((host, address) ->
         stage.run(
             new NodeId(host), List.of("ip", "addr", "add", address + PREFIX, "dev", "eth0"), ""));
-    LocalCluster cell = new LocalCluster(plan(stage), System.out::println);
-    stage.endFirst(cell::close);
+    LocalCluster cluster = new LocalCluster(plan(stage), System.out::println);
+    stage.endFirst(cluster::close);
     try {
-      cell.start(false);
-      cell.awaitReady();
-      startPrograms(new ClientHost(stage), cell);
+      cluster.start(false);
+      cluster.awaitReady();
+      startPrograms(new ClientHost(stage), cluster);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    return cell;
+    return cluster;
   }
 
   private List<Map<Way, Duration>> switchOverAndFailOver(LabHosts stage) {
-    LocalCluster cell = started(stage);
+    LocalCluster cluster = started(stage);
     ClientHost host = host(stage);
-    Monitoring monitoring = new Monitoring(stage, cell.plan().nodes());
-    awaitCalm(cell, monitoring);
-    awaitServer(stage, cell, READERS, "standby");
-    NodeId first = primary(cell);
+    Monitoring monitoring = new Monitoring(stage, cluster.plan().nodes());
+    awaitCalm(cluster, monitoring);
+    awaitServer(stage, cluster, READERS, "standby");
+    NodeId first = primary(cluster);
     NodeId second =
         stage.dataNodes().stream().filter(node -> !node.equals(first)).findFirst().orElseThrow();
 
-    Process patient = patientSession(host, cell);
-    Map<Way, Duration> switchover = strike(cell, 1, second, () -> switchOver(cell, second));
+    Process patient = patientSession(host, cluster);
+    Map<Way, Duration> switchover = strike(cluster, 1, second, () -> switchOver(cluster, second));
     assertThat(patient.isAlive()).as("the switchover was an error: %s", host.logs()).isTrue();
     patient.destroy();
-    awaitServer(stage, cell, VIP6, "primary");
-    awaitCalm(cell, monitoring);
-    awaitServer(stage, cell, READERS, "standby");
-    Map<Way, Duration> death = strike(cell, 2, first, () -> die(stage, cell, second));
-    assertThat(connected(stage, cell, List.of(second, first)))
+    awaitServer(stage, cluster, VIP6, "primary");
+    awaitCalm(cluster, monitoring);
+    awaitServer(stage, cluster, READERS, "standby");
+    Map<Way, Duration> death = strike(cluster, 2, first, () -> die(stage, cluster, second));
+    assertThat(connected(stage, cluster, List.of(second, first)))
         .isEqualTo(ADDRESSES.get(first.name()));
-    awaitServer(stage, cell, VIP6, "primary");
-    awaitServer(stage, cell, READERS, "primary");
+    awaitServer(stage, cluster, VIP6, "primary");
+    awaitServer(stage, cluster, READERS, "primary");
     stage.setCarrier(second, true);
-    cell.control(second).release();
-    awaitCalm(cell, monitoring);
+    cluster.control(second).release();
+    awaitCalm(cluster, monitoring);
 
     System.out.println("without writes, switchover:   " + switchover);
     System.out.println("without writes, machine died: " + death);
@@ -166,16 +166,16 @@ class ClientsTest {
   }
 
   /** Starts a session through the PgBouncer that Regent pauses. */
-  private static Process patientSession(ClientHost host, LocalCluster cell) {
+  private static Process patientSession(ClientHost host, LocalCluster cluster) {
     try {
       return host.startSession(
           "patient",
           "host=127.0.0.1 port=%d dbname=%s user=%s passfile=%s"
               .formatted(
                   Way.PGBOUNCER_BY_VIP.endpoint().port(),
-                  cell.client().database(),
-                  cell.client().user(),
-                  cell.plan().pgpass()));
+                  cluster.client().database(),
+                  cluster.client().user(),
+                  cluster.plan().pgpass()));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -205,20 +205,20 @@ class ClientsTest {
     return new NodePlan(node.id(), node.witness(), address, PORTS, node.files(), node.network());
   }
 
-  private void startPrograms(ClientHost host, LocalCluster cell) throws IOException {
+  private void startPrograms(ClientHost host, LocalCluster cluster) throws IOException {
     host.addAddress("192.168.231.140/32", "lo");
     host.addAddress("2001:db8:12::201/64", "eth0");
     host.startHaproxy("patroni-haproxy", printed());
     host.startHaproxy("haproxy", addressed(Files.readString(EXAMPLES.resolve("haproxy.cfg"))));
     String pgbouncer = Files.readString(EXAMPLES.resolve("pgbouncer.ini"));
-    String role = "\"%s\" \"%s\"%n".formatted(cell.client().user(), cell.client().password());
+    String role = "\"%s\" \"%s\"%n".formatted(cluster.client().user(), cluster.client().password());
     host.startPgbouncer("pgbouncer", pgbouncer, role);
-    host.startPgbouncer("pgbouncer-by-vip", byVip(pgbouncer), role + commander(cell));
+    host.startPgbouncer("pgbouncer-by-vip", byVip(pgbouncer), role + commander(cluster));
   }
 
   /** Returns the userlist line of the role that pauses PgBouncer, as docs/clients.md describes. */
-  private static String commander(LocalCluster cell) throws IOException {
-    Path password = cell.plan().secrets().resolve("regent_pgbouncer.password");
+  private static String commander(LocalCluster cluster) throws IOException {
+    Path password = cluster.plan().secrets().resolve("regent_pgbouncer.password");
     return "\"regent_pgbouncer\" \"%s\"%n".formatted(Files.readString(password).strip());
   }
 
@@ -247,26 +247,26 @@ class ClientsTest {
         .replace("\n;admin_users", "\nadmin_users");
   }
 
-  private static void awaitCalm(LocalCluster cell, Monitoring monitoring) {
-    RedundancyWatch.awaitCalm(cell, LIMIT);
-    assertThat(monitoring.complaints(primary(cell))).isEmpty();
-    String primary = Objects.requireNonNull(PRINTED.get(primary(cell).name()));
+  private static void awaitCalm(LocalCluster cluster, Monitoring monitoring) {
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
+    assertThat(monitoring.complaints(primary(cluster))).isEmpty();
+    String primary = Objects.requireNonNull(PRINTED.get(primary(cluster).name()));
     Await.until(
         LIMIT, "HAProxy has found the one primary", () -> primaries().equals(List.of(primary)));
   }
 
-  private static NodeId primary(LocalCluster cell) {
-    return cell.status().flatMap(ClusterStatus::primary).orElseThrow();
+  private static NodeId primary(LocalCluster cluster) {
+    return cluster.status().flatMap(ClusterStatus::primary).orElseThrow();
   }
 
-  private static void switchOver(LocalCluster cell, NodeId target) {
-    CommandAnswer answer = cell.switchover(target);
+  private static void switchOver(LocalCluster cluster, NodeId target) {
+    CommandAnswer answer = cluster.switchover(target);
     assertThat(answer.isAccepted()).as(answer.text()).isTrue();
   }
 
   /** Stops a node so that no peer receives a FIN or RST. */
-  private static void die(LabHosts stage, LocalCluster cell, NodeId node) {
-    NodeControl control = cell.control(node);
+  private static void die(LabHosts stage, LocalCluster cluster, NodeId node) {
+    NodeControl control = cluster.control(node);
     control.hold();
     stage.setCarrier(node, false);
     stage.killAll(node);
@@ -292,7 +292,7 @@ class ClientsTest {
    * The host appears to be behind a router, so the client gets no error from ARP. Without those
    * settings, the attempt takes two minutes.
    */
-  private static String connected(LabHosts stage, LocalCluster cell, List<NodeId> order) {
+  private static String connected(LabHosts stage, LocalCluster cluster, List<NodeId> order) {
     NodeId dead = order.getFirst();
     String mac = stage.run(dead, List.of("cat", "/sys/class/net/eth0/address"), "").strip();
     String route =
@@ -302,20 +302,27 @@ class ClientsTest {
     String hosts =
         order.stream().map(node -> ADDRESSES.get(node.name())).collect(Collectors.joining(","));
     return ask(
-        stage, cell, hosts + " target_session_attrs=read-write", "SELECT host(inet_server_addr())");
+        stage,
+        cluster,
+        hosts + " target_session_attrs=read-write",
+        "SELECT host(inet_server_addr())");
   }
 
   /** Waits until the server at this address has the role "primary" or "standby". */
-  private static void awaitServer(LabHosts stage, LocalCluster cell, String host, String role) {
+  private static void awaitServer(LabHosts stage, LocalCluster cluster, String host, String role) {
     String sql = "SELECT CASE WHEN pg_is_in_recovery() THEN 'standby' ELSE 'primary' END";
     Await.until(
-        LIMIT, host + " leads to the " + role, () -> ask(stage, cell, host, sql).equals(role));
+        LIMIT, host + " leads to the " + role, () -> ask(stage, cluster, host, sql).equals(role));
   }
 
-  private static String ask(LabHosts stage, LocalCluster cell, String hosts, String sql) {
+  private static String ask(LabHosts stage, LocalCluster cluster, String hosts, String sql) {
     String settings =
         "host=%s dbname=%s user=%s passfile=%s connect_timeout=2"
-            .formatted(hosts, cell.client().database(), cell.client().user(), cell.plan().pgpass());
+            .formatted(
+                hosts,
+                cluster.client().database(),
+                cluster.client().user(),
+                cluster.plan().pgpass());
     String psql = stage.programs().directory().resolve("psql").toString();
     return stage
         .run(
@@ -326,14 +333,14 @@ class ClientsTest {
   }
 
   private static Map<Way, Duration> strike(
-      LocalCluster cell, int number, NodeId next, Runnable operation) {
-    try (Clients clients = Clients.start(cell, number)) {
+      LocalCluster cluster, int number, NodeId next, Runnable operation) {
+    try (Clients clients = Clients.start(cluster, number)) {
       MonotonicTime struck = ProbeClock.now();
       operation.run();
       Await.until(
           LIMIT,
           next + " is the primary",
-          () -> cell.status().flatMap(ClusterStatus::primary).equals(Optional.of(next)));
+          () -> cluster.status().flatMap(ClusterStatus::primary).equals(Optional.of(next)));
       clients.awaitAll();
       return clients.outages(struck);
     }

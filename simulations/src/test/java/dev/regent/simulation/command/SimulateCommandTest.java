@@ -124,7 +124,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void membersLeavesOutTheSeedsOfCellsThatStayAsTheyAre() {
+  void membersLeavesOutTheSeedsOfClustersThatStayAsTheyAre() {
     run("fuzz", "--members", "--from", "4", "--seeds", "2", "--seconds", "5");
     run("fuzz", "--from", "10", "--seeds", "2", "--seconds", "5");
 

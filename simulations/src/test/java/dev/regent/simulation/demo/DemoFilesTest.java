@@ -37,7 +37,7 @@ class DemoFilesTest {
       assertThat(result).isInstanceOf(LoadResult.Loaded.class);
       LoadResult.Loaded loaded = (LoadResult.Loaded) result;
       assertThat(loaded.local().self()).isEqualTo(node.id());
-      assertThat(loaded.cell().node(node.id()).orElseThrow().role())
+      assertThat(loaded.cluster().node(node.id()).orElseThrow().role())
           .isEqualTo(node.witness() ? NodeRole.WITNESS : NodeRole.DATA);
       assertThat(loaded.local().postgres()).hasSize(node.witness() ? 0 : 1);
     }
@@ -63,7 +63,7 @@ class DemoFilesTest {
 
   @Test
   @Tag("process")
-  void aSecuredCellNamesTheKeyOfEachNode() throws IOException {
+  void aSecuredClusterNamesTheKeyOfEachNode() throws IOException {
     ClusterPlan open = plan();
     ClusterPlan plan =
         with(open, open.nodes().stream().map(DemoFilesTest::asOnAHost).toList(), List.of())
@@ -72,14 +72,14 @@ class DemoFilesTest {
     Path file = plan.node(new NodeId("w")).files().configuration();
     LoadResult result = ConfigLoader.load(file);
     assertThat(result).isInstanceOf(LoadResult.Loaded.class);
-    ClusterSettings cell = ((LoadResult.Loaded) result).cell();
-    assertThat(cell.security().orElseThrow().keys()).hasSize(3);
+    ClusterSettings cluster = ((LoadResult.Loaded) result).cluster();
+    assertThat(cluster.security().orElseThrow().keys()).hasSize(3);
     assertThat(plan.urls().getFirst()).hasToString("https://127.0.0.11:7481");
   }
 
   private static DatabaseSettings database(ClusterPlan plan, String node) {
     Path file = plan.node(new NodeId(node)).files().configuration();
-    return ((LoadResult.Loaded) ConfigLoader.load(file)).cell().databases().getFirst();
+    return ((LoadResult.Loaded) ConfigLoader.load(file)).cluster().databases().getFirst();
   }
 
   @Test

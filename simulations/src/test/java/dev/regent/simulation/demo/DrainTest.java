@@ -47,7 +47,7 @@ class DrainTest {
 
   @Test
   void noCommitWaitsForTheMachinesOfADrainedZone(@TempDir Path directory) throws Exception {
-    ClusterPlan plan = withWest(DemoCellTest.plan(directory));
+    ClusterPlan plan = withWest(DemoClusterTest.plan(directory));
     try (LocalCluster cluster = new LocalCluster(plan, _ -> {})) {
       cluster.start(false, DaemonCommand.own(Optional.empty()));
       cluster.awaitReady();

@@ -10,12 +10,12 @@ public final class LocalPlans {
 
   /** The data nodes a and b, and the witness w. */
   public static ClusterPlan threeNodes(Path directory) throws IOException {
-    return DemoCellTest.plan(directory);
+    return DemoClusterTest.plan(directory);
   }
 
   /** Saves pictures of a page if the property {@code regent.pictures} names a directory. */
   public static void takePictures(Browser browser, String name) throws Exception {
-    DemoCellTest.takePictures(browser, name);
+    DemoClusterTest.takePictures(browser, name);
   }
 
   /** The same plan with one more data node. */

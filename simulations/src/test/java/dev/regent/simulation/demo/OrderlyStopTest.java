@@ -42,7 +42,7 @@ class OrderlyStopTest {
 
   @Test
   void plannedStopsNeedNoCrashRecovery(@TempDir Path directory) throws Exception {
-    ClusterPlan plan = DemoCellTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.plan(directory);
     List<DatagramSocket> taken = takeKeeperPorts(plan);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, OrderlyStopTest::startAsService);

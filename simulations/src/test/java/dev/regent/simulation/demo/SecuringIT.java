@@ -57,32 +57,32 @@ class SecuringIT {
   private static final String HIDDEN = "not-for-readers";
 
   @TempDir Path directory;
-  private LocalCluster cell;
+  private LocalCluster cluster;
   private final List<Process> commands = new ArrayList<>();
 
   @BeforeEach
   void plan() throws IOException {
-    cell = new LocalCluster(DemoCellTest.plan(directory), _ -> {});
+    cluster = new LocalCluster(DemoClusterTest.plan(directory), _ -> {});
   }
 
   @AfterEach
   void stop() throws IOException {
     commands.forEach(Process::destroyForcibly);
-    cell.close();
-    new ClusterFiles(cell.plan()).clear();
+    cluster.close();
+    new ClusterFiles(cluster.plan()).clear();
   }
 
   @Test
   void aClusterIsSecuredWithoutAnOutageAndSurvivesWrongClocks() throws Exception {
     assumeTrue(Files.exists(DATEFUDGE) && Browser.isHere(), "datefudge and chromium are needed");
-    cell.start(false, DAEMON);
-    cell.awaitReady();
+    cluster.start(false, DAEMON);
+    cluster.awaitReady();
     regent("settings", "set", "work_mem=5MB");
-    try (Sql session = Sql.at(server(A), cell.superuser(), Sql.Patience.LONG)) {
+    try (Sql session = Sql.at(server(A), cluster.superuser(), Sql.Patience.LONG)) {
       enable();
       session.run("CREATE TABLE kept AS SELECT 1 AS one");
     }
-    assertThat(cell.ask(A, "pause", Map.of()).status()).isEqualTo(403);
+    assertThat(cluster.ask(A, "pause", Map.of()).status()).isEqualTo(403);
     assertWitnessTakesNoSettings();
     assertPageAsksForAToken();
     regent("settings", "set", "archive_command=true " + HIDDEN, "my.key=" + HIDDEN);
@@ -107,7 +107,7 @@ class SecuringIT {
   }
 
   private void assertWitnessTakesNoSettings() {
-    ClusterPlan secured = cell.plan().withKeys();
+    ClusterPlan secured = cluster.plan().withKeys();
     var answer =
         new HttpNodes(secured)
             .ask(secured.api(secured.node(W)), "settings", Map.of("reset", List.of("work_mem")));
@@ -118,13 +118,13 @@ class SecuringIT {
   private void assertPageAsksForAToken() throws Exception {
     List<String> said = regent("token", "ann", "--role", "reader").lines().toList();
     String token = said.stream().filter(line -> line.matches("\\w{32}")).findAny().orElseThrow();
-    NodePlan node = cell.plan().node(A);
+    NodePlan node = cluster.plan().node(A);
     Files.writeString(
         node.files().configuration(),
         "regent.cell.security.tokens.%s\n".formatted(said.getLast()),
         StandardOpenOption.APPEND);
     try (Browser browser =
-        Browser.open(directory.resolve("browser"), cell.plan().withKeys().api(node))) {
+        Browser.open(directory.resolve("browser"), cluster.plan().withKeys().api(node))) {
       browser.await("body", "Sign in to this cluster");
       // Submit the token repeatedly, because the node rereads its file only every few seconds.
       browser.value(
@@ -156,13 +156,13 @@ class SecuringIT {
           "security",
           "enable",
           "--join",
-          cell.plan().node(A).address(),
+          cluster.plan().node(A).address(),
           "--token-file",
           file.toString());
     }
     Await.until(
         LIMIT, "the files are written", () -> !first.isAlive() || read(said).contains("Restart"));
-    cell.nodes().forEach(node -> cell.restart(node, DAEMON));
+    cluster.nodes().forEach(node -> cluster.restart(node, DAEMON));
     Await.until(LIMIT, "it ends", () -> !first.isAlive());
     assertThat(read(said)).containsSubsequence("paused", "Restart", "Secured.");
   }
@@ -171,7 +171,7 @@ class SecuringIT {
    * The clock of a is a year ahead, so its certificate looks expired. The others are a year behind.
    */
   private void restartWithWrongClocks() throws IOException {
-    for (NodePlan node : cell.plan().nodes()) {
+    for (NodePlan node : cluster.plan().nodes()) {
       String more = "regent.cell.security.postgres-tls = verify-full\n";
       if (node.id().equals(A)) {
         Path issued = node.files().state().resolve("https.pem");
@@ -183,8 +183,8 @@ class SecuringIT {
       Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
     }
     replaceKeys();
-    cell.nodes().forEach(node -> Signals.killNode(cell, node));
-    cell.nodes().forEach(node -> cell.restart(node, SecuringIT::withWrongClock));
+    cluster.nodes().forEach(node -> Signals.killNode(cluster, node));
+    cluster.nodes().forEach(node -> cluster.restart(node, SecuringIT::withWrongClock));
     String days = "SELECT round(extract(epoch FROM now() - '%s') / 86400)".formatted(Instant.now());
     awaitAnswer(A, days, "365");
     awaitAnswer(B, days, "-365");
@@ -193,16 +193,16 @@ class SecuringIT {
   /** Replaces the authority and the key of b, as an operator would after a theft. */
   private void replaceKeys() throws IOException {
     String before = regent("security", "authority");
-    Files.delete(cell.plan().secrets().resolve(Authority.FILE));
+    Files.delete(cluster.plan().secrets().resolve(Authority.FILE));
     assertThat(regent("security", "authority", "--create"))
         .contains("BEGIN CERTIFICATE")
         .doesNotContain("PRIVATE")
         .isNotEqualTo(before);
-    Path key = cell.plan().node(B).files().state().resolve(MemberKey.FILE);
+    Path key = cluster.plan().node(B).files().state().resolve(MemberKey.FILE);
 
     Files.delete(key);
     start(B, directory.resolve("key"), "key").onExit().join();
-    for (NodePlan node : cell.plan().nodes()) {
+    for (NodePlan node : cluster.plan().nodes()) {
       Files.writeString(
           node.files().configuration(),
           "regent.cell.security.keys.b = \"%s\"\n".formatted(MemberKey.read(key).digest()),
@@ -213,10 +213,11 @@ class SecuringIT {
   private void goBack() throws IOException {
     assertThat(regent("pause")).contains("failover is paused");
     // These nodes share one file. SecuringFilesTest checks the copy that each machine keeps.
-    new ClusterFiles(cell.plan()).write();
-    cell.nodes().forEach(node -> cell.restart(node, DAEMON));
-    Await.until(LIMIT, "resumed without a key", () -> cell.ask(W, "resume", Map.of()).isAccepted());
-    cell.awaitReady();
+    new ClusterFiles(cluster.plan()).write();
+    cluster.nodes().forEach(node -> cluster.restart(node, DAEMON));
+    Await.until(
+        LIMIT, "resumed without a key", () -> cluster.ask(W, "resume", Map.of()).isAccepted());
+    cluster.awaitReady();
   }
 
   private static Process withWrongClock(NodePlan node) throws IOException {
@@ -233,11 +234,11 @@ class SecuringIT {
     StringBuilder shown =
         new StringBuilder(regent("history", "--limit", "100") + regent("status", "--json"));
     assertThat(shown).contains("archive_command = '***'", "with the key of a");
-    cell.plan().nodes().forEach(node -> shown.append(read(node.files().daemonLog())));
+    cluster.plan().nodes().forEach(node -> shown.append(read(node.files().daemonLog())));
     assertThat(shown.indexOf(HIDDEN)).isNegative();
-    cell.logs().stream().filter(Files::isRegularFile).forEach(log -> shown.append(read(log)));
+    cluster.logs().stream().filter(Files::isRegularFile).forEach(log -> shown.append(read(log)));
     ProcessHandle.allProcesses().forEach(one -> shown.append(one.info().commandLine()));
-    try (Stream<Path> secrets = Files.list(cell.plan().secrets())) {
+    try (Stream<Path> secrets = Files.list(cluster.plan().secrets())) {
       assertThat(secrets)
           .isNotEmpty()
           .noneMatch(file ->
@@ -263,7 +264,8 @@ class SecuringIT {
         LIMIT,
         "%s on %s".formatted(question, node),
         () -> {
-          try (Sql sql = Sql.open(server(node).endpoint(), cell.superuser(), Sql.Patience.LONG)) {
+          try (Sql sql =
+              Sql.open(server(node).endpoint(), cluster.superuser(), Sql.Patience.LONG)) {
             return sql.value(question).equals(wanted);
           } catch (SQLException notYet) {
             return false;
@@ -272,7 +274,10 @@ class SecuringIT {
   }
 
   private Server server(NodeId node) {
-    return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
+    return cluster.servers().stream()
+        .filter(one -> one.node().equals(node))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Runs the command as root on a, and returns its output. */
@@ -285,7 +290,7 @@ class SecuringIT {
   /** The clocks of the other machines are a day ahead of a's clock and a day behind it. */
   private Process start(NodeId node, Path output, String... words) {
     List<String> main =
-        new ArrayList<>(DaemonCommand.daemon(cell.plan().node(node).files().configuration()));
+        new ArrayList<>(DaemonCommand.daemon(cluster.plan().node(node).files().configuration()));
     main.remove("node");
     if (words[0].equals("token")) {
       main.subList(1, main.size()).clear();

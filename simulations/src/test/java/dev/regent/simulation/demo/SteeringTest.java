@@ -49,7 +49,7 @@ class SteeringTest {
   private static final NodeId WITNESS = new NodeId("w");
 
   @AutoClose private final HttpClient client = HttpClient.newHttpClient();
-  private LocalCluster cell;
+  private LocalCluster cluster;
   private Path files;
   private NodeId primary;
   private NodeId standby;
@@ -67,8 +67,8 @@ class SteeringTest {
             test ! -e "$REGENT_HOOK-fails"
             """);
     assertThat(hook.toFile().setExecutable(true)).isTrue();
-    cell = new LocalCluster(DemoCellTest.plan(directory), _ -> {});
-    new ClusterFiles(cell.plan()).write();
+    cluster = new LocalCluster(DemoClusterTest.plan(directory), _ -> {});
+    new ClusterFiles(cluster.plan()).write();
     String more =
         """
         regent.node {
@@ -76,26 +76,27 @@ class SteeringTest {
           other-cells = [{name = billing, nodes = "%2$s"}]
         }
         """
-            .formatted(hook, cell.servers().getFirst().endpoint());
-    for (NodePlan node : cell.plan().nodes()) {
+            .formatted(hook, cluster.servers().getFirst().endpoint());
+    for (NodePlan node : cluster.plan().nodes()) {
       Files.writeString(node.files().configuration(), more, StandardOpenOption.APPEND);
     }
-    cell.startNodes(_ -> DaemonCommand.own(Optional.empty()));
-    cell.awaitReady();
+    cluster.startNodes(_ -> DaemonCommand.own(Optional.empty()));
+    cluster.awaitReady();
   }
 
   @AfterAll
   void stop() throws IOException {
-    cell.close();
-    new ClusterFiles(cell.plan()).clear();
+    cluster.close();
+    new ClusterFiles(cluster.plan()).clear();
   }
 
   @BeforeEach
   void calm() {
-    RedundancyWatch.awaitCalm(cell, LIMIT);
-    primary = Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
+    primary =
+        Await.some(LIMIT, "a primary", () -> cluster.status().flatMap(ClusterStatus::primary));
     standby =
-        cell.servers().stream()
+        cluster.servers().stream()
             .map(Server::node)
             .filter(one -> !one.equals(primary))
             .findFirst()
@@ -106,19 +107,19 @@ class SteeringTest {
   void aSwitchoverThatTheGateRefusesFailsAndTheOldPrimaryGoesOn() throws IOException {
     Path refusal = Files.createFile(files.resolve("pre-promote-fails"));
     try {
-      awaitState(cell.switchover(standby), "failed");
+      awaitState(cluster.switchover(standby), "failed");
     } finally {
       Files.delete(refusal);
     }
     awaitHistory("pre-promote failed");
-    assertThat(cell.status().flatMap(ClusterStatus::primary)).contains(primary);
+    assertThat(cluster.status().flatMap(ClusterStatus::primary)).contains(primary);
   }
 
   @Test
   void aScheduledSwitchoverComesAtItsTime() throws IOException {
     Instant at = Instant.now().plusSeconds(5);
 
-    awaitState(cell.ask(WITNESS, "switchover", Map.of("at", at.toString())), "done");
+    awaitState(cluster.ask(WITNESS, "switchover", Map.of("at", at.toString())), "done");
 
     assertThat(Instant.now()).isAfter(at);
     assertThat(files.resolve("calls"))
@@ -136,14 +137,14 @@ class SteeringTest {
     try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/cells.html"))) {
       browser.await("#cells", "Redundant");
       browser.await("#cells tbody tr", "No node responds");
-      Signals.killNode(cell, primary);
+      Signals.killNode(cluster, primary);
       awaitHistory("fence-program succeeded");
       browser.await("#cells", "One more failure may stop writes");
-      DemoCellTest.takePictures(browser, "all-cells");
+      DemoClusterTest.takePictures(browser, "all-cells");
       browser.value("document.querySelector('#cells a').click()");
       browser.await("#cell .silent", primary.name());
     } finally {
-      cell.control(primary).release();
+      cluster.control(primary).release();
     }
     assertThat(files.resolve("calls"))
         .content()
@@ -159,19 +160,19 @@ class SteeringTest {
       browser.await("#answer", "Any one machine may fail now");
       browser.click("#cell", "Make %s the primary".formatted(standby));
       assertThat(browser.value(isDisabled)).isEqualTo("false");
-      awaitState(cell.switchover(standby), "done");
+      awaitState(cluster.switchover(standby), "done");
       browser.await("#plan", "the situation changed meanwhile");
       assertThat(browser.value(isDisabled)).isEqualTo("true");
 
       browser.click("#plan", "Close");
       browser.await("#answer", "Any one machine may fail now");
       browser.click("#cell", "Make %s the primary".formatted(primary));
-      Signals.killNode(cell, WITNESS);
+      Signals.killNode(cluster, WITNESS);
       browser.await("#plan", "the node that served this page is not responding");
       assertThat(browser.value(isDisabled)).isEqualTo("true");
       browser.await("#answer", standby + " is the primary");
     } finally {
-      cell.control(WITNESS).release();
+      cluster.control(WITNESS).release();
     }
   }
 
@@ -185,7 +186,7 @@ class SteeringTest {
     awaitText("/cluster", "scheduled_switchover");
     assertThat(send(WITNESS, "DELETE /switchover", "")).isEqualTo("scheduled switchover deleted");
 
-    CommandAnswer pause = cell.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
+    CommandAnswer pause = cluster.ask(primary, "pause", Map.of("at", at, "by", "<i>ann</i>"));
     try (Browser browser = Browser.open(profile, url(WITNESS, "/ui/"))) {
       browser.await("#later", "requested by <i>ann</i>");
       browser.value("document.querySelector('#settings').open = true");
@@ -213,7 +214,7 @@ class SteeringTest {
   }
 
   private URI url(NodeId node, String path) {
-    return cell.plan().node(node).http().resolve(path);
+    return cluster.plan().node(node).http().resolve(path);
   }
 
   private String send(NodeId node, String line, String body) {

@@ -68,37 +68,37 @@ class UpgradeTest {
   private final AcknowledgedRows promised = new AcknowledgedRows();
 
   @Test
-  void nodesOfTwoReleasesWorkInOneCell(@TempDir Path directory) throws Exception {
+  void nodesOfTwoReleasesWorkInOneCluster(@TempDir Path directory) throws Exception {
     assumeTrue(FIRST.isHere(), "the repository's history has " + FIRST.commit());
     DaemonCommand older =
         new DaemonCommand(FIRST.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoCellTest.plan(directory);
-    try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
-      cell.start(false, older);
-      cell.awaitReady();
-      Drills drills = new Drills(cell, Drills.Audience.none());
-      NodeId last = primary(cell);
+    ClusterPlan plan = DemoClusterTest.plan(directory);
+    try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
+      cluster.start(false, older);
+      cluster.awaitReady();
+      Drills drills = new Drills(cluster, Drills.Audience.none());
+      NodeId last = primary(cluster);
       for (NodePlan node : plan.nodes()) {
         if (!node.id().equals(last)) {
-          restart(cell, node.id(), present);
+          restart(cluster, node.id(), present);
         }
       }
       drill(drills, "switchover");
 
-      NodeId undecided = other(cell, last);
-      assertThat(cell.ask(undecided, "remove-node", Map.of("node", last.name())).text())
+      NodeId undecided = other(cluster, last);
+      assertThat(cluster.ask(undecided, "remove-node", Map.of("node", last.name())).text())
           .as("M17: the older release could not read it")
           .contains("cannot read this change");
-      restart(cell, undecided, older);
-      restart(cell, undecided, present);
+      restart(cluster, undecided, older);
+      restart(cluster, undecided, present);
       drill(drills, "node-killed");
-      restart(cell, last, present);
+      restart(cluster, last, present);
       drill(drills, "switchover");
       try (LocalCluster grown = new LocalCluster(withNewNode(plan), text -> {})) {
-        replace(cell, grown, present);
+        replace(cluster, grown, present);
         assertThat(promised.count()).isPositive();
-        assertThat(promised.missingIn(Rows.of(server(grown, NEW), cell.client()))).isZero();
+        assertThat(promised.missingIn(Rows.of(server(grown, NEW), cluster.client()))).isZero();
       }
     } finally {
       new ClusterFiles(withNewNode(plan)).clear();
@@ -111,7 +111,7 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(PREVIOUS.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoCellTest.plan(directory);
+    ClusterPlan plan = DemoClusterTest.plan(directory);
     try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
       cluster.start(false, older);
       cluster.awaitReady();
@@ -142,27 +142,27 @@ class UpgradeTest {
     DaemonCommand older =
         new DaemonCommand(RELEASE_0_3.buildIn(directory.resolve("older")), Optional.empty());
     DaemonCommand present = DaemonCommand.own(Optional.empty());
-    ClusterPlan plan = DemoCellTest.plan(directory);
-    try (LocalCluster cell = new LocalCluster(plan, text -> {})) {
-      cell.start(false, present);
-      cell.awaitReady();
-      Drills drills = new Drills(cell, Drills.Audience.none());
-      NodeId first = primary(cell);
-      restart(cell, first, older);
+    ClusterPlan plan = DemoClusterTest.plan(directory);
+    try (LocalCluster cluster = new LocalCluster(plan, text -> {})) {
+      cluster.start(false, present);
+      cluster.awaitReady();
+      Drills drills = new Drills(cluster, Drills.Audience.none());
+      NodeId first = primary(cluster);
+      restart(cluster, first, older);
       drill(drills, "switchover");
-      assertThat(libraries(cell, first)).isEmpty();
+      assertThat(libraries(cluster, first)).isEmpty();
       awaitStatus(plan, first + " runs release 0.3.0 or older");
 
       drill(drills, "node-killed");
-      assertThat(primary(cell)).isEqualTo(first);
+      assertThat(primary(cluster)).isEqualTo(first);
       drill(drills, "node-killed");
-      assertThat(primary(cell)).isNotEqualTo(first);
+      assertThat(primary(cluster)).isNotEqualTo(first);
 
-      restart(cell, first, present);
+      restart(cluster, first, present);
       drill(drills, "switchover");
-      assertThat(libraries(cell, first)).contains("regent_commit.so");
+      assertThat(libraries(cluster, first)).contains("regent_commit.so");
 
-      restart(cell, WITNESS, older);
+      restart(cluster, WITNESS, older);
       assertThat(refusalOfWitnessWal(plan, WITNESS)).contains("runs an older release");
       assertThat(refusalOfWitnessWal(plan, first)).contains("cannot read this change");
       drill(drills, "postmaster-killed");
@@ -195,8 +195,8 @@ class UpgradeTest {
     return typed.said() + typed.complained();
   }
 
-  private static String libraries(LocalCluster cell, NodeId node) throws SQLException {
-    try (Sql sql = Sql.at(server(cell, node), cell.superuser(), Sql.Patience.LONG)) {
+  private static String libraries(LocalCluster cluster, NodeId node) throws SQLException {
+    try (Sql sql = Sql.at(server(cluster, node), cluster.superuser(), Sql.Patience.LONG)) {
       return sql.value("SHOW shared_preload_libraries");
     }
   }
@@ -243,12 +243,12 @@ class UpgradeTest {
   }
 
   /** M1, M8, M9: a new machine replaces the primary's machine while clients write. */
-  private void replace(LocalCluster cell, LocalCluster grown, DaemonCommand command)
+  private void replace(LocalCluster cluster, LocalCluster grown, DaemonCommand command)
       throws IOException {
-    NodeId old = primary(cell);
+    NodeId old = primary(cluster);
     grown.startBeside(NEW, command);
     try (Probes probes = Probes.start(places(grown), writers++)) {
-      order(cell, "add-node", Map.of("node", NEW.name(), "vote", true), "voters-settled");
+      order(cluster, "add-node", Map.of("node", NEW.name(), "vote", true), "voters-settled");
       Await.until(LIMIT, "redundant", () -> isRedundant(grown));
       assertThat(grown.switchover(NEW).isAccepted()).isTrue();
       Await.until(LIMIT, NEW + " serves", () -> primary(grown).equals(NEW) && isRedundant(grown));
@@ -261,22 +261,22 @@ class UpgradeTest {
 
   /** Retries the command, because a new daemon introduces itself a moment after it has started. */
   private static void order(
-      LocalCluster cell, String command, Map<String, Object> fields, String end) {
-    Await.until(LIMIT, command, () -> cell.ask(WITNESS, command, fields).isAccepted());
+      LocalCluster cluster, String command, Map<String, Object> fields, String end) {
+    Await.until(LIMIT, command, () -> cluster.ask(WITNESS, command, fields).isAccepted());
     Await.until(
-        LIMIT, end, () -> cell.history(WITNESS).stream().anyMatch(line -> line.contains(end)));
+        LIMIT, end, () -> cluster.history(WITNESS).stream().anyMatch(line -> line.contains(end)));
   }
 
-  private static boolean isRedundant(LocalCluster cell) {
-    return cell.status().filter(ClusterStatus::redundant).isPresent();
+  private static boolean isRedundant(LocalCluster cluster) {
+    return cluster.status().filter(ClusterStatus::redundant).isPresent();
   }
 
   /** Restarts a node while clients write. */
-  private void restart(LocalCluster cell, NodeId node, DaemonCommand command) {
-    try (Probes probes = Probes.start(places(cell), writers++)) {
-      cell.restart(node, command);
-      Await.until(LIMIT, node + " answers", () -> cell.control(node).isAnswering());
-      RedundancyWatch.awaitCalm(cell, LIMIT);
+  private void restart(LocalCluster cluster, NodeId node, DaemonCommand command) {
+    try (Probes probes = Probes.start(places(cluster), writers++)) {
+      cluster.restart(node, command);
+      Await.until(LIMIT, node + " answers", () -> cluster.control(node).isAnswering());
+      RedundancyWatch.awaitCalm(cluster, LIMIT);
       probes.stop();
       promised.add(probes.acknowledged());
       assertThat(DualWrites.proven(probes.acknowledged())).isZero();
@@ -289,24 +289,31 @@ class UpgradeTest {
         .allMatch(DrillResult::isPassed);
   }
 
-  private static Probes.Places places(LocalCluster cell) {
+  private static Probes.Places places(LocalCluster cluster) {
     return new Probes.Places(
-        cell.servers(), cell.client(), Thread::new, cell::threadsOn, Duration.ofMillis(100));
+        cluster.servers(),
+        cluster.client(),
+        Thread::new,
+        cluster::threadsOn,
+        Duration.ofMillis(100));
   }
 
-  private static NodeId primary(LocalCluster cell) {
-    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
+  private static NodeId primary(LocalCluster cluster) {
+    return Await.some(LIMIT, "a primary", () -> cluster.status().flatMap(ClusterStatus::primary));
   }
 
-  private static NodeId other(LocalCluster cell, NodeId node) {
-    return cell.servers().stream()
+  private static NodeId other(LocalCluster cluster, NodeId node) {
+    return cluster.servers().stream()
         .map(Server::node)
         .filter(one -> !one.equals(node))
         .findFirst()
         .orElseThrow();
   }
 
-  private static Server server(LocalCluster cell, NodeId node) {
-    return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
+  private static Server server(LocalCluster cluster, NodeId node) {
+    return cluster.servers().stream()
+        .filter(one -> one.node().equals(node))
+        .findFirst()
+        .orElseThrow();
   }
 }

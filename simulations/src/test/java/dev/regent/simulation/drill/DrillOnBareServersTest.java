@@ -32,16 +32,16 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class DrillOnBareServersTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
-  private BareCell cell;
+  private BareCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
-    cell = new BareCell();
+    cluster = new BareCluster();
   }
 
   @AfterEach
   void end() throws IOException {
-    cell.close();
+    cluster.close();
   }
 
   @Test
@@ -70,18 +70,20 @@ class DrillOnBareServersTest {
 
   @Test
   void twoPrimariesAreSeenByTheirCommits() {
-    run(Scene.of(cell), "ALTER SYSTEM SET synchronous_standby_names = ''");
-    run(Scene.of(cell), "SELECT pg_reload_conf()");
+    run(Scene.of(cluster), "ALTER SYSTEM SET synchronous_standby_names = ''");
+    run(Scene.of(cluster), "SELECT pg_reload_conf()");
     List<Commit> commits;
     Writer one =
-        Writer.start(new Writer.Plan(1, Duration.ofMillis(20), List.of(cell.a())), cell.client());
+        Writer.start(
+            new Writer.Plan(1, Duration.ofMillis(20), List.of(cluster.a())), cluster.client());
     Writer two =
-        Writer.start(new Writer.Plan(2, Duration.ofMillis(20), List.of(cell.b())), cell.client());
+        Writer.start(
+            new Writer.Plan(2, Duration.ofMillis(20), List.of(cluster.b())), cluster.client());
     try (one;
         two) {
       Await.until(LIMIT, "the first writes", () -> one.commits().last().isPresent());
       assertThat(two.commits().acknowledged()).isEmpty();
-      cell.promote();
+      cluster.promote();
       Await.until(LIMIT, "the second writes", () -> two.commits().acknowledged().size() > 5);
       Await.pass(Duration.ofMillis(100));
     }
@@ -93,16 +95,17 @@ class DrillOnBareServersTest {
   @Test
   void theClientFollowsThePrimary() {
     Writer client =
-        Writer.start(new Writer.Plan(1, Duration.ofMillis(20), cell.servers()), cell.client());
+        Writer.start(
+            new Writer.Plan(1, Duration.ofMillis(20), cluster.servers()), cluster.client());
     try (client) {
       Await.until(LIMIT, "it writes", () -> client.commits().last().isPresent());
-      cell.pair.kill(cell.a());
+      cluster.pair.kill(cluster.a());
       var killed = ProbeClock.now();
-      cell.promote();
+      cluster.promote();
       Await.until(
           LIMIT,
           "it writes through the other",
-          () -> client.commits().since(killed, Optional.of(cell.b().node())) > 0);
+          () -> client.commits().since(killed, Optional.of(cluster.b().node())) > 0);
     }
     assertThat(DualWrites.proven(client.commits().acknowledged())).isZero();
   }
@@ -111,12 +114,13 @@ class DrillOnBareServersTest {
   @Test
   void aCanceledWaitThatReturnsSuccessIsAnAcknowledgement() {
     Writer client =
-        Writer.start(new Writer.Plan(1, Duration.ofMillis(20), List.of(cell.a())), cell.client());
+        Writer.start(
+            new Writer.Plan(1, Duration.ofMillis(20), List.of(cluster.a())), cluster.client());
     try (client) {
       Await.until(LIMIT, "it writes", () -> client.commits().last().isPresent());
-      cell.pair.kill(cell.b());
+      cluster.pair.kill(cluster.b());
       var withoutStandby = ProbeClock.now();
-      Scene scene = new Scene(cell, cell.a(), List.of(cell.b()));
+      Scene scene = new Scene(cluster, cluster.a(), List.of(cluster.b()));
       Await.until(
           LIMIT,
           "a wait is cancelled",
@@ -127,15 +131,15 @@ class DrillOnBareServersTest {
             return client.commits().since(withoutStandby, Optional.empty()) > 0;
           });
       int acknowledged = client.commits().acknowledged().size();
-      assertThat(rows(cell.a())).isGreaterThanOrEqualTo(acknowledged);
+      assertThat(rows(cluster.a())).isGreaterThanOrEqualTo(acknowledged);
     }
   }
 
   @Test
-  void aStandbyThatDoesNotStreamIsNotRedundantWhateverTheCellSays() {
-    RedundancyCheck check = new RedundancyCheck(cell);
+  void aStandbyThatDoesNotStreamIsNotRedundantWhateverTheClusterSays() {
+    RedundancyCheck check = new RedundancyCheck(cluster);
     assertThat(check.holds()).isTrue();
-    cell.pair.kill(cell.b());
+    cluster.pair.kill(cluster.b());
     assertThat(check.holds()).isFalse();
     assertThat(check.missing()).contains("cannot connect to b");
   }
@@ -158,7 +162,7 @@ class DrillOnBareServersTest {
             return () -> strike.accept(scene);
           }
         };
-    return new Drills(cell, Drills.Audience.none()).run(List.of(fault), 1).getFirst();
+    return new Drills(cluster, Drills.Audience.none()).run(List.of(fault), 1).getFirst();
   }
 
   private static void run(Scene scene, String sql) {

@@ -38,7 +38,7 @@ class DumpReaderTest {
     Dump dump = DumpReader.read("history.json", GOOD);
 
     assertThat(dump.database()).isEqualTo("orders");
-    assertThat(dump.cell().orElseThrow().dataNodes()).containsExactly("a", "b");
+    assertThat(dump.cluster().orElseThrow().dataNodes()).containsExactly("a", "b");
     assertThat(dump.transitions()).singleElement().extracting(Transition::who).isEqualTo("a");
   }
 

@@ -128,7 +128,7 @@ class IncidentTest {
   }
 
   @Test
-  void anOlderHistoryShowsItsCellByItsTransitions() throws Exception {
+  void anOlderHistoryShowsItsClusterByItsTransitions() throws Exception {
     String history = Histories.of(scenario("5s switchover to b"));
     String older = history.replaceFirst("\"cell\":\\{[^}]*\\},", "");
 

@@ -100,7 +100,7 @@ class SchemesTest {
   }
 
   @Test
-  void aStepForANodeThatThisCellLacksIsRefused() {
+  void aStepForANodeThatThisClusterLacksIsRefused() {
     assertRefused("switchover to standby", "power off standby2", "no standby2");
   }
 

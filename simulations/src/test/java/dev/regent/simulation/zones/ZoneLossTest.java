@@ -62,7 +62,7 @@ class ZoneLossTest {
             .toList();
     var audience = Drills.Audience.of(result -> System.out.print(DrillTable.line(result)));
 
-    List<DrillResult> results = new Drills(cluster.cell(), audience).run(losses, 1);
+    List<DrillResult> results = new Drills(cluster.cluster(), audience).run(losses, 1);
 
     assertThat(results).allMatch(DrillResult::isPassed).hasSameSizeAs(losses);
     cluster.lab().shape().witnesses().forEach(witness -> assertFarthest(cluster, witness));

@@ -113,11 +113,11 @@ class ZoneSpeedTest {
         started -> {
           cluster = started;
           writers =
-              started.cell().servers().stream()
+              started.cluster().servers().stream()
                   .map(server -> {
-                    int id = started.cell().servers().indexOf(server);
+                    int id = started.cluster().servers().indexOf(server);
                     var plan = new Writer.Plan(id, BEAT, List.of(server), PATIENCE);
-                    return Writer.start(plan, started.cell().client());
+                    return Writer.start(plan, started.cluster().client());
                   })
                   .toList();
           try {
@@ -178,7 +178,7 @@ class ZoneSpeedTest {
   private Duration failover(boolean wholeZone) {
     awaitCalm();
     if (neighbors().isEmpty() && wholeZone) {
-      assertThat(cluster.cell().switchover(new NodeId("a")).isAccepted()).isTrue();
+      assertThat(cluster.cluster().switchover(new NodeId("a")).isAccepted()).isTrue();
       Await.until(ZonedCluster.LIMIT, "the primary has a neighbor", () -> !neighbors().isEmpty());
       awaitCalm();
     }
@@ -206,7 +206,7 @@ class ZoneSpeedTest {
   }
 
   private long silenceAt(NodeId voter) {
-    URI node = cluster.cell().plan().node(voter).http();
+    URI node = cluster.cluster().plan().node(voter).http();
     URI status = node.resolve("/api/v1/databases/" + ClusterPlan.DATABASE);
     try (InputStream body = status.toURL().openStream()) {
       JsonNode voters = new ObjectMapper().readTree(body).path("voters");
@@ -235,7 +235,7 @@ class ZoneSpeedTest {
     report("hung neighbor, one standby elsewhere", List.of(needed));
     if (OrderedSteps.BENCHMARK) {
       assertThat(needless).isZero();
-      assertThat(needed).isLessThan(cluster.cell().timings().suspect().plusMillis(1500));
+      assertThat(needed).isLessThan(cluster.cluster().timings().suspect().plusMillis(1500));
     }
   }
 
@@ -262,7 +262,7 @@ class ZoneSpeedTest {
 
   /** In a calm cluster, a witness is the coordinator. */
   private void awaitCalm() {
-    RedundancyWatch.awaitCalm(cluster.cell(), ZonedCluster.LIMIT);
+    RedundancyWatch.awaitCalm(cluster.cluster(), ZonedCluster.LIMIT);
     Optional<NodeId> witness = cluster.lab().shape().witnesses().stream().findFirst();
     Await.until(
         ZonedCluster.LIMIT,
@@ -270,7 +270,7 @@ class ZoneSpeedTest {
         () ->
             cluster.mayFail().equals(ZonedCluster.ZONES)
                 && (witness.isEmpty()
-                    || witness.equals(cluster.cell().status().flatMap(ClusterStatus::leader))));
+                    || witness.equals(cluster.cluster().status().flatMap(ClusterStatus::leader))));
   }
 
   private List<Commit> awaitCommits(MonotonicTime since, int count) {

@@ -46,24 +46,25 @@ record ZonedCluster(Lab lab, ZoneLayout layout, HostCommands commands) {
         setup,
         ClusterShape.routed(layout, Profile.DEFAULT),
         lab -> {
-          var commands = new HostCommands(lab.cell(), lab.network(), System.out::println);
+          var commands = new HostCommands(lab.cluster(), lab.network(), System.out::println);
           try {
-            ClientDatabase.makeLoginsCheap(Scene.of(lab.cell()).primary(), lab.cell().client());
+            ClientDatabase.makeLoginsCheap(
+                Scene.of(lab.cluster()).primary(), lab.cluster().client());
             test.accept(new ZonedCluster(lab, layout, commands));
             return true;
           } catch (SQLException | RuntimeException | AssertionError failed) {
             lab.keepFiles();
-            throw new AssertionError("the logs are in " + lab.cell().plan().root(), failed);
+            throw new AssertionError("the logs are in " + lab.cluster().plan().root(), failed);
           }
         });
   }
 
-  LocalCluster cell() {
-    return lab.cell();
+  LocalCluster cluster() {
+    return lab.cluster();
   }
 
   NodeId primary() {
-    return Scene.of(cell()).primary().node();
+    return Scene.of(cluster()).primary().node();
   }
 
   String zoneOf(NodeId node) {
@@ -71,11 +72,11 @@ record ZonedCluster(Lab lab, ZoneLayout layout, HostCommands commands) {
   }
 
   List<NodeId> nodesIn(String zone) {
-    return cell().nodes().stream().filter(node -> zoneOf(node).equals(zone)).toList();
+    return cluster().nodes().stream().filter(node -> zoneOf(node).equals(zone)).toList();
   }
 
   JsonNode status() {
-    return new HttpNodes(cell().plan()).statusJson().orElse(MissingNode.getInstance());
+    return new HttpNodes(cluster().plan()).statusJson().orElse(MissingNode.getInstance());
   }
 
   /** Returns the zones that may fail according to the status. */
@@ -95,7 +96,7 @@ record ZonedCluster(Lab lab, ZoneLayout layout, HostCommands commands) {
         new ArrayList<>(
             Topology.words("ip netns exec " + lab.network().topology().namespace(node.name())));
     command.addAll(
-        List.of("env", "REGENT_CONFIG=" + cell().plan().node(node).files().configuration()));
+        List.of("env", "REGENT_CONFIG=" + cluster().plan().node(node).files().configuration()));
     command.addAll(DaemonCommand.own(Optional.empty()).commandLine());
     command.addAll(List.of(words));
     return Shell.attempt("regent " + words[0], command, "", LIMIT).output();

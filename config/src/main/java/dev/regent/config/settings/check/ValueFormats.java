@@ -12,7 +12,7 @@ public final class ValueFormats {
   public static final String VIP_ALLOWED =
       "a unicast address with its prefix length, such as 10.0.0.100/24 or 2001:db8::100/64";
   public static final String DEVICE_ALLOWED = "a network device, such as eth0 or lo";
-  public static final String CELL_NAME_ALLOWED =
+  public static final String CLUSTER_NAME_ALLOWED =
       "a lowercase letter, then up to 39 lowercase letters, digits and -";
   public static final String USER_ALLOWED =
       "an operating-system user other than root, such as postgres";
@@ -25,7 +25,7 @@ public final class ValueFormats {
   private static final Pattern FOUR_NUMBERS = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
   private static final Pattern PREFIX_LENGTH = Pattern.compile("[0-9]{1,3}");
   private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.@-]{0,14}");
-  private static final Pattern CELL_NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
+  private static final Pattern CLUSTER_NAME = Pattern.compile("[a-z][a-z0-9-]{0,39}");
   private static final Pattern USER = Pattern.compile("[a-z_][a-z0-9_-]{0,31}");
 
   private static final Pattern SETTING_NAME =
@@ -66,8 +66,8 @@ public final class ValueFormats {
     return DEVICE.matcher(text).matches();
   }
 
-  public static boolean isCellName(String text) {
-    return CELL_NAME.matcher(text).matches();
+  public static boolean isClusterName(String text) {
+    return CLUSTER_NAME.matcher(text).matches();
   }
 
   public static boolean isUser(String text) {

@@ -26,29 +26,29 @@ public final class LocalRules {
   private LocalRules() {}
 
   /** The parts of the shared settings against which a node's own settings are checked. */
-  public record Cell(List<NodeSettings> nodes, List<DatabaseSettings> databases) {}
+  public record Cluster(List<NodeSettings> nodes, List<DatabaseSettings> databases) {}
 
   /** Returns all violations. */
-  public static List<Violation> violations(Cell cell, LocalSettings local) {
+  public static List<Violation> violations(Cluster cluster, LocalSettings local) {
     List<Violation> found = new ArrayList<>(eachPostgresOnce(local));
     found.addAll(DirectoryRules.violations(local));
-    found.addAll(JournalRules.violations(cell.databases, local));
+    found.addAll(JournalRules.violations(cluster.databases, local));
     local.postgres().forEach(one -> found.addAll(ServerSettingRules.violations(one)));
     local.postgres().forEach(one -> found.addAll(EngineRules.violations(one)));
     Optional<NodeSettings> self =
-        cell.nodes.stream().filter(node -> node.id().equals(local.self())).findFirst();
+        cluster.nodes.stream().filter(node -> node.id().equals(local.self())).findFirst();
     if (self.isEmpty()) {
-      found.add(unknownSelf(cell, local));
+      found.add(unknownSelf(cluster, local));
       return List.copyOf(found);
     }
-    found.addAll(everyCopyHasAPostgres(cell, local));
-    local.postgres().forEach(one -> found.addAll(postgresHasACopy(self.get(), cell, one)));
+    found.addAll(everyCopyHasAPostgres(cluster, local));
+    local.postgres().forEach(one -> found.addAll(postgresHasACopy(self.get(), cluster, one)));
     return List.copyOf(found);
   }
 
-  private static Violation unknownSelf(Cell cell, LocalSettings local) {
+  private static Violation unknownSelf(Cluster cluster, LocalSettings local) {
     String names =
-        cell.nodes.stream().map(node -> node.id().name()).collect(Collectors.joining(", "));
+        cluster.nodes.stream().map(node -> node.id().name()).collect(Collectors.joining(", "));
     return new Violation(
         List.of(Keys.SELF, Keys.NODES), "unknown node " + local.self(), "one of " + names);
   }
@@ -65,8 +65,8 @@ public final class LocalRules {
         .toList();
   }
 
-  private static List<Violation> everyCopyHasAPostgres(Cell cell, LocalSettings local) {
-    return cell.databases.stream()
+  private static List<Violation> everyCopyHasAPostgres(Cluster cluster, LocalSettings local) {
+    return cluster.databases.stream()
         .filter(database -> database.dataNode(local.self()).isPresent())
         .filter(database -> local.postgres(database.name()).isEmpty())
         .map(database ->
@@ -80,7 +80,7 @@ public final class LocalRules {
   }
 
   private static List<Violation> postgresHasACopy(
-      NodeSettings self, Cell cell, LocalPostgres postgres) {
+      NodeSettings self, Cluster cluster, LocalPostgres postgres) {
     String key = Keys.postgres(postgres.database(), "database");
     if (self.role() == NodeRole.WITNESS) {
       return List.of(
@@ -90,7 +90,9 @@ public final class LocalRules {
               "no element here, or role = data"));
     }
     Optional<DatabaseSettings> database =
-        cell.databases.stream().filter(one -> one.name().equals(postgres.database())).findFirst();
+        cluster.databases.stream()
+            .filter(one -> one.name().equals(postgres.database()))
+            .findFirst();
     if (database.isEmpty()) {
       return List.of(
           new Violation(

@@ -24,7 +24,7 @@ import java.util.Optional;
  * @param httpsCertificate a file with a certificate chain, and with its private key unless that is
  *     the node's key
  * @param webhookCaFile a PEM file with more certificate authorities for webhooks
- * @param otherCells the other clusters that the overview page shows
+ * @param otherClusters the other clusters that the overview page shows
  */
 public record LocalSettings(
     NodeId self,
@@ -40,7 +40,7 @@ public record LocalSettings(
     Optional<String> httpsCertificate,
     Optional<String> webhookCaFile,
     Hooks hooks,
-    List<OtherCluster> otherCells) {
+    List<OtherCluster> otherClusters) {
   public LocalSettings {
     postgres =
         postgres.stream().sorted(Comparator.comparing(one -> one.database().name())).toList();

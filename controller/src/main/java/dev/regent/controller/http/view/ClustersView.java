@@ -51,9 +51,9 @@ public record ClustersView(List<Row> cells) {
   }
 
   /** Returns the rows of a cluster, from the metrics of those of its nodes that answered. */
-  public static List<Row> rows(OtherCluster cell, Map<Endpoint, String> metrics) {
+  public static List<Row> rows(OtherCluster cluster, Map<Endpoint, String> metrics) {
     List<Flag> flags =
-        cell.nodes().stream()
+        cluster.nodes().stream()
             .flatMap(node ->
                 FLAG.matcher(metrics.getOrDefault(node, ""))
                     .results()
@@ -66,14 +66,14 @@ public record ClustersView(List<Row> cells) {
                             node)))
             .toList();
     List<String> silent =
-        cell.nodes().stream()
+        cluster.nodes().stream()
             .filter(node -> flags.stream().noneMatch(flag -> flag.from().equals(node)))
             .map(Endpoint::toString)
             .toList();
     if (flags.isEmpty()) {
       return List.of(
           new Row(
-              cell.name(),
+              cluster.name(),
               Optional.empty(),
               "no-answer",
               Optional.empty(),
@@ -84,18 +84,18 @@ public record ClustersView(List<Row> cells) {
         .collect(Collectors.groupingBy(Flag::database, TreeMap::new, Collectors.toList()))
         .values()
         .stream()
-        .map(some -> row(cell, some, silent, metrics))
+        .map(some -> row(cluster, some, silent, metrics))
         .toList();
   }
 
   private static Row row(
-      OtherCluster cell, List<Flag> flags, List<String> silent, Map<Endpoint, String> metrics) {
+      OtherCluster cluster, List<Flag> flags, List<String> silent, Map<Endpoint, String> metrics) {
     List<String> majority = set(flags, "quorum").map(Flag::node).toList();
     List<Flag> current = flags.stream().filter(flag -> majority.contains(flag.node())).toList();
     Flag best = current.isEmpty() ? flags.getFirst() : current.getFirst();
     Optional<String> primary = set(flags, "primary").map(Flag::node).findFirst();
     return new Row(
-        cell.name(),
+        cluster.name(),
         Optional.of(best.database()),
         set(current, "primary").anyMatch(one -> isHindered(one, metrics))
             ? "hindered"

@@ -2,7 +2,7 @@ package dev.regent.controller.actor.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.actor.Cells;
+import dev.regent.controller.actor.Clusters;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Bundle;
@@ -70,7 +70,7 @@ class EnvelopeSenderTest {
   @Test
   void aMessageWithSettingsTravelsAloneAndKeepsItsPlace() {
     Message trial = new Message.TrySettings(1, ServerSettings.NONE);
-    Envelope bulky = new Envelope(Cells.ORDERS, Optional.empty(), Cells.A, Cells.B, trial);
+    Envelope bulky = new Envelope(Clusters.ORDERS, Optional.empty(), Clusters.A, Clusters.B, trial);
     List.of(letter(1), bulky, letter(2), letter(3)).forEach(gathering::send);
     departures.remove().run();
     assertThat(road).containsExactly(bundle(1, 1), new Bundle(List.of(bulky)), bundle(2, 3));
@@ -108,6 +108,10 @@ class EnvelopeSenderTest {
 
   private static Envelope letter(int number) {
     return new Envelope(
-        Cells.ORDERS, Optional.empty(), Cells.A, Cells.B, new Message.HandOver(new Term(number)));
+        Clusters.ORDERS,
+        Optional.empty(),
+        Clusters.A,
+        Clusters.B,
+        new Message.HandOver(new Term(number)));
   }
 }

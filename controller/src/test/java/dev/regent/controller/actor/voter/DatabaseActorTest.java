@@ -9,7 +9,7 @@ import akka.persistence.testkit.PersistenceTestKitSnapshotPlugin;
 import akka.persistence.testkit.javadsl.PersistenceTestKit;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.controller.actor.ActorSystemExtension;
-import dev.regent.controller.actor.Cells;
+import dev.regent.controller.actor.Clusters;
 import dev.regent.controller.actor.KeptMark;
 import dev.regent.controller.actor.Script;
 import dev.regent.controller.actor.Script.Answer;
@@ -41,14 +41,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a voter stores before it replies, and how it restarts. */
 class DatabaseActorTest {
-  private static final JournalEvent PROMISE = new JournalEvent.PromiseMade(new Term(5), Cells.B);
+  private static final JournalEvent PROMISE = new JournalEvent.PromiseMade(new Term(5), Clusters.B);
   private static final JournalEvent ENTRY =
       new JournalEvent.EntryAccepted(Specimens.one(Entry.class));
   private static final Effect REPLY =
-      new Effect.Send(Cells.B, new Message.PrepareRefused(new Term(5), new Term(5), false));
+      new Effect.Send(Clusters.B, new Message.PrepareRefused(new Term(5), new Term(5), false));
   private static final Effect ACCEPT =
-      new Effect.Send(Cells.W, new Message.Accept(Specimens.one(Entry.class)));
-  private static final String ID = Journal.persistenceId(Cells.ORDERS, Cells.A);
+      new Effect.Send(Clusters.W, new Message.Accept(Specimens.one(Entry.class)));
+  private static final String ID = Journal.persistenceId(Clusters.ORDERS, Clusters.A);
 
   @RegisterExtension
   final ActorSystemExtension actors =
@@ -203,8 +203,8 @@ class DatabaseActorTest {
     DatabaseSetup setup =
         new DatabaseSetup(
             logic,
-            Cells.setup(Cells.A),
-            Cells::now,
+            Clusters.setup(Clusters.A),
+            Clusters::now,
             Instant::now,
             new Random(1),
             () -> "a test",
@@ -223,10 +223,10 @@ class DatabaseActorTest {
     return new DatabaseCommand.Input(
         new VoterInput.Received(
             new Envelope(
-                Cells.ORDERS,
+                Clusters.ORDERS,
                 Optional.empty(),
-                Cells.B,
-                Cells.A,
+                Clusters.B,
+                Clusters.A,
                 new Message.Prepare(new Term(5), false))));
   }
 

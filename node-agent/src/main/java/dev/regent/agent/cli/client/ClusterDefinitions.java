@@ -42,17 +42,17 @@ public final class ClusterDefinitions {
             .findFirst()
             .orElseGet(() -> terminal.personal(FILE));
     Config all = Files.exists(file) ? read(file) : ConfigFactory.empty();
-    SortedMap<String, Context> cells = new TreeMap<>();
+    SortedMap<String, Context> clusters = new TreeMap<>();
     for (String name : all.root().keySet()) {
-      cells.put(name, context(file, name, all.getConfig(ConfigUtil.joinPath(name))));
+      clusters.put(name, context(file, name, all.getConfig(ConfigUtil.joinPath(name))));
     }
-    if (cells.isEmpty()) {
+    if (clusters.isEmpty()) {
       throw new ConfigException.Generic(
           file
               + " defines no cluster; add a line such as: shop { url ="
               + " \"10.0.0.1:7480,10.0.0.2:7480\" }");
     }
-    return cells;
+    return clusters;
   }
 
   private static Config read(Path file) {
@@ -63,21 +63,22 @@ public final class ClusterDefinitions {
     };
   }
 
-  private static Context context(Path file, String name, Config cell) {
-    if (!KEYS.containsAll(cell.root().keySet()) || cell.hasPath("url") == cell.hasPath("config")) {
+  private static Context context(Path file, String name, Config cluster) {
+    if (!KEYS.containsAll(cluster.root().keySet())
+        || cluster.hasPath("url") == cluster.hasPath("config")) {
       throw new ConfigException.BadValue(
-          cell.origin(),
+          cluster.origin(),
           name,
           "expected either url, or config with an optional token-file; got: "
-              + String.join(", ", cell.root().keySet()));
+              + String.join(", ", cluster.root().keySet()));
     }
     return new Context(
-        text(cell, "url"),
-        text(cell, "config").map(file::resolveSibling),
-        text(cell, "token-file").map(file::resolveSibling));
+        text(cluster, "url"),
+        text(cluster, "config").map(file::resolveSibling),
+        text(cluster, "token-file").map(file::resolveSibling));
   }
 
-  private static Optional<String> text(Config cell, String key) {
-    return cell.hasPath(key) ? Optional.of(cell.getString(key)) : Optional.empty();
+  private static Optional<String> text(Config cluster, String key) {
+    return cluster.hasPath(key) ? Optional.of(cluster.getString(key)) : Optional.empty();
   }
 }

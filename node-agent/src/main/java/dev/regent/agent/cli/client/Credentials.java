@@ -58,9 +58,9 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
   /** Returns how to reach each node. A witness never receives a token, which a thief could use. */
   Map<URI, HttpTransport.Way> ways(LoadResult.Loaded settings) {
     Map<URI, HttpTransport.Way> ways = new LinkedHashMap<>();
-    for (NodeSettings node : settings.cell().nodes()) {
+    for (NodeSettings node : settings.cluster().nodes()) {
       if ((token.isPresent() && node.role() == NodeRole.WITNESS)
-          || settings.cell().isExcluded(node.id())) {
+          || settings.cluster().isExcluded(node.id())) {
         continue;
       }
       ways.put(
@@ -70,7 +70,7 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
               key.map(own -> own.socketsTo(node.id()))
                   .orElseGet(() ->
                       MemberTls.visiting(
-                          settings.cell().security().orElseThrow().validKeys(node.id())
+                          settings.cluster().security().orElseThrow().validKeys(node.id())
                               ::contains))));
     }
     return ways;

@@ -49,10 +49,10 @@ public final class NodeAddresses {
     if (!urls.isEmpty() && config.isPresent()) {
       return new Found.Bad("--url and --config cannot be used together");
     }
-    Optional<String> cell = arguments.value(CommonOptions.CLUSTER.name());
-    if (cell.isPresent()) {
+    Optional<String> cluster = arguments.value(CommonOptions.CLUSTER.name());
+    if (cluster.isPresent()) {
       return urls.isEmpty() && config.isEmpty()
-          ? named(cell.get(), terminal)
+          ? named(cluster.get(), terminal)
           : new Found.Bad("--cluster cannot be used together with --url or --config");
     }
     if (!urls.isEmpty()) {
@@ -65,26 +65,28 @@ public final class NodeAddresses {
   }
 
   /** Returns the nodes of a cluster that the user has defined. */
-  public static Found of(String name, ClusterDefinitions.Context cell, Terminal terminal) {
+  public static Found of(String name, ClusterDefinitions.Context cluster, Terminal terminal) {
     String source = "cluster " + name;
     Terminal with =
-        cell.tokenFile()
+        cluster
+            .tokenFile()
             .map(file -> terminal.with(Credentials.ENVIRONMENT, file.toString()))
             .orElse(terminal);
-    return cell.config()
+    return cluster
+        .config()
         .map(file -> configured(source, file, with))
-        .orElseGet(() -> parse(source, cell.url().stream().toList()));
+        .orElseGet(() -> parse(source, cluster.url().stream().toList()));
   }
 
   private static Found named(String name, Terminal terminal) {
     try {
-      Map<String, ClusterDefinitions.Context> cells = ClusterDefinitions.read(terminal);
-      return Optional.ofNullable(cells.get(name))
-          .map(cell -> of(name, cell, terminal))
+      Map<String, ClusterDefinitions.Context> clusters = ClusterDefinitions.read(terminal);
+      return Optional.ofNullable(clusters.get(name))
+          .map(cluster -> of(name, cluster, terminal))
           .orElseGet(() ->
               new Found.Bad(
                   "unknown cluster %s; the defined clusters are: %s"
-                      .formatted(name, String.join(", ", cells.keySet()))));
+                      .formatted(name, String.join(", ", clusters.keySet()))));
     } catch (ConfigException wrong) {
       return new Found.Bad(String.valueOf(wrong.getMessage()));
     }
@@ -132,8 +134,8 @@ public final class NodeAddresses {
   }
 
   private static Found nodes(String source, LoadResult.Loaded settings, Terminal terminal) {
-    if (settings.cell().security().isEmpty()) {
-      return open(settings.cell().nodes().stream().map(NodeSettings::httpEndpoint).toList());
+    if (settings.cluster().security().isEmpty()) {
+      return open(settings.cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList());
     }
     try {
       Credentials pass = Credentials.find(settings, terminal);

@@ -58,7 +58,7 @@ public final class LocalServers {
     return new Found.Good(
         new LocalServer(
             settings,
-            settings.cell().databases().stream()
+            settings.cluster().databases().stream()
                 .filter(one -> one.name().equals(server.database()))
                 .findFirst()
                 .orElseThrow(),

@@ -33,9 +33,9 @@ public final class CertificateWatch {
 
   public CertificateWatch(LoadResult.Loaded settings, MemberTls tls) throws Refused {
     local = settings.local();
-    String host = settings.cell().node(local.self()).orElseThrow().host();
+    String host = settings.cluster().node(local.self()).orElseThrow().host();
     Stream<String> vips =
-        settings.cell().databases().stream()
+        settings.cluster().databases().stream()
             .flatMap(one -> one.vip().stream())
             .flatMap(vip -> vip.addresses().stream())
             .map(VipSettings::host);

@@ -79,9 +79,9 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
     loaded = content;
     switch (ConfigLoader.loadWithoutTrustList(file)) {
       case LoadResult.Invalid invalid -> complain(invalid.message());
-      case LoadResult.Loaded(var cell, var _, var _) -> {
-        if (cell.security().isPresent()) {
-          known = cell;
+      case LoadResult.Loaded(var cluster, var _, var _) -> {
+        if (cluster.security().isPresent()) {
+          known = cluster;
           complaint = "";
         } else {
           complain(

@@ -27,7 +27,7 @@ public final class NodeKey {
    */
   public static Optional<MemberTls> tls(LoadResult.Loaded settings, MemberTls.Refusals refusals)
       throws IOException {
-    return tls(settings, settings::cell, refusals);
+    return tls(settings, settings::cluster, refusals);
   }
 
   /**
@@ -38,7 +38,7 @@ public final class NodeKey {
   public static Optional<MemberTls> tls(
       LoadResult.Loaded settings, Supplier<ClusterSettings> latest, MemberTls.Refusals refusals)
       throws IOException {
-    if (settings.cell().security().isEmpty()) {
+    if (settings.cluster().security().isEmpty()) {
       return Optional.empty();
     }
     LocalSettings local = settings.local();

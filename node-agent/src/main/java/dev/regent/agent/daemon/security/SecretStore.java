@@ -69,7 +69,7 @@ public final class SecretStore {
    */
   public static Optional<Authority> authority(LoadResult.Loaded settings) throws Refused {
     if (settings.local().postgres().isEmpty()
-        || settings.cell().security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
+        || settings.cluster().security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
       return Optional.empty();
     }
     try {

@@ -68,9 +68,9 @@ class ClusterDefinitionsTest {
         .formatted(node.url(), ScriptedNode.deadUrl());
   }
 
-  private Cli.Run run(String cells, String... words) throws IOException {
+  private Cli.Run run(String clusters, String... words) throws IOException {
     Files.writeString(
-        Files.createDirectories(home.resolve(".config/regent")).resolve("clusters.conf"), cells);
+        Files.createDirectories(home.resolve(".config/regent")).resolve("clusters.conf"), clusters);
     return Cli.run(Map.of("HOME", home.toString()), home, words);
   }
 }

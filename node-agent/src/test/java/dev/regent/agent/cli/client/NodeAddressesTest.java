@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which nodes a command asks by default. */
 class NodeAddressesTest {
-  private static final String CELL =
+  private static final String CLUSTER =
       """
       regent.cell {
         name = shop
@@ -43,7 +43,8 @@ class NodeAddressesTest {
   void configureThisMachineAsTheWitness() throws IOException {
     Files.writeString(
         directory.resolve("cell.conf"),
-        CELL.replace("PORT_A", port(node.url()))
+        CLUSTER
+            .replace("PORT_A", port(node.url()))
             .replace("PORT_B", port(ScriptedNode.deadUrl()))
             .replace("PORT_W", port(ScriptedNode.deadUrl())));
     Files.writeString(

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the credentials that the command line presents to a secured cluster. */
 class SecuredCommandsTest {
-  private static final String CELL =
+  private static final String CLUSTER =
       """
       regent.self = w
       regent.node.state-directory = "DIR/state"
@@ -75,7 +75,8 @@ class SecuredCommandsTest {
   private void write(KeyDigest ofA) throws IOException {
     Files.writeString(
         directory.resolve("node.conf"),
-        CELL.replace("DIR", directory.toString())
+        CLUSTER
+            .replace("DIR", directory.toString())
             .replace("PORT", node.url().replaceFirst(".*:", ""))
             .replace("KEY_A", ofA.hex())
             .replace("KEY_B", "b".repeat(64))

@@ -44,28 +44,28 @@ class CredentialReloaderTest {
   void theCurrentFileAppliesAndAnInvalidOneChangesNothing() throws IOException {
     Path file = write("");
     LoadResult.Loaded started = (LoadResult.Loaded) ConfigLoader.load(file);
-    CredentialReloader cell = new CredentialReloader(file, started.cell());
-    assertThat(tokens(cell)).isEmpty();
+    CredentialReloader cluster = new CredentialReloader(file, started.cluster());
+    assertThat(tokens(cluster)).isEmpty();
 
     write(ANN);
-    assertThat(tokens(cell)).isEmpty();
-    cell.look();
-    assertThat(tokens(cell)).containsExactly("ann");
+    assertThat(tokens(cluster)).isEmpty();
+    cluster.look();
+    assertThat(tokens(cluster)).containsExactly("ann");
 
     write("ann = admin");
-    cell.look();
-    assertThat(tokens(cell)).containsExactly("ann");
+    cluster.look();
+    assertThat(tokens(cluster)).containsExactly("ann");
 
     Files.writeString(file, Files.readString(write("")).replaceFirst("security .*", ""));
-    cell.look();
-    assertThat(tokens(cell)).as("an open cell takes more than a line").containsExactly("ann");
+    cluster.look();
+    assertThat(tokens(cluster)).as("an open cell takes more than a line").containsExactly("ann");
 
     write("");
-    cell.look();
-    assertThat(tokens(cell)).isEmpty();
+    cluster.look();
+    assertThat(tokens(cluster)).isEmpty();
   }
 
-  private static Set<String> tokens(CredentialReloader cell) {
-    return cell.get().security().orElseThrow().tokens().keySet();
+  private static Set<String> tokens(CredentialReloader cluster) {
+    return cluster.get().security().orElseThrow().tokens().keySet();
   }
 }

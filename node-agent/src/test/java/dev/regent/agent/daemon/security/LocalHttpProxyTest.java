@@ -36,9 +36,9 @@ class LocalHttpProxyTest {
   void whatRootAsksReachesTheNodeByItsOwnKeyAndTheAnswerComesBack() throws Exception {
     KeyMaker.make(directory.resolve("key"), A);
     MemberKey key = MemberKey.read(directory.resolve("key"));
-    ClusterSecurity cell =
+    ClusterSecurity cluster =
         new ClusterSecurity(new TreeMap<>(Map.of(A, key.digest())), new TreeMap<>());
-    MemberTls tls = MemberTls.of(A, key, () -> cell, (who, shown) -> {});
+    MemberTls tls = MemberTls.of(A, key, () -> cluster, (who, shown) -> {});
     try (SSLServerSocket node =
         (SSLServerSocket)
             NodeTls.of(key, true)

@@ -20,7 +20,7 @@ public record ComparedSystem(
   /** Assigns the system to hosts, without starting anything. */
   public Contender on(LabHosts stage) {
     return switch (product) {
-      case REGENT -> new RegentCell(stage, this, Optional.empty());
+      case REGENT -> new RegentCluster(stage, this, Optional.empty());
       case PATRONI -> new PatroniContender(stage, this);
       case PG_AUTO_FAILOVER -> new AutoFailoverPair(stage, this);
     };

@@ -16,7 +16,7 @@ import java.util.Optional;
  * <p>Every process in a host's namespace counts as part of the system on that host.
  */
 public sealed interface Contender
-    permits RegentCell, PatroniContender, AutoFailoverPair, PlainPair {
+    permits RegentCluster, PatroniContender, AutoFailoverPair, PlainPair {
   /** How long a system may take until it is ready for a fault. */
   Duration READY_LIMIT = Duration.ofMinutes(3);
 

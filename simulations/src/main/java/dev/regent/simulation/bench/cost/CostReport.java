@@ -20,7 +20,7 @@ public record CostReport(
     SortedMap<String, String> machine,
     SortedMap<String, String> versions,
     SortedMap<String, String> settings,
-    List<CellCost> cells,
+    List<ClusterCost> cells,
     List<FleetCost> fleets) {
   public CostReport {
     machine = new TreeMap<>(machine);
@@ -31,9 +31,9 @@ public record CostReport(
   }
 
   /** Returns a copy with this result added. */
-  public CostReport with(CellCost cell) {
-    List<CellCost> more = new ArrayList<>(cells);
-    more.add(cell);
+  public CostReport with(ClusterCost cluster) {
+    List<ClusterCost> more = new ArrayList<>(cells);
+    more.add(cluster);
     return new CostReport(machine, versions, settings, more, fleets);
   }
 
@@ -46,22 +46,22 @@ public record CostReport(
 
   /** Returns the systems in the order of their first measurement. */
   List<String> systems() {
-    return cells.stream().map(CellCost::system).distinct().toList();
+    return cells.stream().map(ClusterCost::system).distinct().toList();
   }
 
   /** Returns a system's measurements, one for each finished run. */
-  List<CellCost.Measured> of(String system) {
+  List<ClusterCost.Measured> of(String system) {
     return cells.stream()
-        .filter(cell -> cell.system().equals(system))
-        .flatMap(cell -> cell.measured().stream())
+        .filter(cluster -> cluster.system().equals(system))
+        .flatMap(cluster -> cluster.measured().stream())
         .toList();
   }
 
   /** Returns whether all requested measurements of Regent finished. */
   public boolean isRegentMeasured() {
     return cells.stream()
-            .filter(cell -> cell.system().startsWith("regent"))
-            .allMatch(cell -> cell.measured().isPresent())
+            .filter(cluster -> cluster.system().startsWith("regent"))
+            .allMatch(cluster -> cluster.measured().isPresent())
         && fleets.stream().allMatch(fleet -> fleet.measured().isPresent());
   }
 

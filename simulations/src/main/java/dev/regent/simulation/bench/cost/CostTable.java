@@ -47,7 +47,7 @@ public final class CostTable {
     %s\
     """
         .formatted(
-            ofCells(report),
+            ofClusters(report),
             ofFleets(report),
             skipped(report),
             problems(report),
@@ -55,10 +55,14 @@ public final class CostTable {
   }
 
   /** Returns a progress line for one run of a system. */
-  public static String line(CellCost cell) {
-    String seen = cell.measured().isPresent() ? "measured" : "not measured";
+  public static String line(ClusterCost cluster) {
+    String seen = cluster.measured().isPresent() ? "measured" : "not measured";
     return "%s, run %d: %s%s"
-        .formatted(cell.system(), cell.run(), seen, after(cell.skipped()) + after(cell.problems()));
+        .formatted(
+            cluster.system(),
+            cluster.run(),
+            seen,
+            after(cluster.skipped()) + after(cluster.problems()));
   }
 
   /** Returns a progress line for one run with many database clusters. */
@@ -83,8 +87,8 @@ public final class CostTable {
     return texts.stream().map(text -> "; " + text).collect(Collectors.joining());
   }
 
-  private static String ofCells(CostReport report) {
-    CellTable table = new CellTable(report);
+  private static String ofClusters(CostReport report) {
+    ClusterCostTable table = new ClusterCostTable(report);
     return report.cells().isEmpty()
         ? NOT_WANTED
         : "%s\n### Each part\n\n%s".formatted(table.systems(), table.parts());
@@ -100,16 +104,18 @@ public final class CostTable {
   private static String skipped(CostReport report) {
     return lines(
         report.cells().stream()
-            .flatMap(
-                cell -> cell.skipped().stream().map(why -> named(cell.system(), cell.run(), why))));
+            .flatMap(cluster ->
+                cluster.skipped().stream()
+                    .map(why -> named(cluster.system(), cluster.run(), why))));
   }
 
   private static String problems(CostReport report) {
     return lines(
         Stream.concat(
             report.cells().stream()
-                .flatMap(cell ->
-                    cell.problems().stream().map(why -> named(cell.system(), cell.run(), why))),
+                .flatMap(cluster ->
+                    cluster.problems().stream()
+                        .map(why -> named(cluster.system(), cluster.run(), why))),
             report.fleets().stream()
                 .flatMap(fleet ->
                     fleet.problems().stream()

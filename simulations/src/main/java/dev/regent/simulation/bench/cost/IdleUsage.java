@@ -22,11 +22,11 @@ public record IdleUsage(
    * @throws dev.regent.simulation.harness.os.DrillFailed if the system does not become ready
    */
   public static IdleUsage measure(LabHosts hosts, Contender system, Duration window) {
-    CellCost.Measured measured = CellMeasurement.atRest(hosts, system, window);
+    ClusterCost.Measured measured = ClusterMeasurement.atRest(hosts, system, window);
     return new IdleUsage(
-        CellTable.rss(measured),
-        CellTable.rss(Objects.requireNonNull(measured.hosts().get(hosts.witness().name()))),
-        CellTable.restPercent(measured),
-        CellTable.controlRate(measured));
+        ClusterCostTable.rss(measured),
+        ClusterCostTable.rss(Objects.requireNonNull(measured.hosts().get(hosts.witness().name()))),
+        ClusterCostTable.restPercent(measured),
+        ClusterCostTable.controlRate(measured));
   }
 }

@@ -57,12 +57,12 @@ record UsageSample(SortedMap<Component, List<Member>> parts) {
   }
 
   /** Returns each component's current memory, and its CPU time since an earlier sample. */
-  SortedMap<String, CellCost.PartCost> since(UsageSample before) {
-    SortedMap<String, CellCost.PartCost> costs = new TreeMap<>();
+  SortedMap<String, ClusterCost.PartCost> since(UsageSample before) {
+    SortedMap<String, ClusterCost.PartCost> costs = new TreeMap<>();
     for (Component part : parts.keySet()) {
       costs.put(
           part.id(),
-          new CellCost.PartCost(
+          new ClusterCost.PartCost(
               members(part).size(),
               members(part).stream().mapToLong(it -> it.use().residentKilobytes()).sum(),
               members(part).stream().mapToLong(it -> it.use().proportionalKilobytes()).sum(),

@@ -85,8 +85,8 @@ record WireCounters(long in, long out, long replicationIn, long replicationOut) 
     return node.asLong();
   }
 
-  CellCost.WireCost since(WireCounters before) {
-    return new CellCost.WireCost(
+  ClusterCost.WireCost since(WireCounters before) {
+    return new ClusterCost.WireCost(
         in - before.in,
         out - before.out,
         replicationIn - before.replicationIn,

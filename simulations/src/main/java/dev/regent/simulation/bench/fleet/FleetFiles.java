@@ -22,7 +22,7 @@ record FleetFiles(int databases, Addresses addresses) {
   record Addresses(String a, String b, String w) {}
 
   /** Returns the shared file. Every primary prefers node a, so its failure moves them all. */
-  String cell() {
+  String cluster() {
     return """
     # Written by regent bench cost.
     regent.cluster {
@@ -75,7 +75,7 @@ record FleetFiles(int databases, Addresses addresses) {
 
   /** Writes both files, and returns the path of the witness's. */
   Path write(Path root) throws IOException {
-    Files.writeString(root.resolve("cluster.conf"), cell());
+    Files.writeString(root.resolve("cluster.conf"), cluster());
     Path directory = root.resolve(WITNESS);
     Files.createDirectories(directory);
     return Files.writeString(root.resolve("w.conf"), witness(directory));

@@ -47,7 +47,7 @@ final class NodePair {
   NodePair(
       Sim sim, LoadResult.Loaded settings, DatabaseSettings database, Consumer<Envelope> network) {
     this.sim = sim;
-    ClusterSettings cell = settings.cell();
+    ClusterSettings cluster = settings.cluster();
     Segment segment = new Segment(sim.agenda(), sim.network());
     for (NodeId id : List.of(PREFERRED, OTHER)) {
       servers.put(id, new Postgres(id, sim, other -> Optional.ofNullable(servers.get(other))));
@@ -57,8 +57,8 @@ final class NodePair {
           new VoterSetup(
               id,
               database,
-              cell.lease(),
-              cell.election(),
+              cluster.lease(),
+              cluster.election(),
               database.votersInOrder(),
               settings.settingsHash(),
               "simulated-" + id,

@@ -56,14 +56,14 @@ final class SimulatedHosts {
   SimulatedHosts(LoadResult.Loaded settings) {
     SplitMix random = new SplitMix(1);
     this.sim = Sim.of(agenda, random, new WorldProbe() {});
-    for (DatabaseSettings database : settings.cell().databases()) {
+    for (DatabaseSettings database : settings.cluster().databases()) {
       duos.put(database.name(), new NodePair(sim, settings, database, this::carry));
     }
     for (NodeId node : List.of(PREFERRED, OTHER)) {
       ClusterWire wire =
           ClusterWire.open(
               new ClusterWire.Part(
-                  settings.cell(),
+                  settings.cluster(),
                   node,
                   () -> node.equals(PREFERRED) && leads.get(),
                   envelope -> asked.add(() -> receive(envelope)),

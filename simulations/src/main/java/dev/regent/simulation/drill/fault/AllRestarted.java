@@ -58,14 +58,14 @@ record AllRestarted(List<Part> order) implements Fault {
       @Override
       public void inject() {
         // Hold all supervisors first, so that none restarts a node while the next is killed.
-        scene.cell().nodes().forEach(node -> scene.cell().control(node).hold());
-        scene.cell().nodes().forEach(node -> Signals.killNode(scene.cell(), node));
+        scene.cluster().nodes().forEach(node -> scene.cluster().control(node).hold());
+        scene.cluster().nodes().forEach(node -> Signals.killNode(scene.cluster(), node));
       }
 
       @Override
       public void heal() {
         for (Part part : order) {
-          NodeControl control = scene.cell().control(part.in(scene));
+          NodeControl control = scene.cluster().control(part.in(scene));
           control.release();
           Await.until(START_LIMIT, part + " answers", control::isAnswering);
         }

@@ -28,7 +28,7 @@ record DaemonFrozen() implements Fault {
 
   @Override
   public Ready prepare(Scene scene) {
-    Optional<Long> daemon = scene.cell().control(scene.primary().node()).daemon();
+    Optional<Long> daemon = scene.cluster().control(scene.primary().node()).daemon();
     return new Ready() {
       @Override
       public void inject() {

@@ -72,20 +72,20 @@ record KilledAtStep(Step step, Part part) implements Fault {
   @Override
   public Ready prepare(Scene scene) {
     NodeId victim = part.in(scene);
-    LogWatch logs = LogWatch.of(scene.cell().logs(), step.pattern);
+    LogWatch logs = LogWatch.of(scene.cluster().logs(), step.pattern);
     return new Ready() {
       @Override
       public void inject() {
         logs.begin();
         Signals.killPostmaster(scene.primary());
         logs.await(STEP_LIMIT);
-        Signals.killNode(scene.cell(), victim);
+        Signals.killNode(scene.cluster(), victim);
         Await.pass(DOWN);
       }
 
       @Override
       public void heal() {
-        scene.cell().control(victim).release();
+        scene.cluster().control(victim).release();
       }
     };
   }

@@ -23,13 +23,13 @@ record LeaderKilled() implements Fault {
   public Ready prepare(Scene scene) {
     NodeId leader =
         scene
-            .cell()
+            .cluster()
             .status()
             .flatMap(ClusterStatus::leader)
             .orElseThrow(() -> new DrillFailed("nobody leads"));
     return () -> {
       Signals.killPostmaster(scene.primary());
-      scene.cell().control(leader).daemon().ifPresent(Signals::kill);
+      scene.cluster().control(leader).daemon().ifPresent(Signals::kill);
     };
   }
 }

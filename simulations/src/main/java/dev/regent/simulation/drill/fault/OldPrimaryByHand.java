@@ -34,17 +34,17 @@ record OldPrimaryByHand() implements Fault {
     return new Ready() {
       @Override
       public void inject() {
-        Signals.killNode(scene.cell(), scene.primary().node());
+        Signals.killNode(scene.cluster(), scene.primary().node());
       }
 
       @Override
       public void heal() {
         try {
-          new ManualActions(scene.cell(), scene.primary()).start();
+          new ManualActions(scene.cluster(), scene.primary()).start();
           awaitAnswer(scene);
           Await.pass(LOOK);
         } finally {
-          scene.cell().control(scene.primary().node()).release();
+          scene.cluster().control(scene.primary().node()).release();
         }
       }
     };

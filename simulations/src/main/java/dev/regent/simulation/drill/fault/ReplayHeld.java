@@ -81,13 +81,13 @@ final class ReplayHeld {
     return new Fault.Ready() {
       @Override
       public void inject() {
-        Signals.killNode(scene.cell(), scene.primary().node());
+        Signals.killNode(scene.cluster(), scene.primary().node());
       }
 
       @Override
       public void heal() {
         relief.accept(scene);
-        scene.cell().control(scene.primary().node()).release();
+        scene.cluster().control(scene.primary().node()).release();
       }
     };
   }

@@ -30,7 +30,7 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
     return new Simple(
         "node-killed",
         Effect.MOVES,
-        scene -> Signals.killNode(scene.cell(), scene.primary().node()),
+        scene -> Signals.killNode(scene.cluster(), scene.primary().node()),
         scene -> control(scene).release());
   }
 
@@ -50,9 +50,9 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
         Effect.STAYS,
         scene ->
             scene
-                .cell()
+                .cluster()
                 .nodes()
-                .forEach(node -> scene.cell().control(node).daemon().ifPresent(Signals::kill)),
+                .forEach(node -> scene.cluster().control(node).daemon().ifPresent(Signals::kill)),
         scene -> {});
   }
 
@@ -79,8 +79,8 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
     return new Simple(
         "witness-killed",
         Effect.STAYS,
-        scene -> Signals.killNode(scene.cell(), scene.witness()),
-        scene -> scene.cell().control(scene.witness()).release());
+        scene -> Signals.killNode(scene.cluster(), scene.witness()),
+        scene -> scene.cluster().control(scene.witness()).release());
   }
 
   /** Kills all processes of the standby's node, which is later restarted. */
@@ -88,12 +88,12 @@ record Simple(String name, Effect effect, Consumer<Scene> strike, Consumer<Scene
     return new Simple(
         "standby-killed",
         Effect.STAYS,
-        scene -> Signals.killNode(scene.cell(), scene.standby().node()),
-        scene -> scene.cell().control(scene.standby().node()).release());
+        scene -> Signals.killNode(scene.cluster(), scene.standby().node()),
+        scene -> scene.cluster().control(scene.standby().node()).release());
   }
 
   private static NodeControl control(Scene scene) {
-    return scene.cell().control(scene.primary().node());
+    return scene.cluster().control(scene.primary().node());
   }
 
   @Override

@@ -40,28 +40,28 @@ final class StandbyThenPrimary implements Fault {
     return new Ready() {
       @Override
       public void inject() {
-        Signals.killNode(scene.cell(), scene.standby().node());
+        Signals.killNode(scene.cluster(), scene.standby().node());
         awaitWitness(scene, "sync_state = 'quorum'");
         Await.pass(WRITING);
-        Signals.killNode(scene.cell(), scene.primary().node());
+        Signals.killNode(scene.cluster(), scene.primary().node());
       }
 
       @Override
       public void heal() {
-        scene.cell().control(scene.standby().node()).release();
+        scene.cluster().control(scene.standby().node()).release();
         try {
           Await.until(
               LIMIT,
               "the standby has taken over",
               () ->
                   scene
-                      .cell()
+                      .cluster()
                       .status()
                       .filter(status -> status.phase().equals("primary"))
                       .flatMap(ClusterStatus::primary)
                       .equals(Optional.of(scene.standby().node())));
         } finally {
-          scene.cell().control(scene.primary().node()).release();
+          scene.cluster().control(scene.primary().node()).release();
         }
         ask(scene, "disable-witness-wal", Map.of());
       }
@@ -69,7 +69,7 @@ final class StandbyThenPrimary implements Fault {
   }
 
   private static void ask(Scene scene, String command, Map<String, Object> fields) {
-    if (!(scene.cell() instanceof ManagedCluster cluster)) {
+    if (!(scene.cluster() instanceof ManagedCluster cluster)) {
       throw new DrillFailed("only Regent's witness can keep WAL");
     }
     Await.result(

@@ -19,6 +19,6 @@ record StoppedByHand() implements Fault {
   @Override
   public Ready prepare(Scene scene) {
     // Do not wait for pg_ctl, because it may encounter a server that Regent has since restarted.
-    return new ManualActions(scene.cell(), scene.primary())::stop;
+    return new ManualActions(scene.cluster(), scene.primary())::stop;
   }
 }

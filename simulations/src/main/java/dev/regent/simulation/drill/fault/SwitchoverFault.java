@@ -27,7 +27,7 @@ record SwitchoverFault(String variant) implements Fault {
   }
 
   static void order(Scene scene) {
-    CommandAnswer answer = scene.cell().switchover(scene.standby().node());
+    CommandAnswer answer = scene.cluster().switchover(scene.standby().node());
     if (!answer.isAccepted()) {
       throw new DrillFailed("the switchover was refused: " + answer);
     }

@@ -25,7 +25,7 @@ record SwitchoverFrozenStandby() implements Fault {
       @Override
       public void inject() {
         Signals.freezeAll(scene.standby());
-        var _ = scene.cell().switchover(scene.standby().node());
+        var _ = scene.cluster().switchover(scene.standby().node());
       }
 
       @Override

@@ -29,7 +29,7 @@ public final class ClusterFiles {
   private static final String OWN = "rwx------";
 
   /** Its section is still regent.cell, because the upgrade test runs older releases on it. */
-  static final String CELL = "cluster.conf";
+  static final String CLUSTER = "cluster.conf";
 
   private static final int PASSWORD_BYTES = 18;
   private static final List<String> ROLES =
@@ -105,18 +105,18 @@ public final class ClusterFiles {
       }
       Files.writeString(node.files().configuration(), node(node));
     }
-    writeCell();
+    writeCluster();
   }
 
-  private void writeCell() throws IOException {
+  private void writeCluster() throws IOException {
     if (plan.secured()) {
       new NodeKeys(plan).make();
     }
-    Files.writeString(plan.root().resolve(CELL), cell(plan.founders()));
+    Files.writeString(plan.root().resolve(CLUSTER), cluster(plan.founders()));
     for (NodePlan spare : plan.nodes()) {
       if (plan.spares().contains(spare.id())) {
         List<NodePlan> known = Stream.concat(plan.founders().stream(), Stream.of(spare)).toList();
-        Files.writeString(plan.root().resolve(cellFile(spare)), cell(known));
+        Files.writeString(plan.root().resolve(clusterFile(spare)), cluster(known));
       }
     }
   }
@@ -163,12 +163,12 @@ public final class ClusterFiles {
   }
 
   /** A spare node has its own cluster file, which also lists that node. */
-  private String cellFile(NodePlan node) {
-    return plan.spares().contains(node.id()) ? node.id() + "-" + CELL : CELL;
+  private String clusterFile(NodePlan node) {
+    return plan.spares().contains(node.id()) ? node.id() + "-" + CLUSTER : CLUSTER;
   }
 
   /** Returns the shared file. A spare standby is no voter yet, but a witness always is. */
-  private String cell(List<NodePlan> nodes) throws IOException {
+  private String cluster(List<NodePlan> nodes) throws IOException {
     String voters =
         nodes.stream()
             .filter(node -> node.witness() || !plan.spares().contains(node.id()))
@@ -259,7 +259,7 @@ public final class ClusterFiles {
     """
         .formatted(
             node.id(),
-            cellFile(node),
+            clusterFile(node),
             node.id(),
             quoted(node.files().state()),
             quoted(node.files().run()),

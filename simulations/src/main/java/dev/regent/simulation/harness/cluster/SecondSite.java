@@ -40,7 +40,7 @@ public final class SecondSite {
     second.startNodes(_ -> daemon);
   }
 
-  private static void introduce(LocalCluster cell, int number, LocalCluster other)
+  private static void introduce(LocalCluster cluster, int number, LocalCluster other)
       throws IOException {
     List<String> nodes =
         other.servers().stream()
@@ -49,7 +49,7 @@ public final class SecondSite {
                     .formatted(one.node(), one.endpoint().host(), one.endpoint().port()))
             .toList();
     String site = "site { number = %d, other-nodes = %s }".formatted(number, nodes);
-    Path file = cell.plan().root().resolve(ClusterFiles.CELL);
+    Path file = cluster.plan().root().resolve(ClusterFiles.CLUSTER);
     Files.writeString(file, Files.readString(file).replace("voters =", site + "\n      voters ="));
   }
 }

@@ -20,7 +20,7 @@ import java.util.List;
  *
  * <p>Every method throws DrillFailed if the action is impossible.
  */
-public record ManualActions(RunningCluster cell, Server server) {
+public record ManualActions(RunningCluster cluster, Server server) {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
   private static final List<String> DROP_OLD_WAL =
       List.of(
@@ -36,7 +36,7 @@ public record ManualActions(RunningCluster cell, Server server) {
     options.append("-c listen_addresses=%s".formatted(server.endpoint().host()));
     options.append(" -c port=%d".formatted(server.endpoint().port()));
     options.append(" -c unix_socket_directories= -c logging_collector=off");
-    cell.settings().forEach((name, value) -> options.append(" -c %s=%s".formatted(name, value)));
+    cluster.settings().forEach((name, value) -> options.append(" -c %s=%s".formatted(name, value)));
     control("start", "-o", options.toString());
   }
 
@@ -81,7 +81,7 @@ public record ManualActions(RunningCluster cell, Server server) {
       Files.setPosixFilePermissions(foreign, PosixFilePermissions.fromString("rwx------"));
       Files.setOwner(foreign, Files.getOwner(data));
       List<String> options = List.of("-D", foreign.toString(), "-U", "regent", "--no-sync");
-      cell.programs().run(log(), "initdb", options);
+      cluster.programs().run(log(), "initdb", options);
       Killer.killAll(data, Killer.Manner.AT_ONCE, KILL_LIMIT);
       Files.move(data, old);
       Files.move(foreign, data);
@@ -96,13 +96,13 @@ public record ManualActions(RunningCluster cell, Server server) {
         new ArrayList<>(List.of(action, "-D", server.dataDirectory().toString()));
     arguments.addAll(List.of(more));
     there(() -> {
-      var _ = cell.programs().start(log(), "pg_ctl", arguments);
+      var _ = cluster.programs().start(log(), "pg_ctl", arguments);
     });
   }
 
   private void ask(String query) {
     there(() -> {
-      try (Sql sql = Sql.open(server.endpoint(), cell.superuser(), Sql.Patience.USUAL)) {
+      try (Sql sql = Sql.open(server.endpoint(), cluster.superuser(), Sql.Patience.USUAL)) {
         sql.run(query);
       } catch (SQLException failed) {
         throw new DrillFailed(
@@ -112,13 +112,13 @@ public record ManualActions(RunningCluster cell, Server server) {
   }
 
   private Path log() {
-    return cell.scratch().resolve("by-hand-%s.log".formatted(server.node()));
+    return cluster.scratch().resolve("by-hand-%s.log".formatted(server.node()));
   }
 
   /** Runs the action on the server's host, and returns when it has finished. */
   private void there(Runnable what) {
     NetworkNamespaces.call(
-        cell.threadsOn(server.node()),
+        cluster.threadsOn(server.node()),
         () -> {
           what.run();
           return server;

@@ -11,11 +11,11 @@ import java.util.Optional;
  * that the primary reached after the check began. The state {@code streaming} alone proves nothing.
  */
 public final class RedundancyCheck implements RedundancyWatch.Check {
-  private final RunningCluster cell;
+  private final RunningCluster cluster;
   private String missing = "not looked yet";
 
-  public RedundancyCheck(RunningCluster cell) {
-    this.cell = cell;
+  public RedundancyCheck(RunningCluster cluster) {
+    this.cluster = cluster;
   }
 
   @Override
@@ -25,7 +25,7 @@ public final class RedundancyCheck implements RedundancyWatch.Check {
 
   @Override
   public boolean holds() {
-    Optional<ClusterStatus> status = cell.status();
+    Optional<ClusterStatus> status = cluster.status();
     if (status.isEmpty() || status.get().primary().isEmpty() || !status.get().redundant()) {
       missing =
           status
@@ -34,8 +34,8 @@ public final class RedundancyCheck implements RedundancyWatch.Check {
       return false;
     }
     try {
-      Scene scene = Scene.of(cell);
-      missing = Replication.missing(scene.primary(), scene.standbys(), cell.superuser());
+      Scene scene = Scene.of(cluster);
+      missing = Replication.missing(scene.primary(), scene.standbys(), cluster.superuser());
     } catch (SQLException | DrillFailed failed) {
       missing = "PostgreSQL: " + failed.getMessage();
     }

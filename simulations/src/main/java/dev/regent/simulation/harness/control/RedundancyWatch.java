@@ -34,8 +34,8 @@ public final class RedundancyWatch implements AutoCloseable {
   }
 
   /** Starts watching the cluster. */
-  public static RedundancyWatch start(RunningCluster cell) {
-    return start(new RedundancyCheck(cell));
+  public static RedundancyWatch start(RunningCluster cluster) {
+    return start(new RedundancyCheck(cluster));
   }
 
   /** Starts watching with the given check. */
@@ -52,15 +52,15 @@ public final class RedundancyWatch implements AutoCloseable {
    *
    * @throws DrillFailed if that takes too long
    */
-  public static void awaitCalm(RunningCluster cell, Duration limit) {
-    try (RedundancyWatch watch = start(cell)) {
+  public static void awaitCalm(RunningCluster cluster, Duration limit) {
+    try (RedundancyWatch watch = start(cluster)) {
       if (watch.await(limit).isEmpty()) {
         throw new DrillFailed("the cluster is not redundant before the fault: " + watch.missing());
       }
       Await.until(
           limit,
           "every voter has an opinion",
-          () -> cell.status().filter(status -> status.unsettled().isEmpty()).isPresent());
+          () -> cluster.status().filter(status -> status.unsettled().isEmpty()).isPresent());
     }
   }
 

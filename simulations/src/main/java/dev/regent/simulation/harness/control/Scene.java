@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param standbys the servers of all data nodes except the primary
  */
-public record Scene(RunningCluster cell, Server primary, List<Server> standbys) {
+public record Scene(RunningCluster cluster, Server primary, List<Server> standbys) {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
 
   public Scene {
@@ -22,22 +22,23 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
   }
 
   /** Determines the roles in a redundant cluster. */
-  public static Scene of(RunningCluster cell) {
+  public static Scene of(RunningCluster cluster) {
     // The leader may be changing, and then no node reports a status for a moment.
     ClusterStatus status =
         Await.some(
             STATUS_LIMIT,
             "a status that tells of a primary",
-            () -> cell.status().filter(now -> now.primary().isPresent()));
+            () -> cluster.status().filter(now -> now.primary().isPresent()));
     NodeId primary = status.primary().orElseThrow();
     List<NodeId> others =
         status.dataNodes().stream().filter(node -> !primary.equals(node)).toList();
-    return new Scene(cell, servers(cell, List.of(primary)).getFirst(), servers(cell, others));
+    return new Scene(
+        cluster, servers(cluster, List.of(primary)).getFirst(), servers(cluster, others));
   }
 
-  private static List<Server> servers(RunningCluster cell, List<NodeId> among) {
+  private static List<Server> servers(RunningCluster cluster, List<NodeId> among) {
     List<Server> found =
-        cell.servers().stream().filter(server -> among.contains(server.node())).toList();
+        cluster.servers().stream().filter(server -> among.contains(server.node())).toList();
     if (found.isEmpty()) {
       throw new DrillFailed("no data node among " + among);
     }
@@ -50,8 +51,8 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
 
   /** Returns the node that has no PostgreSQL server. */
   public NodeId witness() {
-    return cell.nodes().stream()
-        .filter(node -> cell.servers().stream().noneMatch(server -> server.node().equals(node)))
+    return cluster.nodes().stream()
+        .filter(node -> cluster.servers().stream().noneMatch(server -> server.node().equals(node)))
         .findFirst()
         .orElseThrow(() -> new DrillFailed("there is no witness"));
   }
@@ -59,16 +60,16 @@ public record Scene(RunningCluster cell, Server primary, List<Server> standbys) 
   /** Returns the target of a load whose clients run on this process's host. */
   public Load.Place loadPlace() {
     return new Load.Place(
-        primary, standby(), cell.client(), cell.superuser(), cell.programs(), Thread::new);
+        primary, standby(), cluster.client(), cluster.superuser(), cluster.programs(), Thread::new);
   }
 
   /** Opens a superuser's session with long timeouts. */
   public Sql superuser(Server server) {
-    return Sql.at(server, cell.superuser(), Sql.Patience.LONG);
+    return Sql.at(server, cluster.superuser(), Sql.Patience.LONG);
   }
 
   /** Opens a client's session with long timeouts. */
   public Sql client(Server server) {
-    return Sql.at(server, cell.client(), Sql.Patience.LONG);
+    return Sql.at(server, cluster.client(), Sql.Patience.LONG);
   }
 }

@@ -66,18 +66,18 @@ public final class Signals {
   }
 
   /** Kills all of a node's processes at once, like a power failure. The daemon is not restarted. */
-  public static void killNode(RunningCluster cell, NodeId node) {
-    NodeControl control = cell.control(node);
+  public static void killNode(RunningCluster cluster, NodeId node) {
+    NodeControl control = cluster.control(node);
     control.hold();
     List<Long> processes =
         Stream.concat(control.daemon().stream(), control.guard().stream()).toList();
     // Freeze them first, so that no process can react to the death of another.
     processes.forEach(Signals::freeze);
-    cell.servers().stream()
+    cluster.servers().stream()
         .filter(server -> server.node().equals(node))
         .forEach(Signals::freezeAll);
     processes.forEach(Signals::kill);
-    cell.servers().stream()
+    cluster.servers().stream()
         .filter(server -> server.node().equals(node))
         .forEach(
             server -> Killer.killAll(server.dataDirectory(), Killer.Manner.AT_ONCE, KILL_LIMIT));

@@ -51,7 +51,7 @@ public final class HostCommands {
 
   private static final String RECEIVER = "postgres: ([^ ]+: )?walreceiver.*";
 
-  private final ManagedCluster cell;
+  private final ManagedCluster cluster;
   private final Network network;
   private final Consumer<String> tell;
   private final SortedSet<NodeId> off = new ConcurrentSkipListSet<>();
@@ -68,8 +68,8 @@ public final class HostCommands {
    *
    * @param tell receives the answers to operators' commands
    */
-  public HostCommands(ManagedCluster cell, Network network, Consumer<String> tell) {
-    this.cell = cell;
+  public HostCommands(ManagedCluster cluster, Network network, Consumer<String> tell) {
+    this.cluster = cluster;
     this.network = network;
     this.tell = tell;
     machines();
@@ -106,7 +106,7 @@ public final class HostCommands {
   /** Powers on, resumes and reconnects everything. An operator's pause stays in effect. */
   public void mend() {
     perform(new LabStep.Heal());
-    for (NodeId node : cell.nodes()) {
+    for (NodeId node : cluster.nodes()) {
       hurt(node, isFrozen(node) ? HostOperation.WAKE : HostOperation.WAKE_DAEMON);
       hurt(node, HostOperation.WAKE_POSTGRES);
       hurt(node, isOff(node) ? HostOperation.POWER_ON : HostOperation.PLUG_CABLE);
@@ -143,7 +143,7 @@ public final class HostCommands {
   }
 
   private void mendDisk(NodeId node) {
-    cell.directory().ifPresent(place -> Disks.thawIfFrozen(place, node));
+    cluster.directory().ifPresent(place -> Disks.thawIfFrozen(place, node));
     server(node).map(DiskFiller::of).ifPresent(DiskFiller::remove);
   }
 
@@ -153,10 +153,10 @@ public final class HostCommands {
     operations.put(HostOperation.STOP_DAEMON, this::stopDaemon);
     operations.put(HostOperation.FREEZE_DAEMON, node -> Signals.freeze(daemon(node)));
     operations.put(
-        HostOperation.WAKE_DAEMON, node -> cell.control(node).daemon().ifPresent(Signals::thaw));
+        HostOperation.WAKE_DAEMON, node -> cluster.control(node).daemon().ifPresent(Signals::thaw));
     operations.put(
         HostOperation.KILL_GUARD,
-        node -> Signals.kill(running(cell.control(node).guard(), "guard", node)));
+        node -> Signals.kill(running(cluster.control(node).guard(), "guard", node)));
     operations.put(HostOperation.KILL_POSTMASTER, node -> Signals.kill(postmaster(node)));
     operations.put(
         HostOperation.STOP_POSTGRES, node -> Libc.kill(postmaster(node), Signals.INTERRUPT));
@@ -181,28 +181,28 @@ public final class HostCommands {
     operations.put(HostOperation.HOLD_REPLAY, this::holdReplay);
     operations.put(HostOperation.GO_ON_WITH_REPLAY, this::goOnWithReplay);
     operations.put(
-        HostOperation.LOAD, node -> loads.put(node, Loads.bulkAt(wanted(node), cell.client())));
+        HostOperation.LOAD, node -> loads.put(node, Loads.bulkAt(wanted(node), cluster.client())));
     operations.put(HostOperation.END_LOAD, this::endLoad);
     operations.put(
-        HostOperation.TAKE_CONNECTIONS, node -> crowd(node).take(wanted(node), cell.client()));
+        HostOperation.TAKE_CONNECTIONS, node -> crowd(node).take(wanted(node), cluster.client()));
     operations.put(HostOperation.FREE_CONNECTIONS, node -> crowd(node).go());
     operations.put(HostOperation.CANCEL_COMMITS, node -> byHand(node).cancelCommits());
     operations.put(HostOperation.DROP_OLD_WAL, node -> byHand(node).dropOldWal());
   }
 
   private void killDaemon(NodeId node) {
-    cell.control(node).hold();
+    cluster.control(node).hold();
     Signals.kill(daemon(node));
   }
 
   private void startDaemon(NodeId node) {
     if (!isOff(node)) {
-      cell.control(node).release();
+      cluster.control(node).release();
     }
   }
 
   private long daemon(NodeId node) {
-    return running(cell.control(node).daemon(), "daemon", node);
+    return running(cluster.control(node).daemon(), "daemon", node);
   }
 
   private void loseJournal(NodeId node) {
@@ -214,7 +214,7 @@ public final class HostCommands {
   private void rejoin(NodeId node) {
     stopDaemon(node);
     loseData(node);
-    cell.control(node).release();
+    cluster.control(node).release();
   }
 
   private void holdReplay(NodeId node) {
@@ -232,7 +232,7 @@ public final class HostCommands {
   }
 
   private void stopDaemon(NodeId node) {
-    NodeControl control = cell.control(node);
+    NodeControl control = cluster.control(node);
     control.hold();
     Libc.kill(daemon(node), Signals.TERMINATE);
     Await.until(
@@ -240,7 +240,7 @@ public final class HostCommands {
   }
 
   private ManualActions byHand(NodeId node) {
-    return new ManualActions(cell, wanted(node));
+    return new ManualActions(cluster, wanted(node));
   }
 
   private Server wanted(NodeId node) {
@@ -263,7 +263,7 @@ public final class HostCommands {
   private void powerOff(NodeId node) {
     off.add(node);
     frozen.remove(node);
-    cell.control(node).hold();
+    cluster.control(node).hold();
     // No process may react to another's death, and the kernel must not notify any peer.
     network.freeze(node.name());
     network.setCarrier(node.name(), false);
@@ -274,7 +274,7 @@ public final class HostCommands {
   private void powerOn(NodeId node) {
     off.remove(node);
     network.setCarrier(node.name(), true);
-    cell.control(node).release();
+    cluster.control(node).release();
   }
 
   private void freeze(NodeId node) {
@@ -318,12 +318,13 @@ public final class HostCommands {
   }
 
   private ClusterDirectory directory() {
-    return cell.directory()
+    return cluster
+        .directory()
         .orElseThrow(() -> new DrillFailed("this fault needs a cluster of ./regent lab"));
   }
 
   private Optional<Server> server(NodeId node) {
-    return cell.servers().stream().filter(server -> server.node().equals(node)).findFirst();
+    return cluster.servers().stream().filter(server -> server.node().equals(node)).findFirst();
   }
 
   private long postmaster(NodeId node) {
@@ -348,7 +349,7 @@ public final class HostCommands {
   private void ask(LabStep.Ask ask) {
     Thread operator =
         ask.at()
-            .map(node -> cell.threadsOn(node).newThread(() -> ask(node, ask)))
+            .map(node -> cluster.threadsOn(node).newThread(() -> ask(node, ask)))
             .orElseGet(() -> new Thread(() -> leader().ifPresent(node -> ask(node, ask))));
     operator.setName("operator");
     operator.setDaemon(true);
@@ -356,12 +357,12 @@ public final class HostCommands {
   }
 
   private Optional<NodeId> leader() {
-    return cell.status().flatMap(ClusterStatus::leader);
+    return cluster.status().flatMap(ClusterStatus::leader);
   }
 
   private void ask(NodeId node, LabStep.Ask ask) {
     Map<String, Object> fields = ask.fields();
-    CommandAnswer answer = cell.ask(node, ask.command(), fields);
+    CommandAnswer answer = cluster.ask(node, ask.command(), fields);
     tell.accept(
         "%s answers to %s %s: %s"
             .formatted(

@@ -20,13 +20,13 @@ import java.util.function.Function;
 public final class Lab {
   private final ClusterShape shape;
   private final LabHosts stage;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private Optional<InstalledHosts> installed = Optional.empty();
 
-  private Lab(ClusterShape shape, LabHosts stage, LocalCluster cell) {
+  private Lab(ClusterShape shape, LabHosts stage, LocalCluster cluster) {
     this.shape = shape;
     this.stage = stage;
-    this.cell = cell;
+    this.cluster = cluster;
   }
 
   public ClusterShape shape() {
@@ -37,8 +37,8 @@ public final class Lab {
     return stage.network();
   }
 
-  public LocalCluster cell() {
-    return cell;
+  public LocalCluster cluster() {
+    return cluster;
   }
 
   /** Returns the hosts, if Regent is installed on them from a package. */
@@ -60,9 +60,10 @@ public final class Lab {
         stage -> {
           PostgresBinaries programs = image.map(HostImage::programs).orElseGet(stage::programs);
           ClusterPlan plan = shape.plan(stage.network().topology(), stage.place(), programs);
-          LocalCluster cell = new LocalCluster(site.secured() ? plan.withKeys() : plan, site.say());
-          stage.endFirst(cell::close);
-          return new Lab(shape, stage, cell).begin(image, work);
+          LocalCluster cluster =
+              new LocalCluster(site.secured() ? plan.withKeys() : plan, site.say());
+          stage.endFirst(cluster::close);
+          return new Lab(shape, stage, cluster).begin(image, work);
         });
   }
 
@@ -70,23 +71,23 @@ public final class Lab {
     try {
       switch (shape.disk()) {
         case SHARED -> {}
-        case SMALL -> Disks.mount(cell.plan().place(), shape.servers());
-        case STALLABLE -> Disks.mountFiles(cell.plan().place(), shape.servers());
+        case SMALL -> Disks.mount(cluster.plan().place(), shape.servers());
+        case STALLABLE -> Disks.mountFiles(cluster.plan().place(), shape.servers());
       }
       if (image.isPresent()) {
-        installed = Optional.of(InstalledHosts.make(cell.plan(), image.get()));
-        cell.start(true, installed.get());
+        installed = Optional.of(InstalledHosts.make(cluster.plan(), image.get()));
+        cluster.start(true, installed.get());
       } else {
-        cell.start(true);
+        cluster.start(true);
       }
     } catch (IOException failed) {
       throw new CannotStart("cannot use the lab's files: " + failed.getMessage(), failed);
     }
-    cell.awaitReady();
+    cluster.awaitReady();
     shape.zones().ofNodes().entrySet().stream()
         .filter(node -> !shape.spares().contains(node.getKey()))
         .forEach(node -> putInZone(node.getKey(), node.getValue()));
-    installed.ifPresentOrElse(cell::startSpares, cell::startSpares);
+    installed.ifPresentOrElse(cluster::startSpares, cluster::startSpares);
     return work.apply(this);
   }
 
@@ -96,7 +97,7 @@ public final class Lab {
     Await.until(
         Duration.ofMinutes(1),
         node + " is in its zone",
-        () -> cell.ask(node, "set-node", fields).isAccepted());
+        () -> cluster.ask(node, "set-node", fields).isAccepted());
   }
 
   /** Keeps the files until the next lab with this ID starts or the lab is taken down. */

@@ -24,7 +24,7 @@ final class ConnectionsExhausted implements Fault {
     return new Ready() {
       @Override
       public void inject() {
-        crowd.take(scene.primary(), scene.cell().client());
+        crowd.take(scene.primary(), scene.cluster().client());
       }
 
       @Override

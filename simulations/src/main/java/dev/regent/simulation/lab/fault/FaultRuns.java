@@ -42,16 +42,17 @@ public final class FaultRuns {
   }
 
   private static int runOn(Lab lab, List<String> names, Screen screen) {
-    HostCommands commands = new HostCommands(lab.cell(), lab.network(), screen::say);
+    HostCommands commands = new HostCommands(lab.cluster(), lab.network(), screen::say);
     List<Fault> faults = names.stream().flatMap(name -> named(name, commands)).toList();
     screen.print(DrillTable.header());
     Drills drills =
-        new Drills(lab.cell(), Drills.Audience.of(result -> screen.print(DrillTable.line(result))));
+        new Drills(
+            lab.cluster(), Drills.Audience.of(result -> screen.print(DrillTable.line(result))));
     List<DrillResult> results = drills.run(faults, 1);
     int passed = (int) results.stream().filter(DrillResult::isPassed).count();
     if (passed < faults.size()) {
       lab.keepFiles();
-      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cluster().plan().root()));
     }
     return faults.size() - passed;
   }

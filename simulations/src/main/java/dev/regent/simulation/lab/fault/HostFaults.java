@@ -129,7 +129,7 @@ public final class HostFaults {
   /** Returns the directions from the primary to all other nodes, and optionally back. */
   private static List<Direction> around(Scene scene, boolean back) {
     String primary = primary(scene).name();
-    return scene.cell().nodes().stream()
+    return scene.cluster().nodes().stream()
         .map(NodeId::name)
         .filter(other -> !other.equals(primary))
         .flatMap(other ->

@@ -29,7 +29,7 @@ public final class AcknowledgedWritesCheck {
    * @param others the commits of all other writers
    */
   public static List<String> broken(
-      RunningCluster cell, List<Commit> commits, List<Commit> others, AppendClients lists) {
+      RunningCluster cluster, List<Commit> commits, List<Commit> others, AppendClients lists) {
     List<String> broken = new ArrayList<>();
     Duration dual = DualWrites.proven(commits);
     if (!dual.isZero()) {
@@ -39,8 +39,8 @@ public final class AcknowledgedWritesCheck {
     promised.add(commits);
     promised.add(others);
     try {
-      Scene scene = Scene.of(cell);
-      Map<Integer, BitSet> rows = Rows.of(scene.primary(), cell.client());
+      Scene scene = Scene.of(cluster);
+      Map<Integer, BitSet> rows = Rows.of(scene.primary(), cluster.client());
       int lost = promised.missingIn(rows);
       if (lost > 0) {
         broken.add(lost + " acknowledged rows are missing");
@@ -64,7 +64,7 @@ public final class AcknowledgedWritesCheck {
     List<String> found = new ArrayList<>();
     for (Server standby : scene.standbys()) {
       awaitReplayed(scene, standby);
-      if (!Rows.of(standby, scene.cell().client()).equals(rows)) {
+      if (!Rows.of(standby, scene.cluster().client()).equals(rows)) {
         found.add("the rows on %s and %s differ".formatted(scene.primary().node(), standby.node()));
       }
     }

@@ -32,11 +32,11 @@ public final class AppendClients implements AutoCloseable {
    * @param chance determines which lists the clients use, and when they read
    * @throws DrillFailed if the table cannot be created on the primary
    */
-  public static AppendClients start(LocalCluster cell, Topology topology, SplitMix chance) {
-    makeTable(Scene.of(cell));
+  public static AppendClients start(LocalCluster cluster, Topology topology, SplitMix chance) {
+    makeTable(Scene.of(cluster));
     AppendClients all = new AppendClients();
     for (int id = 1; id <= CLIENTS; id++) {
-      var client = new AppendClient(id, cell.servers(), cell.client(), chance.fork());
+      var client = new AppendClient(id, cluster.servers(), cluster.client(), chance.fork());
       String host = id % 2 == 1 ? Topology.CLIENT_BY_VIP : Topology.CLIENT_BY_HOSTS;
       all.clients.add(client);
       all.beats.add(
@@ -63,7 +63,8 @@ public final class AppendClients implements AutoCloseable {
 
   /** Returns the anomalies in the history, judged against the primary's current lists. */
   List<String> violations(Scene scene) throws SQLException {
-    return HistoryCheck.check(history(), AppendClient.lists(scene.primary(), scene.cell().client()))
+    return HistoryCheck.check(
+            history(), AppendClient.lists(scene.primary(), scene.cluster().client()))
         .stream()
         .map(Anomaly::text)
         .toList();

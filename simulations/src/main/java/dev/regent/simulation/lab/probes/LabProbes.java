@@ -58,39 +58,40 @@ public final class LabProbes implements AutoCloseable {
    */
   public record Run(int number, Duration beat) {}
 
-  private LabProbes(LocalCluster cell, Topology topology, HostCommands commands, Run run) {
+  private LabProbes(LocalCluster cluster, Topology topology, HostCommands commands, Run run) {
     int id = run.number() * WRITERS_MAX;
     Server virtual =
-        new Server(VIP, new Endpoint(Topology.VIP, port(cell)), cell.scratch().resolve("nowhere"));
+        new Server(
+            VIP, new Endpoint(Topology.VIP, port(cluster)), cluster.scratch().resolve("nowhere"));
     ThreadFactory first = NetworkNamespaces.threads(topology.namespace(Topology.CLIENT_BY_VIP));
     ThreadFactory second = NetworkNamespaces.threads(topology.namespace(Topology.CLIENT_BY_HOSTS));
-    this.byVip = Writer.start(new Writer.Plan(id, BEAT, List.of(virtual)), cell.client(), first);
+    this.byVip = Writer.start(new Writer.Plan(id, BEAT, List.of(virtual)), cluster.client(), first);
     this.byHosts =
-        Writer.start(new Writer.Plan(id + 1, BEAT, cell.servers()), cell.client(), second);
-    for (Server server : cell.servers()) {
-      ThreadFactory there = cell.threadsOn(server.node());
+        Writer.start(new Writer.Plan(id + 1, BEAT, cluster.servers()), cluster.client(), second);
+    for (Server server : cluster.servers()) {
+      ThreadFactory there = cluster.threadsOn(server.node());
       var plan = new Writer.Plan(id + 2 + local.size(), run.beat(), List.of(server));
-      local.add(Writer.start(plan, cell.client(), there));
-      NodeProbe look = new NodeProbe(server, cell.client(), commands, lanes);
+      local.add(Writer.start(plan, cluster.client(), there));
+      NodeProbe look = new NodeProbe(server, cluster.client(), commands, lanes);
       looks.add(look);
       beats.add(PeriodicTask.start("look-" + server.node(), BEAT, there, look));
     }
     this.vip = new VipProbe(topology);
     beats.add(PeriodicTask.start("vip", BEAT, first, vip));
-    this.reader = new Reader(cell.servers(), cell.client());
+    this.reader = new Reader(cluster.servers(), cluster.client());
     beats.add(PeriodicTask.start("reader", BEAT, second, reader));
     beats.add(PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill));
-    List<NodeId> witnesses = witnesses(cell);
+    List<NodeId> witnesses = witnesses(cluster);
     beats.add(PeriodicTask.start("witnesses", BEAT, Thread::new, () -> show(witnesses, commands)));
   }
 
-  private static int port(LocalCluster cell) {
-    return cell.servers().getFirst().endpoint().port();
+  private static int port(LocalCluster cluster) {
+    return cluster.servers().getFirst().endpoint().port();
   }
 
-  private static List<NodeId> witnesses(LocalCluster cell) {
-    return cell.nodes().stream()
-        .filter(node -> cell.servers().stream().noneMatch(server -> server.node().equals(node)))
+  private static List<NodeId> witnesses(LocalCluster cluster) {
+    return cluster.nodes().stream()
+        .filter(node -> cluster.servers().stream().noneMatch(server -> server.node().equals(node)))
         .toList();
   }
 
@@ -110,8 +111,8 @@ public final class LabProbes implements AutoCloseable {
    * @throws DrillFailed if they do not begin to write
    */
   public static LabProbes start(
-      LocalCluster cell, Topology topology, HostCommands commands, Run run) {
-    LabProbes watch = new LabProbes(cell, topology, commands, run);
+      LocalCluster cluster, Topology topology, HostCommands commands, Run run) {
+    LabProbes watch = new LabProbes(cluster, topology, commands, run);
     if (!Await.holds(START_LIMIT, watch::isSteady)) {
       watch.close();
       throw new DrillFailed(

@@ -73,7 +73,8 @@ public final class LabRuns {
       boolean isWell = false;
       try {
         LabOutcome outcome = ScenarioRun.run(scenario, lab, promised, number + 1);
-        isWell = outcome.measures().redundantAfter().isPresent() && !LabSteps.changesCell(scenario);
+        isWell =
+            outcome.measures().redundantAfter().isPresent() && !LabSteps.changesCluster(scenario);
         ended(scenario, new ScenarioOutcomes.Ran(outcome));
       } catch (DrillFailed failed) {
         ended(scenario, new ScenarioOutcomes.Broken(failed.what()));
@@ -91,10 +92,10 @@ public final class LabRuns {
   /** Copies the logs, because the next scenario may need a new lab, which removes these files. */
   private void keepLogs(Lab lab, Scenario scenario) {
     lab.keepFiles();
-    Path logs = site.keepLogs(lab.cell().plan().root(), scenario.id());
+    Path logs = site.keepLogs(lab.cluster().plan().root(), scenario.id());
     screen.say(
         "the logs are kept in %s, and until the next lab all files in %s"
-            .formatted(logs, lab.cell().plan().root()));
+            .formatted(logs, lab.cluster().plan().root()));
   }
 
   private void ended(Scenario scenario, ScenarioOutcomes.Real real) {

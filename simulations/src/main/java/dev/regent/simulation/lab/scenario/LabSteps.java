@@ -77,7 +77,7 @@ public final class LabSteps {
   }
 
   /** Returns whether the scenario changes the cluster's nodes, voters, mode or profile. */
-  static boolean changesCell(Scenario scenario) {
+  static boolean changesCluster(Scenario scenario) {
     return scenario.steps().stream().map(Step::verb).anyMatch(CHANGING::contains);
   }
 

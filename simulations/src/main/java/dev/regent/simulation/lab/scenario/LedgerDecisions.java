@@ -17,12 +17,12 @@ public final class LedgerDecisions {
   private LedgerDecisions() {}
 
   /** Returns the decisions since an instant, from the node that reports the most. */
-  static List<Mark> since(MonotonicTime start, RunningCluster cell) {
+  static List<Mark> since(MonotonicTime start, RunningCluster cluster) {
     Instant wall = Instant.now();
     MonotonicTime now = ProbeClock.now();
-    return cell.nodes().stream()
+    return cluster.nodes().stream()
         .map(node ->
-            cell.history(node).stream()
+            cluster.history(node).stream()
                 .flatMap(line -> mark(line, wall, now.since(start)).stream())
                 .toList())
         .max((one, other) -> Integer.compare(one.size(), other.size()))

@@ -52,7 +52,7 @@ final class ScenarioRun {
 
   private final Scenario scenario;
   private final Lab lab;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Scene scene;
   private final SortedMap<String, String> cast;
   private final List<Mark> marks = Collections.synchronizedList(new ArrayList<>());
@@ -61,8 +61,8 @@ final class ScenarioRun {
   private ScenarioRun(Scenario scenario, Lab lab) {
     this.scenario = scenario;
     this.lab = lab;
-    this.cell = lab.cell();
-    this.scene = Scene.of(cell);
+    this.cluster = lab.cluster();
+    this.scene = Scene.of(cluster);
     this.cast = cast();
   }
 
@@ -75,7 +75,7 @@ final class ScenarioRun {
    */
   static LabOutcome run(Scenario scenario, Lab lab, AcknowledgedRows promised, int number) {
     lab.network().dropDatagrams(!scenario.settings().guardsRenew());
-    RedundancyWatch.awaitCalm(lab.cell(), CALM_LIMIT);
+    RedundancyWatch.awaitCalm(lab.cluster(), CALM_LIMIT);
     return new ScenarioRun(scenario, lab).run(promised, number);
   }
 
@@ -86,7 +86,8 @@ final class ScenarioRun {
   private SortedMap<String, String> cast() {
     SortedMap<String, String> words = new TreeMap<>();
     words.put("primary", scene.primary().node().name());
-    cell.status()
+    cluster
+        .status()
         .flatMap(ClusterStatus::leader)
         .ifPresent(leader -> words.put("leader", leader.name()));
     List<Server> standbys = scene.standbys();
@@ -108,12 +109,12 @@ final class ScenarioRun {
       Optional<String> unsettled) {}
 
   private LabOutcome run(AcknowledgedRows promised, int number) {
-    HostCommands commands = new HostCommands(cell, lab.network(), text -> mark(Kind.DEED, text));
+    HostCommands commands = new HostCommands(cluster, lab.network(), text -> mark(Kind.DEED, text));
     var watch =
         LabProbes.start(
-            cell, lab.network().topology(), commands, new LabProbes.Run(number, beat()));
+            cluster, lab.network().topology(), commands, new LabProbes.Run(number, beat()));
     try (watch;
-        RedundancyWatch redundancy = RedundancyWatch.start(cell)) {
+        RedundancyWatch redundancy = RedundancyWatch.start(cluster)) {
       Observed observed = perform(commands, redundancy);
       watch.close();
       promised.add(watch.allCommits());
@@ -159,10 +160,11 @@ final class ScenarioRun {
     MonotonicTime limit = ProbeClock.now().plus(SETTLING);
     Optional<MonotonicTime> since = redundancy.await(INSISTING);
     while (since.isEmpty() && ProbeClock.now().isBefore(limit)) {
-      cell.status()
+      cluster
+          .status()
           .filter(status -> status.phase().equals("paused"))
           .flatMap(ClusterStatus::leader)
-          .ifPresent(leader -> cell.ask(leader, "resume", Map.of()));
+          .ifPresent(leader -> cluster.ask(leader, "resume", Map.of()));
       since = redundancy.await(INSISTING);
     }
     return since;
@@ -215,7 +217,7 @@ final class ScenarioRun {
   private Recording recording(Observed observed, LabProbes watch, int lost, List<String> broken) {
     MonotonicTime judged = observed.judged();
     return new Recording(
-        cell.nodes().stream().map(NodeId::name).toList(),
+        cluster.nodes().stream().map(NodeId::name).toList(),
         cast,
         watch.changes(start).stream()
             .filter(change -> change.at() <= judged.since(start).toNanos())
@@ -232,7 +234,7 @@ final class ScenarioRun {
   }
 
   private List<Mark> marks(MonotonicTime judged) {
-    return Stream.concat(marks.stream(), LedgerDecisions.since(start, cell).stream())
+    return Stream.concat(marks.stream(), LedgerDecisions.since(start, cluster).stream())
         .filter(mark -> mark.at() <= judged.since(start).toNanos())
         .sorted(Comparator.comparingLong(Mark::at))
         .toList();
@@ -255,7 +257,7 @@ final class ScenarioRun {
   /** Checks that in a recovered cluster the primary has the VIP and no other node does. */
   private Optional<String> vipTrouble(Observed observed, LabProbes watch) {
     List<String> holders = watch.lastHolders();
-    String primary = Scene.of(cell).primary().node().name();
+    String primary = Scene.of(cluster).primary().node().name();
     return observed.redundantAfter().isEmpty() || holders.equals(List.of(primary))
         ? Optional.empty()
         : Optional.of("in the end the VIP is on %s, the primary is %s".formatted(holders, primary));
@@ -267,8 +269,8 @@ final class ScenarioRun {
    */
   private int lost(AcknowledgedRows promised, List<String> broken, Observed observed) {
     try {
-      Scene now = Scene.of(cell);
-      var rows = Rows.of(now.primary(), cell.client());
+      Scene now = Scene.of(cluster);
+      var rows = Rows.of(now.primary(), cluster.client());
       if (observed.redundantAfter().isPresent()) {
         broken.addAll(AcknowledgedWritesCheck.differences(now, rows));
       }

@@ -27,13 +27,13 @@ import java.util.stream.Stream;
 /** Changes a running cluster until both original data nodes are replaced, while clients write. */
 public final class ChangeTrial {
   private final Lab lab;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
   private final CommandsUnderLoad load;
 
   private ChangeTrial(Lab lab, Screen screen, CommandsUnderLoad load) {
     this.lab = lab;
-    this.cell = lab.cell();
+    this.cluster = lab.cluster();
     this.screen = screen;
     this.load = load;
   }
@@ -57,7 +57,7 @@ public final class ChangeTrial {
   }
 
   private void changeAll() {
-    Scene before = Scene.of(cell);
+    Scene before = Scene.of(cluster);
     NodeId last = before.primary().node();
     List<NodeId> spares = lab.shape().spares();
     for (MembershipChange change :
@@ -75,7 +75,7 @@ public final class ChangeTrial {
 
   /** Requires that a transaction which began on the primary before the change commits after it. */
   private void withinOneTransaction(MembershipChange change, Runnable give) {
-    try (Sql sql = Sql.at(Scene.of(cell).primary(), cell.client(), Sql.Patience.LONG)) {
+    try (Sql sql = Sql.at(Scene.of(cluster).primary(), cluster.client(), Sql.Patience.LONG)) {
       sql.run("BEGIN");
       sql.run("CREATE TEMPORARY TABLE held ()");
       give.run();
@@ -93,14 +93,15 @@ public final class ChangeTrial {
         CommandsUnderLoad.LIMIT,
         "the cluster has completed " + change.order(),
         () ->
-            cell.status()
+            cluster
+                .status()
                 .filter(status -> change.isDone(status, lab.shape().witnesses()))
                 .isPresent());
   }
 
   /** Checks that the restarts applied the new setting on every server. */
   private void checkSetting() {
-    Scene scene = Scene.of(cell);
+    Scene scene = Scene.of(cluster);
     Stream.concat(Stream.of(scene.primary()), scene.standbys().stream())
         .forEach(server -> {
           String has = connections(scene, server);
@@ -121,7 +122,7 @@ public final class ChangeTrial {
   /** Runs a command through the command line, on a client's host. */
   private String order(String words) {
     String nodes =
-        cell.plan().urls().stream().map(Object::toString).collect(Collectors.joining(","));
+        cluster.plan().urls().stream().map(Object::toString).collect(Collectors.joining(","));
     List<String> main =
         Stream.of(
                 Stream.of(Main.class.getName()),

@@ -33,7 +33,7 @@ final class CommandsUnderLoad {
   private static final Duration BEAT = Duration.ofMillis(60);
 
   private final Lab lab;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
   private final LabProbes watch;
   private final List<Span> spans = new ArrayList<>();
@@ -41,7 +41,7 @@ final class CommandsUnderLoad {
   private CommandsUnderLoad(Lab lab, Screen screen, LabProbes watch) {
     this.watch = watch;
     this.lab = lab;
-    this.cell = lab.cell();
+    this.cluster = lab.cluster();
     this.screen = screen;
   }
 
@@ -51,15 +51,16 @@ final class CommandsUnderLoad {
 
   /** Runs the commands, prints the effect of each on clients, and returns an exit code. */
   static int run(Lab lab, Screen screen, Consumer<CommandsUnderLoad> orders) {
-    RedundancyWatch.awaitCalm(lab.cell(), LIMIT);
-    HostCommands commands = new HostCommands(lab.cell(), lab.network(), screen::say);
+    RedundancyWatch.awaitCalm(lab.cluster(), LIMIT);
+    HostCommands commands = new HostCommands(lab.cluster(), lab.network(), screen::say);
     LabProbes watch =
-        LabProbes.start(lab.cell(), lab.network().topology(), commands, new LabProbes.Run(1, BEAT));
+        LabProbes.start(
+            lab.cluster(), lab.network().topology(), commands, new LabProbes.Run(1, BEAT));
     List<String> problems = new CommandsUnderLoad(lab, screen, watch).run(orders);
     problems.forEach(problem -> screen.print("NOT " + problem + "\n"));
     if (!problems.isEmpty()) {
       lab.keepFiles();
-      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cluster().plan().root()));
     }
     return problems.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
@@ -74,7 +75,7 @@ final class CommandsUnderLoad {
     MonotonicTime start = ProbeClock.now();
     screen.say(order);
     carryOut.run();
-    RedundancyWatch.awaitCalm(cell, LIMIT);
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
     MonotonicTime end = ProbeClock.now();
     spans.add(new Span(order, effect, start, end));
     Await.until(
@@ -87,7 +88,7 @@ final class CommandsUnderLoad {
   }
 
   private List<String> run(Consumer<CommandsUnderLoad> orders) {
-    AppendClients lists = AppendClients.start(cell, lab.network().topology(), new SplitMix(1));
+    AppendClients lists = AppendClients.start(cluster, lab.network().topology(), new SplitMix(1));
     List<String> problems = new ArrayList<>();
     try (watch;
         lists) {
@@ -97,7 +98,7 @@ final class CommandsUnderLoad {
       settle().ifPresent(problems::add);
     }
     problems.addAll(
-        AcknowledgedWritesCheck.broken(cell, watch.placedCommits(), watch.vipCommits(), lists));
+        AcknowledgedWritesCheck.broken(cluster, watch.placedCommits(), watch.vipCommits(), lists));
     problems.addAll(noticed());
     screen.print(
         "%n%d rows acknowledged; %s; %d problems%n"
@@ -108,7 +109,7 @@ final class CommandsUnderLoad {
   /** Waits for redundancy, because a node that is still returning may have the missing rows. */
   private Optional<String> settle() {
     try {
-      RedundancyWatch.awaitCalm(cell, LIMIT);
+      RedundancyWatch.awaitCalm(cluster, LIMIT);
       return Optional.empty();
     } catch (DrillFailed never) {
       return Optional.of(never.what());
@@ -121,7 +122,7 @@ final class CommandsUnderLoad {
     screen.print(ChangeImpact.header());
     all.forEach(each -> screen.print(each.line()));
     List<String> troubles =
-        all.stream().flatMap(each -> each.trouble(cell.timings().watch()).stream()).toList();
+        all.stream().flatMap(each -> each.trouble(cluster.timings().watch()).stream()).toList();
     if (watch.standstill().compareTo(StallDetector.LONG) < 0) {
       return troubles;
     }

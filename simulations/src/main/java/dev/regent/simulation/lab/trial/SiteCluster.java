@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /** The cluster of one of two sites, as its operator sees and controls it. */
-record SiteCluster(LocalCluster cell, LabHosts stage) {
+record SiteCluster(LocalCluster cluster, LabHosts stage) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** Plans a secured cluster that retains so little WAL that a link failure can outlast it. */
@@ -60,21 +60,24 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
 
   /** Returns the node on which the operator works, and which a site switchover targets. */
   NodeId head() {
-    return cell.servers().getFirst().node();
+    return cluster.servers().getFirst().node();
   }
 
   Server primary() {
     NodeId node =
         Await.some(
             LIMIT,
-            "a primary among " + cell.nodes(),
-            () -> cell.status().flatMap(ClusterStatus::primary));
-    return cell.servers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
+            "a primary among " + cluster.nodes(),
+            () -> cluster.status().flatMap(ClusterStatus::primary));
+    return cluster.servers().stream()
+        .filter(one -> one.node().equals(node))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Returns the commits that this site acknowledged. */
   List<Commit> own(List<Commit> commits) {
-    return commits.stream().filter(one -> cell.nodes().contains(one.where().node())).toList();
+    return commits.stream().filter(one -> cluster.nodes().contains(one.where().node())).toList();
   }
 
   boolean isStandby() {
@@ -82,22 +85,22 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
   }
 
   ClusterStatus status() {
-    return Await.some(LIMIT, "a majority of " + cell.nodes(), cell::status);
+    return Await.some(LIMIT, "a majority of " + cluster.nodes(), cluster::status);
   }
 
   /** Waits until this site reports that it follows, and has replayed the other's current WAL. */
   void awaitFollowing(SiteCluster active) {
-    Await.until(LIMIT, cell.nodes() + " follow", () -> isStandby() && status().redundant());
+    Await.until(LIMIT, cluster.nodes() + " follow", () -> isStandby() && status().redundant());
     String query = "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(active.position());
-    Await.until(LIMIT, cell.nodes() + " catch up", () -> allSay(query));
+    Await.until(LIMIT, cluster.nodes() + " catch up", () -> allSay(query));
   }
 
   boolean allSay(String query) {
-    return cell.servers().stream().allMatch(server -> says(server, query));
+    return cluster.servers().stream().allMatch(server -> says(server, query));
   }
 
   private boolean says(Server server, String query) {
-    try (Sql sql = Sql.open(server.endpoint(), cell.superuser(), Sql.Patience.USUAL)) {
+    try (Sql sql = Sql.open(server.endpoint(), cluster.superuser(), Sql.Patience.USUAL)) {
       return sql.isTrue(query);
     } catch (SQLException notYet) {
       return false;
@@ -111,7 +114,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
   /** Runs the statements on the primary, and returns the value of the last, which is a query. */
   String sql(String... statements) {
     List<String> all = List.of(statements);
-    try (Sql sql = Sql.at(primary(), cell.superuser(), Sql.Patience.LONG)) {
+    try (Sql sql = Sql.at(primary(), cluster.superuser(), Sql.Patience.LONG)) {
       for (String statement : all.subList(0, all.size() - 1)) {
         sql.run(statement);
       }
@@ -123,34 +126,34 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
 
   Map<Integer, BitSet> rows(Server server) {
     try {
-      return Rows.of(server, cell.client());
+      return Rows.of(server, cluster.client());
     } catch (SQLException failed) {
       throw new DrillFailed("cannot read %s: %s".formatted(server.node(), failed), failed);
     }
   }
 
   List<NodeId> vipHolders() {
-    String vip = cell.plan().vip().orElseThrow().addresses().getFirst();
-    return cell.nodes().stream()
+    String vip = cluster.plan().vip().orElseThrow().addresses().getFirst();
+    return cluster.nodes().stream()
         .filter(node -> stage.run(node, Topology.words("ip -br addr"), "").contains(vip))
         .toList();
   }
 
   /** Counts the data nodes that have this file in the data directory kept by a reinitialization. */
   long keeping(String file) {
-    return cell.servers().stream()
+    return cluster.servers().stream()
         .map(server -> server.dataDirectory().resolveSibling("data.regent_kept").resolve(file))
         .filter(Files::exists)
         .count();
   }
 
   CommandAnswer ask(String command, Map<String, Object> fields) {
-    return cell.ask(head(), command, fields);
+    return cluster.ask(head(), command, fields);
   }
 
   /** Runs a command as root on a data node, and returns its output. */
   String order(String words) {
-    NodePlan node = cell.plan().node(head());
+    NodePlan node = cluster.plan().node(head());
     List<String> main = new ArrayList<>(Topology.words(Main.class.getName() + " " + words));
     main.addAll(List.of("--config", node.files().configuration().toString()));
     return Shell.run(
@@ -162,9 +165,9 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
 
   /** Powers off all nodes at once, so that none reacts to the failure of another. */
   void powerOff() {
-    cell.nodes().forEach(node -> cell.control(node).hold());
-    cell.nodes().forEach(node -> stage.network().freeze(node.name()));
-    for (NodeId node : cell.nodes()) {
+    cluster.nodes().forEach(node -> cluster.control(node).hold());
+    cluster.nodes().forEach(node -> stage.network().freeze(node.name()));
+    for (NodeId node : cluster.nodes()) {
       stage.setCarrier(node, false);
       stage.killAll(node);
       stage.forgetVip(node);
@@ -172,7 +175,7 @@ record SiteCluster(LocalCluster cell, LabHosts stage) {
   }
 
   void powerOn() {
-    cell.nodes().forEach(node -> stage.setCarrier(node, true));
-    cell.nodes().forEach(node -> cell.control(node).release());
+    cluster.nodes().forEach(node -> stage.setCarrier(node, true));
+    cluster.nodes().forEach(node -> cluster.control(node).release());
   }
 }

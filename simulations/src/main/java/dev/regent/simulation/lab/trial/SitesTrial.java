@@ -119,7 +119,7 @@ public final class SitesTrial {
       Seen seen = play.apply(probes);
       awaitWrites(probes, active);
       sites.other(active).awaitFollowing(active);
-      RedundancyWatch.awaitCalm(active.cell(), SiteCluster.LIMIT);
+      RedundancyWatch.awaitCalm(active.cluster(), SiteCluster.LIMIT);
       Duration outage =
           Outage.longest(probes.clientCommits().acknowledged(), begun, ProbeClock.now());
       probes.stop();
@@ -152,7 +152,7 @@ public final class SitesTrial {
     int missing = promised.missingIn(active.rows(primary));
     require(missing == 0, missing + " acknowledged rows are lost");
     for (SiteCluster site : sites.both()) {
-      for (Server server : site.cell().servers()) {
+      for (Server server : site.cluster().servers()) {
         Await.until(
             SiteCluster.LIMIT,
             server.node() + " has the primary's rows and no others",
@@ -192,15 +192,15 @@ public final class SitesTrial {
   private Seen takeBack() {
     awaitMayMove(second);
     List<Long> daemons =
-        second.cell().nodes().stream()
-            .flatMap(node -> second.cell().control(node).daemon().stream())
+        second.cluster().nodes().stream()
+            .flatMap(node -> second.cluster().control(node).daemon().stream())
             .toList();
     daemons.forEach(Signals::freeze);
-    CommandAnswer answer = first.cell().switchover(second.head());
+    CommandAnswer answer = first.cluster().switchover(second.head());
     require(answer.isAccepted(), "the move gave " + answer);
     Await.until(SiteCluster.LIMIT, "the first site switches over", first::isStandby);
     screen.lines(first.order("failover --accept-data-loss"));
-    RedundancyWatch.awaitCalm(first.cell(), SiteCluster.LIMIT);
+    RedundancyWatch.awaitCalm(first.cluster(), SiteCluster.LIMIT);
     daemons.forEach(Signals::thaw);
     return new Seen("taken back by force");
   }
@@ -211,7 +211,7 @@ public final class SitesTrial {
         SiteCluster.LIMIT,
         "the move is aborted",
         () ->
-            first.cell().history(first.head()).stream()
+            first.cluster().history(first.head()).stream()
                 .anyMatch(line -> line.contains("switchover-aborted")));
     awaitWrites(probes, first);
     sites.mendLink();
@@ -224,7 +224,7 @@ public final class SitesTrial {
       return false;
     }
     sites.cutLink();
-    return first.cell().switchover(second.head()).isAccepted();
+    return first.cluster().switchover(second.head()).isAccepted();
   }
 
   private Seen failOver() {
@@ -253,7 +253,7 @@ public final class SitesTrial {
     require(!second.status().redundant(), "the second site calls itself redundant without a link");
     require(!mayMove(second), "a planned move is accepted without a link");
     second
-        .cell()
+        .cluster()
         .servers()
         .forEach(server ->
             require(
@@ -343,7 +343,7 @@ public final class SitesTrial {
     Await.until(
         SiteCluster.LIMIT,
         "the history says what is lost",
-        () -> second.cell().history(second.head()).stream().anyMatch(LOSS.asPredicate()));
+        () -> second.cluster().history(second.head()).stream().anyMatch(LOSS.asPredicate()));
   }
 
   private void awaitDeposed(Apart apart) {
@@ -358,9 +358,9 @@ public final class SitesTrial {
     MonotonicTime now = ProbeClock.now();
     Await.until(
         SiteCluster.LIMIT,
-        "the client writes to one of " + site.cell().nodes(),
+        "the client writes to one of " + site.cluster().nodes(),
         () ->
-            site.cell().nodes().stream()
+            site.cluster().nodes().stream()
                 .anyMatch(node -> probes.hasWritten(now, Optional.of(node))));
   }
 

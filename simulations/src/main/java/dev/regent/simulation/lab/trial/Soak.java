@@ -44,13 +44,13 @@ public final class Soak {
   private static final Duration REPORTED = Duration.ofSeconds(8);
 
   private final Lab lab;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
   private final Set<String> revocations = new TreeSet<>();
 
   private Soak(Lab lab, Screen screen) {
     this.lab = lab;
-    this.cell = lab.cell();
+    this.cluster = lab.cluster();
     this.screen = screen;
   }
 
@@ -62,28 +62,29 @@ public final class Soak {
     } finally {
       if (!passed) {
         lab.keepFiles();
-        screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+        screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cluster().plan().root()));
       }
     }
     return passed ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private boolean run(Duration length) {
-    RedundancyWatch.awaitCalm(cell, CALM_LIMIT);
+    RedundancyWatch.awaitCalm(cluster, CALM_LIMIT);
     Set<String> earlier = Set.copyOf(revocations());
     Map<String, Integer> predictedBefore = predicted();
     var places =
-        new Probes.Places(cell.servers(), cell.client(), Thread::new, cell::threadsOn, BEAT);
+        new Probes.Places(
+            cluster.servers(), cluster.client(), Thread::new, cluster::threadsOn, BEAT);
     Probes probes = Probes.start(places, 1);
     try (probes;
-        MachineLoad _ = MachineLoad.start(cell.scratch())) {
+        MachineLoad _ = MachineLoad.start(cluster.scratch())) {
       MonotonicTime end = ProbeClock.now().plus(length);
       while (ProbeClock.now().isBefore(end)) {
         period(MonotonicTime.min(end, ProbeClock.now().plus(PERIOD)));
         screen.say("failovers so far: " + (revocations().size() - earlier.size()));
       }
     }
-    RedundancyWatch.awaitCalm(cell, CALM_LIMIT);
+    RedundancyWatch.awaitCalm(cluster, CALM_LIMIT);
     Await.pass(REPORTED);
     List<String> failovers = revocations().stream().filter(one -> !earlier.contains(one)).toList();
     failovers.forEach(screen::say);
@@ -98,8 +99,8 @@ public final class Soak {
   /** Spreads the faults evenly over the time until {@code end}. */
   private void period(MonotonicTime end) {
     List<Runnable> faults = new ArrayList<>();
-    cell.nodes().forEach(node -> faults.add(() -> killDaemons(List.of(node))));
-    faults.add(() -> killDaemons(cell.nodes()));
+    cluster.nodes().forEach(node -> faults.add(() -> killDaemons(List.of(node))));
+    faults.add(() -> killDaemons(cluster.nodes()));
     faults.add(this::losePackets);
     for (int left = faults.size(); left > 0; left--) {
       MonotonicTime next = ProbeClock.now().plus(end.since(ProbeClock.now()).dividedBy(left));
@@ -112,10 +113,10 @@ public final class Soak {
   private void killDaemons(List<NodeId> nodes) {
     screen.say("killing the daemons of " + nodes);
     List<Long> killed =
-        nodes.stream().flatMap(node -> cell.control(node).daemon().stream()).toList();
+        nodes.stream().flatMap(node -> cluster.control(node).daemon().stream()).toList();
     killed.forEach(Signals::kill);
     for (NodeId node : nodes) {
-      NodeControl control = cell.control(node);
+      NodeControl control = cluster.control(node);
       Await.until(
           CALM_LIMIT,
           "the daemon of %s answers again".formatted(node),
@@ -128,8 +129,8 @@ public final class Soak {
   private void losePackets() {
     screen.say("losing %d %% of the packets between the nodes".formatted(LOSS_PERCENT));
     List<Direction> all = new ArrayList<>();
-    for (NodeId from : cell.nodes()) {
-      cell.nodes().stream()
+    for (NodeId from : cluster.nodes()) {
+      cluster.nodes().stream()
           .filter(to -> !to.equals(from))
           .forEach(to -> all.add(new Direction(from.name(), to.name())));
     }
@@ -140,8 +141,8 @@ public final class Soak {
 
   /** Collects the revisions of all revocations, because a history shows only the newest entries. */
   private Set<String> revocations() {
-    for (NodeId node : cell.nodes()) {
-      cell.history(node).stream()
+    for (NodeId node : cluster.nodes()) {
+      cluster.history(node).stream()
           .filter(line -> line.contains(" primary-revoked "))
           .map(line -> line.substring(line.indexOf(' ') + 1))
           .filter(line ->
@@ -156,14 +157,14 @@ public final class Soak {
   }
 
   private Map<String, Integer> predicted() {
-    return new HttpNodes(cell.plan()).predictedFailovers(cell.plan().urls().getFirst());
+    return new HttpNodes(cluster.plan()).predictedFailovers(cluster.plan().urls().getFirst());
   }
 
   private boolean keptPromises(List<Commit> commits) {
     AcknowledgedRows promised = new AcknowledgedRows();
     promised.add(commits);
     try {
-      int lost = promised.missingIn(Rows.of(Scene.of(cell).primary(), cell.client()));
+      int lost = promised.missingIn(Rows.of(Scene.of(cluster).primary(), cluster.client()));
       Duration dual = DualWrites.proven(commits);
       screen.print(
           "%d commits, %d lost; two writable primaries for %d ms%n"

@@ -31,7 +31,7 @@ public final class Torture {
   private static final Duration CALM_LIMIT = Duration.ofMinutes(3);
 
   private final Lab lab;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Screen screen;
   private final HostCommands commands;
   private final Nemesis nemesis;
@@ -41,9 +41,9 @@ public final class Torture {
 
   private Torture(Lab lab, long seed, Screen screen) {
     this.lab = lab;
-    this.cell = lab.cell();
+    this.cluster = lab.cluster();
     this.screen = screen;
-    this.commands = new HostCommands(cell, lab.network(), screen::say);
+    this.commands = new HostCommands(cluster, lab.network(), screen::say);
     this.nemesis = new Nemesis(seed, lab.shape());
     this.chance = new SplitMix(~seed);
   }
@@ -55,14 +55,14 @@ public final class Torture {
     problems.forEach(problem -> screen.print("NOT " + problem + "\n"));
     if (!problems.isEmpty()) {
       lab.keepFiles();
-      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cell().plan().root()));
+      screen.say("the files are kept; logs: %s/*/log/".formatted(lab.cluster().plan().root()));
     }
     return problems.isEmpty() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private List<String> run(Duration length) {
-    RedundancyWatch.awaitCalm(cell, CALM_LIMIT);
-    AppendClients lists = AppendClients.start(cell, lab.network().topology(), chance);
+    RedundancyWatch.awaitCalm(cluster, CALM_LIMIT);
+    AppendClients lists = AppendClients.start(cluster, lab.network().topology(), chance);
     startWriters();
     List<String> problems = new ArrayList<>();
     try {
@@ -70,7 +70,7 @@ public final class Torture {
       while (ProbeClock.now().isBefore(end)) {
         play(nemesis.next());
       }
-      RedundancyWatch.awaitCalm(cell, CALM_LIMIT);
+      RedundancyWatch.awaitCalm(cluster, CALM_LIMIT);
     } catch (DrillFailed failed) {
       problems.add(failed.what());
     } finally {
@@ -83,9 +83,9 @@ public final class Torture {
   }
 
   private void startWriters() {
-    for (Server server : cell.servers()) {
+    for (Server server : cluster.servers()) {
       var plan = new Writer.Plan(WRITERS + local.size(), BEAT, List.of(server));
-      local.add(Writer.start(plan, cell.client(), cell.threadsOn(server.node())));
+      local.add(Writer.start(plan, cluster.client(), cluster.threadsOn(server.node())));
     }
   }
 
@@ -102,13 +102,15 @@ public final class Torture {
     }
     Await.pass(episode.lasting());
     commands.mend();
-    episode.rest().ifPresentOrElse(Await::pass, () -> RedundancyWatch.awaitCalm(cell, CALM_LIMIT));
+    episode
+        .rest()
+        .ifPresentOrElse(Await::pass, () -> RedundancyWatch.awaitCalm(cluster, CALM_LIMIT));
   }
 
   private List<String> judge(AppendClients lists) {
     List<Commit> commits =
         local.stream().flatMap(writer -> writer.commits().acknowledged().stream()).toList();
-    List<String> problems = AcknowledgedWritesCheck.broken(cell, commits, List.of(), lists);
+    List<String> problems = AcknowledgedWritesCheck.broken(cluster, commits, List.of(), lists);
     screen.print(
         "%d episodes; %s; %d violations%n".formatted(episodes, lists.summary(), problems.size()));
     return problems;

@@ -56,12 +56,12 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
 
   /** Starts both sites, and returns when the first serves and the second follows. */
   void start() {
-    stage.endFirst(() -> both().forEach(site -> site.cell().close()));
+    stage.endFirst(() -> both().forEach(site -> site.cluster().close()));
     mendLink();
     try {
-      first.cell().start(true);
-      first.cell().awaitReady();
-      SecondSite.start(first.cell(), second.cell(), SiteCluster.LIMIT);
+      first.cluster().start(true);
+      first.cluster().awaitReady();
+      SecondSite.start(first.cluster(), second.cluster(), SiteCluster.LIMIT);
     } catch (IOException failed) {
       throw new CannotStart("cannot use the lab's files: " + failed.getMessage(), failed);
     }
@@ -87,9 +87,9 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
 
   private void drop(Traffic traffic) {
     List<Direction> link = new ArrayList<>();
-    for (NodeId here : first.cell().nodes()) {
+    for (NodeId here : first.cluster().nodes()) {
       second
-          .cell()
+          .cluster()
           .nodes()
           .forEach(there -> link.addAll(Direction.both(here.name(), there.name())));
     }
@@ -98,9 +98,10 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
 
   /** Starts a client that knows all servers of both sites, and a local writer on each server. */
   Probes probes(int number) {
-    List<Server> all = both().stream().flatMap(site -> site.cell().servers().stream()).toList();
+    List<Server> all = both().stream().flatMap(site -> site.cluster().servers().stream()).toList();
     return Probes.start(
-        new Probes.Places(all, first.cell().client(), stage.clientThreads(), stage::threads, BEAT),
+        new Probes.Places(
+            all, first.cluster().client(), stage.clientThreads(), stage::threads, BEAT),
         number);
   }
 
@@ -114,7 +115,7 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
         "SELECT ceil(1000 * extract(epoch FROM max(replay_lag))) FROM pg_stat_replication"
             + " WHERE application_name IN ('c', 'd')";
     List<String> seen = new ArrayList<>();
-    try (Sql sql = Sql.at(first.primary(), first.cell().superuser(), Sql.Patience.LONG)) {
+    try (Sql sql = Sql.at(first.primary(), first.cluster().superuser(), Sql.Patience.LONG)) {
       while (!Await.holds(BEAT, load::isDone)) {
         seen.add(sql.value(query));
       }
@@ -130,12 +131,15 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
   }
 
   private void pgbench(String option) {
-    LocalCluster cell = first.cell();
+    LocalCluster cluster = first.cluster();
     String to =
         "host=%s dbname=%s user=%s passfile='%s'"
             .formatted(
-                Topology.VIP, ClusterPlan.DATABASE, cell.client().user(), cell.plan().pgpass());
-    String program = cell.programs().directory().resolve("pgbench").toString();
+                Topology.VIP,
+                ClusterPlan.DATABASE,
+                cluster.client().user(),
+                cluster.plan().pgpass());
+    String program = cluster.programs().directory().resolve("pgbench").toString();
     Shell.run("pgbench " + option, List.of(program, option, to), "", SiteCluster.LIMIT);
   }
 }

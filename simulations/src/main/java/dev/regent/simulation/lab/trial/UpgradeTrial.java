@@ -49,7 +49,7 @@ public final class UpgradeTrial {
     load.give(
         "dpkg --install",
         Effect.NONE,
-        () -> lab.cell().nodes().forEach(node -> install(node, next)));
+        () -> lab.cluster().nodes().forEach(node -> install(node, next)));
     boolean handedOver = false;
     for (Optional<JsonNode> node = next(); node.isPresent(); node = next()) {
       NodeId id = new NodeId(node.get().path("node").asText());
@@ -96,7 +96,7 @@ public final class UpgradeTrial {
 
   /** Restarts the daemon as systemd does with this unit: RestartKillSignal, then ExecStart. */
   private void restart(NodeId node) {
-    NodeControl control = lab.cell().control(node);
+    NodeControl control = lab.cluster().control(node);
     long old = control.daemon().orElseThrow(() -> new DrillFailed("no daemon runs on " + node));
     Libc.kill(old, Signals.INTERRUPT);
     Await.until(

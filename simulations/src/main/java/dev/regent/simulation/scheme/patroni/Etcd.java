@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.Optional;
 final class Etcd {
   private static final long LOOKS_AGAIN = Nanos.SECOND;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final long ttl;
   private final List<Runnable> watchers = new ArrayList<>();
   private Optional<SchemeHost> holder;
@@ -23,10 +23,10 @@ final class Etcd {
   private long expires;
   private int position;
 
-  Etcd(Cell cell, long ttl) {
-    this.cell = cell;
+  Etcd(SchemeCluster cluster, long ttl) {
+    this.cluster = cluster;
     this.ttl = ttl;
-    this.holder = Optional.of(cell.primary());
+    this.holder = Optional.of(cluster.primary());
   }
 
   /** Calls {@code what} whenever the leader key is released or expires. */
@@ -36,11 +36,11 @@ final class Etcd {
 
   /** Returns whether a client on this node is served. */
   boolean isAvailable(SchemeHost client) {
-    return serves(client) || cell.reachable(client).anyMatch(this::serves);
+    return serves(client) || cluster.reachable(client).anyMatch(this::serves);
   }
 
   private boolean serves(SchemeHost member) {
-    return member.runs() && 2 * (cell.reachable(member).count() + 1) > cell.hosts().size();
+    return member.runs() && 2 * (cluster.reachable(member).count() + 1) > cluster.hosts().size();
   }
 
   /** Returns the holder of the leader key. */
@@ -75,7 +75,7 @@ final class Etcd {
 
   void renew(SchemeHost host) {
     position = host.database().log().size();
-    expires = cell.now() + ttl;
+    expires = cluster.now() + ttl;
     expireLater(ttl);
   }
 
@@ -89,15 +89,15 @@ final class Etcd {
   }
 
   private void expireLater(long nanos) {
-    cell.after(nanos, this::expire);
+    cluster.after(nanos, this::expire);
   }
 
   private void expire() {
-    if (holder.isEmpty() || cell.now() < expires) {
+    if (holder.isEmpty() || cluster.now() < expires) {
       return;
     }
-    if (cell.hosts().stream().anyMatch(this::serves)) {
-      cell.decision(holder.get(), "its leader key in etcd expires");
+    if (cluster.hosts().stream().anyMatch(this::serves)) {
+      cluster.decision(holder.get(), "its leader key in etcd expires");
       gone();
     } else {
       expireLater(LOOKS_AGAIN);

@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class HaProxy {
   private final SchemeHost host;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final PatroniSettings.Proxy settings;
   private final List<Server> servers = new ArrayList<>();
   private Life life = new Life("haproxy");
@@ -30,7 +30,7 @@ final class HaProxy {
 
   HaProxy(SchemeHost host, PatroniSettings.Proxy settings, List<Patroni> patronis) {
     this.host = host;
-    this.cell = host.cell();
+    this.cluster = host.cluster();
     this.settings = settings;
     patronis.forEach(patroni -> servers.add(new Server(patroni)));
   }
@@ -56,21 +56,21 @@ final class HaProxy {
     for (Server server : servers) {
       server.up = false;
       server.inARow = 0;
-      long first = cell.random().between(1, settings.inter());
-      cell.agenda().after(first, mine, () -> check(server, mine));
+      long first = cluster.random().between(1, settings.inter());
+      cluster.agenda().after(first, mine, () -> check(server, mine));
     }
   }
 
   private void check(Server server, Life mine) {
     boolean isUp =
         server.patroni.saysPrimary()
-            && cell.wires().daemonsConnect(host.id(), server.patroni.host().id());
+            && cluster.wires().daemonsConnect(host.id(), server.patroni.host().id());
     server.inARow = isUp == server.up ? 0 : server.inARow + 1;
     if (server.inARow >= (isUp ? settings.rise() : settings.fall())) {
       server.up = isUp;
       server.inARow = 0;
     }
-    cell.agenda().after(settings.inter(), mine, () -> check(server, mine));
+    cluster.agenda().after(settings.inter(), mine, () -> check(server, mine));
   }
 
   /** Returns the server for a client, or empty if HAProxy is not running or no server is up. */
@@ -82,7 +82,7 @@ final class HaProxy {
         .filter(server -> server.up)
         .map(server -> server.patroni.host())
         .filter(SchemeHost::runs)
-        .filter(server -> cell.wires().serversConnect(host.id(), server.id()))
+        .filter(server -> cluster.wires().serversConnect(host.id(), server.id()))
         .findFirst();
   }
 }

@@ -1,8 +1,8 @@
 package dev.regent.simulation.scheme.patroni;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.Database;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.Database;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SimTimer;
@@ -21,7 +21,7 @@ final class Patroni {
   private static final long HANDS_OVER = 2 * Nanos.SECOND;
 
   private final SchemeHost host;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Etcd etcd;
   private final PatroniSettings settings;
   private final Softdog watchdog;
@@ -35,12 +35,12 @@ final class Patroni {
 
   Patroni(SchemeHost host, Etcd etcd, PatroniSettings settings) {
     this.host = host;
-    this.cell = host.cell();
+    this.cluster = host.cluster();
     this.etcd = etcd;
     this.settings = settings;
     this.database = host.database();
     this.watchdog = new Softdog(host, settings.watchdogTimeout());
-    this.loop = new SimTimer(cell.agenda(), life, this::cycle);
+    this.loop = new SimTimer(cluster.agenda(), life, this::cycle);
     if (settings.watches()) {
       etcd.watch(this::lookSoon);
     }
@@ -67,13 +67,13 @@ final class Patroni {
     life.end();
     life = host.process("patroni");
     busy = false;
-    loop = new SimTimer(cell.agenda(), life, this::cycle);
-    loop.set(cell.now() + first);
+    loop = new SimTimer(cluster.agenda(), life, this::cycle);
+    loop.set(cluster.now() + first);
   }
 
   /** Starts in the settled state, in which the leader has just renewed its key. */
   void beginAtRest() {
-    start(cell.random().between(1, settings.loopWait()));
+    start(cluster.random().between(1, settings.loopWait()));
     if (etcd.isHeldBy(host)) {
       renew();
     }
@@ -86,7 +86,7 @@ final class Patroni {
 
   /** Models {@code systemctl stop patroni}: stops the server and releases the key if possible. */
   void stop() {
-    cell.action(host, "Patroni stops, and its server with it");
+    cluster.action(host, "Patroni stops, and its server with it");
     database.stop();
     watchdog.disarm();
     life.end();
@@ -97,7 +97,7 @@ final class Patroni {
 
   /** Returns whether {@code GET /primary} would answer 200. */
   boolean saysPrimary() {
-    return isAlive() && database.isPrimary() && cell.now() < leaderUntil;
+    return isAlive() && database.isPrimary() && cluster.now() < leaderUntil;
   }
 
   private boolean isAlive() {
@@ -105,11 +105,11 @@ final class Patroni {
   }
 
   private void lookSoon() {
-    loop.set(cell.now() + cell.random().between(10 * Nanos.MILLI, 300 * Nanos.MILLI));
+    loop.set(cluster.now() + cluster.random().between(10 * Nanos.MILLI, 300 * Nanos.MILLI));
   }
 
   private void cycle() {
-    loop.set(cell.now() + settings.loopWait());
+    loop.set(cluster.now() + settings.loopWait());
     if (!etcd.isAvailable(host)) {
       withoutEtcd();
     } else if (etcd.isHeldBy(host)) {
@@ -127,13 +127,14 @@ final class Patroni {
     if (busy || paused || !database.isPrimary()) {
       return;
     }
-    cell.agenda()
+    cluster
+        .agenda()
         .after(
             settings.retryTimeout(),
             life,
             () -> {
               if (!etcd.isAvailable(host) && database.isPrimary()) {
-                cell.decision(host, "Patroni demotes, as etcd is not accessible");
+                cluster.decision(host, "Patroni demotes, as etcd is not accessible");
                 leaderUntil = 0;
                 watchdog.disarm();
                 database.stop();
@@ -145,7 +146,7 @@ final class Patroni {
 
   private void renew() {
     etcd.renew(host);
-    leaderUntil = cell.now() + settings.ttl();
+    leaderUntil = cluster.now() + settings.ttl();
     watchdog.feed();
   }
 
@@ -154,7 +155,7 @@ final class Patroni {
       case RUNNING -> database.promote(() -> {});
       case STOPPED -> {
         if (!busy) {
-          cell.decision(host, "Patroni starts its server again");
+          cluster.decision(host, "Patroni starts its server again");
           database.start();
         }
       }
@@ -170,7 +171,7 @@ final class Patroni {
     switch (database.state()) {
       case RUNNING -> {
         if (!database.isInRecovery() || (!isOnItsLine && leader.database().isPrimary())) {
-          cell.decision(host, "Patroni demotes and follows " + leader);
+          cluster.decision(host, "Patroni demotes and follows " + leader);
           rejoin(leader);
         } else if (database.upstream() != leader) {
           database.follow(leader);
@@ -189,7 +190,7 @@ final class Patroni {
       database.start();
     } else if (leader.database().isPrimary()) {
       busy = true;
-      cell.action(host, "pg_rewind to " + leader);
+      cluster.action(host, "pg_rewind to " + leader);
       database.rewind(
           leader,
           () -> {
@@ -222,9 +223,9 @@ final class Patroni {
     }
     int behind = etcd.position() - database.log().size();
     if (behind > settings.maximumLagRows()) {
-      cell.decision(host, "Patroni: my log is behind by more than maximum_lag_on_failover");
+      cluster.decision(host, "Patroni: my log is behind by more than maximum_lag_on_failover");
     } else if (isHealthiest() && etcd.acquire(host)) {
-      cell.decision(host, "Patroni has the leader key");
+      cluster.decision(host, "Patroni has the leader key");
       renew();
       lead();
     }
@@ -234,19 +235,20 @@ final class Patroni {
   private boolean isHealthiest() {
     return others.stream()
         .filter(other -> other.isAlive() && other.database.answers())
-        .filter(other -> cell.wires().daemonsConnect(host.id(), other.host.id()))
+        .filter(other -> cluster.wires().daemonsConnect(host.id(), other.host.id()))
         .noneMatch(other ->
             other.database.isPrimary() || other.database.log().size() > database.log().size());
   }
 
   /** Models {@code patronictl switchover}: the leader stops cleanly and releases the key. */
   void switchover(SchemeHost to) {
-    cell.decision(host, "Patroni hands over to " + to);
+    cluster.decision(host, "Patroni hands over to " + to);
     busy = true;
     watchdog.disarm();
     leaderUntil = 0;
     database.stop();
-    cell.agenda()
+    cluster
+        .agenda()
         .after(
             HANDS_OVER,
             life,

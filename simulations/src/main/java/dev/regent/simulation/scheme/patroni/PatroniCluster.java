@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.patroni;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
@@ -14,19 +14,19 @@ public final class PatroniCluster {
 
   private static final long STARTS = Nanos.SECOND;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Etcd etcd;
   private final List<Patroni> patronis;
   private final List<HaProxy> proxies;
 
   /** Creates a cluster whose components have not started yet. */
-  public PatroniCluster(Cell cell, PatroniSettings settings) {
-    this.cell = cell;
-    this.etcd = new Etcd(cell, settings.ttl());
+  public PatroniCluster(SchemeCluster cluster, PatroniSettings settings) {
+    this.cluster = cluster;
+    this.etcd = new Etcd(cluster, settings.ttl());
     this.patronis =
-        cell.dataHosts().stream().map(host -> new Patroni(host, etcd, settings)).toList();
+        cluster.dataHosts().stream().map(host -> new Patroni(host, etcd, settings)).toList();
     this.proxies =
-        cell.dataHosts().stream()
+        cluster.dataHosts().stream()
             .map(host -> new HaProxy(host, settings.proxy(), patronis))
             .toList();
     patronis.forEach(each -> each.others(patronis));
@@ -36,9 +36,9 @@ public final class PatroniCluster {
   public void beginAtRest(boolean boots) {
     patronis.forEach(Patroni::beginAtRest);
     proxies.forEach(HaProxy::beginAtRest);
-    cell.clients().route(door -> proxies.get(place(door)).route());
+    cluster.clients().route(door -> proxies.get(place(door)).route());
     if (boots) {
-      for (SchemeHost host : cell.dataHosts()) {
+      for (SchemeHost host : cluster.dataHosts()) {
         host.onBoot(() -> patroni(host).start(STARTS));
         host.onBoot(proxies.get(place(host))::start);
       }
@@ -46,7 +46,7 @@ public final class PatroniCluster {
   }
 
   private int place(SchemeHost host) {
-    int place = cell.dataHosts().indexOf(host);
+    int place = cluster.dataHosts().indexOf(host);
     if (place < 0) {
       throw new IllegalArgumentException("no Patroni on " + host);
     }
@@ -84,7 +84,7 @@ public final class PatroniCluster {
   /** Kills Patroni, which systemd then restarts. */
   public void kill(SchemeHost host) {
     patroni(host).die();
-    cell.agenda().after(RESTART, host.process("systemd"), () -> start(host));
+    cluster.agenda().after(RESTART, host.process("systemd"), () -> start(host));
   }
 
   /** Models {@code systemctl stop patroni}. */

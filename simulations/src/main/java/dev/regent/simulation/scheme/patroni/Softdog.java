@@ -1,6 +1,6 @@
 package dev.regent.simulation.scheme.patroni;
 
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.world.base.SimTimer;
 
 /**
@@ -22,13 +22,13 @@ final class Softdog {
 
   private SimTimer alarm() {
     armed = false;
-    return new SimTimer(host.cell().agenda(), host.process("softdog"), this::ring);
+    return new SimTimer(host.cluster().agenda(), host.process("softdog"), this::ring);
   }
 
   void feed() {
     if (timeout > 0) {
       armed = true;
-      alarm.set(host.cell().now() + timeout);
+      alarm.set(host.cluster().now() + timeout);
     }
   }
 
@@ -38,7 +38,7 @@ final class Softdog {
 
   private void ring() {
     if (armed) {
-      host.cell().action(host, "the watchdog resets the machine");
+      host.cluster().action(host, "the watchdog resets the machine");
       host.powerOff();
       host.powerOn();
     }

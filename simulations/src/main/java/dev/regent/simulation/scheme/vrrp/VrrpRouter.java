@@ -1,7 +1,7 @@
 package dev.regent.simulation.scheme.vrrp;
 
-import dev.regent.simulation.scheme.cell.Cell;
-import dev.regent.simulation.scheme.cell.SchemeHost;
+import dev.regent.simulation.scheme.cluster.SchemeCluster;
+import dev.regent.simulation.scheme.cluster.SchemeHost;
 import dev.regent.simulation.scheme.vrrp.Election.Advert;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
@@ -17,7 +17,7 @@ public final class VrrpRouter {
   private static final long ARP_AGAIN = 5 * Nanos.SECOND;
 
   private final SchemeHost host;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final VrrpSettings settings;
   private final Notify notify;
   private final Track track;
@@ -38,12 +38,12 @@ public final class VrrpRouter {
   /** Creates a router that is not running yet. */
   public VrrpRouter(SchemeHost host, VrrpSettings settings, Check check, Notify notify) {
     this.host = host;
-    this.cell = host.cell();
+    this.cluster = host.cluster();
     this.settings = settings;
     this.notify = notify;
-    this.address = cell.hosts().indexOf(host);
-    this.track = new Track(cell.agenda(), settings.script(), check, this::checkChanged);
-    this.patience = new SimTimer(cell.agenda(), life, this::silence);
+    this.address = cluster.hosts().indexOf(host);
+    this.track = new Track(cluster.agenda(), settings.script(), check, this::checkChanged);
+    this.patience = new SimTimer(cluster.agenda(), life, this::silence);
     host.onLink(this::linkChanged);
   }
 
@@ -69,11 +69,13 @@ public final class VrrpRouter {
   /** Starts in a settled state, with the given role and result of the check. */
   public void beginAtRest(boolean isMaster, boolean checkSucceeds) {
     live();
-    track.begin(life, checkSucceeds, cell.random().between(1, settings.script().each()));
+    track.begin(life, checkSucceeds, cluster.random().between(1, settings.script().each()));
     boolean isFault = settings.script().weight() == 0 && !checkSucceeds;
     if (isMaster) {
       state = State.MASTER;
-      cell.agenda().after(cell.random().between(1, settings.advertEach()), life, this::advertise);
+      cluster
+          .agenda()
+          .after(cluster.random().between(1, settings.advertEach()), life, this::advertise);
     } else {
       state = isFault ? State.FAULT : State.BACKUP;
       waitForAdverts(Election.patience(priority(), settings.advertEach()));
@@ -86,7 +88,7 @@ public final class VrrpRouter {
     if (isRunning() || !host.runs()) {
       return;
     }
-    cell.action(host, "keepalived starts");
+    cluster.action(host, "keepalived starts");
     live();
     host.vip(false);
     track.begin(life, false, Nanos.MILLI);
@@ -98,7 +100,7 @@ public final class VrrpRouter {
   private void live() {
     life = host.process("keepalived");
     Life mine = life;
-    patience = new SimTimer(cell.agenda(), mine, this::silence);
+    patience = new SimTimer(cluster.agenda(), mine, this::silence);
   }
 
   /** Models {@code systemctl stop keepalived}. A master announces that it resigns. */
@@ -109,7 +111,7 @@ public final class VrrpRouter {
     leave();
     state = State.STOPPED;
     life.end();
-    cell.action(host, "keepalived stops");
+    cluster.action(host, "keepalived stops");
   }
 
   /** Models {@code kill -9} or a power loss. */
@@ -124,17 +126,17 @@ public final class VrrpRouter {
   }
 
   private void waitForAdverts(long nanos) {
-    patience.set(cell.now() + nanos);
+    patience.set(cluster.now() + nanos);
   }
 
   private void silence() {
     if (state == State.BACKUP) {
-      cell.decision(
+      cluster.decision(
           host, "VRRP master with priority %d, hears nobody higher".formatted(priority()));
       state = State.MASTER;
       host.vip(true);
       announce();
-      cell.agenda().after(ARP_AGAIN, life, this::announce);
+      cluster.agenda().after(ARP_AGAIN, life, this::announce);
       advertise();
       notify.master();
     }
@@ -142,21 +144,23 @@ public final class VrrpRouter {
 
   private void announce() {
     if (isMaster() && host.isLinkUp()) {
-      cell.clients().gratuitousArp(host);
+      cluster.clients().gratuitousArp(host);
     }
   }
 
   private void advertise() {
     if (isMaster()) {
       send(priority());
-      cell.agenda().after(settings.advertEach(), life, this::advertise);
+      cluster.agenda().after(settings.advertEach(), life, this::advertise);
     }
   }
 
   private void send(int priority) {
     Advert advert = new Advert(address, priority, settings.routerId(), settings.password());
     for (VrrpRouter peer : peers) {
-      cell.wires().send(host.id(), peer.host.id(), () -> peer.life.run(() -> peer.receive(advert)));
+      cluster
+          .wires()
+          .send(host.id(), peer.host.id(), () -> peer.life.run(() -> peer.receive(advert)));
     }
   }
 
@@ -183,7 +187,7 @@ public final class VrrpRouter {
     if (advert.priority() == Election.LEAVING) {
       send(priority());
     } else if (Election.givesWay(advert, priority(), address)) {
-      cell.decision(host, "VRRP backup, hears priority %d".formatted(advert.priority()));
+      cluster.decision(host, "VRRP backup, hears priority %d".formatted(advert.priority()));
       state = State.BACKUP;
       host.vip(false);
       waitForAdverts(Election.patience(priority(), settings.advertEach()));
@@ -202,7 +206,7 @@ public final class VrrpRouter {
 
   private void checkChanged() {
     String result = track.succeeds() ? "succeeds" : "fails";
-    cell.decision(host, "the check %s, priority %d".formatted(result, priority()));
+    cluster.decision(host, "the check %s, priority %d".formatted(result, priority()));
     reconsider();
   }
 
@@ -217,7 +221,7 @@ public final class VrrpRouter {
     if (isFault && state != State.FAULT) {
       leave();
       state = State.FAULT;
-      cell.decision(host, "VRRP fault, without the address");
+      cluster.decision(host, "VRRP fault, without the address");
       notify.fault();
     } else if (!isFault && state == State.FAULT) {
       state = State.BACKUP;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CostTableTest {
   private final CostReport report =
-      Costs.none().with(Costs.cell(1, 600, 5)).with(Costs.cell(2, 1_200, 300));
+      Costs.none().with(Costs.cluster(1, 600, 5)).with(Costs.cluster(2, 1_200, 300));
   private final String table = CostTable.of(report);
 
   @Test
@@ -60,10 +60,14 @@ class CostTableTest {
 
   @Test
   void skippedIsSaidApart() {
-    CellCost cell = Costs.cell(1, 600, 5);
-    CellCost skipping =
-        new CellCost(
-            cell.system(), 1, cell.measured(), List.of("syncs to disk: no tracing"), List.of());
+    ClusterCost cluster = Costs.cluster(1, 600, 5);
+    ClusterCost skipping =
+        new ClusterCost(
+            cluster.system(),
+            1,
+            cluster.measured(),
+            List.of("syncs to disk: no tracing"),
+            List.of());
     assertThat(CostTable.of(Costs.none().with(skipping)))
         .contains("## What was skipped\n\n- regent, run 1: syncs to disk: no tracing\n")
         .contains("## What went wrong\n\nNothing.\n");

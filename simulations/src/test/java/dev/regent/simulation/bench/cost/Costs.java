@@ -19,35 +19,37 @@ final class Costs {
   /**
    * Returns two hosts. PostgreSQL's share is the largest, so that a test notices if it is counted.
    */
-  static CellCost cell(int run, long restCpuMs, long standstillMs) {
-    CellCost.HostCost data =
-        new CellCost.HostCost(
+  static ClusterCost cluster(int run, long restCpuMs, long standstillMs) {
+    ClusterCost.HostCost data =
+        new ClusterCost.HostCost(
             new TreeMap<>(
                 Map.of(
-                    "regent daemon", new CellCost.PartCost(1, 102_400, 51_200, restCpuMs),
-                    "postgresql", new CellCost.PartCost(9, 900_000, 900_000, 900_000))),
-            new CellCost.WireCost(40_000, 80_000, 10_000, 50_000));
-    CellCost.HostCost witness =
-        new CellCost.HostCost(
-            new TreeMap<>(Map.of("regent daemon", new CellCost.PartCost(1, 51_200, 51_200, 300))),
-            new CellCost.WireCost(30_000, 30_000, 0, 0));
-    return new CellCost(
+                    "regent daemon", new ClusterCost.PartCost(1, 102_400, 51_200, restCpuMs),
+                    "postgresql", new ClusterCost.PartCost(9, 900_000, 900_000, 900_000))),
+            new ClusterCost.WireCost(40_000, 80_000, 10_000, 50_000));
+    ClusterCost.HostCost witness =
+        new ClusterCost.HostCost(
+            new TreeMap<>(
+                Map.of("regent daemon", new ClusterCost.PartCost(1, 51_200, 51_200, 300))),
+            new ClusterCost.WireCost(30_000, 30_000, 0, 0));
+    return new ClusterCost(
         REGENT,
         run,
         Optional.of(
-            new CellCost.Measured(
+            new ClusterCost.Measured(
                 60_000,
                 new TreeMap<>(Map.of("a", data, "w", witness)),
-                Optional.of(new CellCost.Syncs(new TreeMap<>(Map.of("a regent daemon", 4L)))),
+                Optional.of(new ClusterCost.Syncs(new TreeMap<>(Map.of("a regent daemon", 4L)))),
                 Optional.of(
-                    new CellCost.FailoverCost(List.of("w"), 120_000, 2_500, Optional.of(4_000L))),
+                    new ClusterCost.FailoverCost(
+                        List.of("w"), 120_000, 2_500, Optional.of(4_000L))),
                 standstillMs)),
         List.of(),
         List.of());
   }
 
-  static CellCost failed(String why) {
-    return new CellCost(REGENT, 1, Optional.empty(), List.of(), List.of(why));
+  static ClusterCost failed(String why) {
+    return new ClusterCost(REGENT, 1, Optional.empty(), List.of(), List.of(why));
   }
 
   static FleetCost fleet(int databases, long rssKib, long cpuMs, Optional<Long> lastMs) {

@@ -24,9 +24,9 @@ class WireCountersTest {
 
   @Test
   void controlIsWhatIsLeft() {
-    CellCost.WireCost cost =
+    ClusterCost.WireCost cost =
         new WireCounters(500, 700, 140, 60).since(new WireCounters(100, 200, 40, 10));
-    assertThat(cost).isEqualTo(new CellCost.WireCost(400, 500, 100, 50));
+    assertThat(cost).isEqualTo(new ClusterCost.WireCost(400, 500, 100, 50));
     assertThat(cost.control()).isEqualTo(750);
   }
 

@@ -17,13 +17,13 @@ class FleetFilesTest {
   @Test
   void aDaemonAcceptsTheFiles(@TempDir Path root) throws IOException {
     LoadResult.Loaded loaded = load(root, 40);
-    assertThat(loaded.cell().databases()).hasSize(40);
+    assertThat(loaded.cluster().databases()).hasSize(40);
     assertThat(loaded.local().self()).isEqualTo(new NodeId("w"));
   }
 
   @Test
   void everyPrimaryBelongsOnA(@TempDir Path root) throws IOException {
-    assertThat(load(root, 3).cell().databases())
+    assertThat(load(root, 3).cluster().databases())
         .allSatisfy(database -> {
           assertThat(database.dataNode(new NodeId("a")).orElseThrow().priority()).isEqualTo(200);
           assertThat(database.dataNode(new NodeId("b")).orElseThrow().priority()).isEqualTo(100);

@@ -45,14 +45,14 @@ class NodePairTest {
     FleetFiles files =
         new FleetFiles(1, new FleetFiles.Addresses("192.0.2.11", "192.0.2.13", "192.0.2.31"));
     var loaded = (LoadResult.Loaded) ConfigLoader.load(files.write(root));
-    DatabaseSettings database = loaded.cell().databases().getFirst();
+    DatabaseSettings database = loaded.cluster().databases().getFirst();
     duo = new NodePair(sim, loaded, database, this::carry);
     VoterSetup setup =
         new VoterSetup(
             W,
             database,
-            loaded.cell().lease(),
-            loaded.cell().election(),
+            loaded.cluster().lease(),
+            loaded.cluster().election(),
             database.votersInOrder(),
             loaded.settingsHash(),
             "machine-w",

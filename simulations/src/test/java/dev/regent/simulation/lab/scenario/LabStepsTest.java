@@ -69,12 +69,12 @@ class LabStepsTest {
   }
 
   @Test
-  void spareHostsAreAddedAndTheCellIsAnotherAfterwards() throws BadScenario, IOException {
+  void spareHostsAreAddedAndTheClusterIsAnotherAfterwards() throws BadScenario, IOException {
     assertThat(action("add a with a vote"))
         .isEqualTo(
             new LabStep.Ask(Optional.empty(), "add-node", Map.of("node", "a", "vote", true)));
-    assertThat(LabSteps.changesCell(scenario("add a"))).isTrue();
-    assertThat(LabSteps.changesCell(scenario("kill daemon a"))).isFalse();
+    assertThat(LabSteps.changesCluster(scenario("add a"))).isTrue();
+    assertThat(LabSteps.changesCluster(scenario("kill daemon a"))).isFalse();
     Scenario replaced = Scenarios.find("members-machines-replaced", Path.of("")).getFirst();
     assertThat(LabSteps.obstacle(replaced)).isEmpty();
     assertThat(ClusterShape.of(replaced).topology("one").nodes())

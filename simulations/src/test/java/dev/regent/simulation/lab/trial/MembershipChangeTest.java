@@ -20,7 +20,7 @@ class MembershipChangeTest {
   private static final List<MembershipChange> ALL = MembershipChange.all(B, A, C, D);
 
   @Test
-  void theCellGrowsBeforeItsFirstMachinesGo() {
+  void theClusterGrowsBeforeItsFirstMachinesGo() {
     assertThat(ALL)
         .extracting(change -> change.dataNodes().size())
         .startsWith(3, 4, 4, 3, 2)

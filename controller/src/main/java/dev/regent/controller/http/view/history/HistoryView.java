@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param entries the entries of the answering node's replica, of which the newest may not be
  *     committed yet
- * @param cell the cluster in which the events happened
+ * @param cell the cluster in which the events happened; clients know the field by this name
  * @param missing whether this node lacks the older entries because it was down; another node may
  *     have them
  * @param next the revision before the oldest entry here, from which a client can continue; null
@@ -19,7 +19,7 @@ public record HistoryView(
     String answeredBy,
     boolean quorum,
     String quorumReason,
-    CellView cell,
+    ClusterSummary cell,
     boolean missing,
     Optional<String> next,
     List<EntryView> entries) {
@@ -31,7 +31,7 @@ public record HistoryView(
    * @param confirmations how many standbys should confirm each commit in the synchronous modes
    * @param suspectTimeMs how long the primary must be silent before a voter suspects it
    */
-  public record CellView(
+  public record ClusterSummary(
       List<String> dataNodes,
       List<String> witnesses,
       String mode,

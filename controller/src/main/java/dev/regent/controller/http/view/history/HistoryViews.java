@@ -26,15 +26,15 @@ public final class HistoryViews {
         voter.setup().self().name(),
         quorum.held(),
         quorum.reason(),
-        cell(voter),
+        cluster(voter),
         false,
         Optional.empty(),
         List.of());
   }
 
-  private static HistoryView.CellView cell(VoterState voter) {
+  private static HistoryView.ClusterSummary cluster(VoterState voter) {
     VoterSetup setup = voter.setup();
-    return new HistoryView.CellView(
+    return new HistoryView.ClusterSummary(
         setup.order().stream().filter(node -> !setup.isWitness(node)).map(NodeId::name).toList(),
         setup.order().stream().filter(setup::isWitness).map(NodeId::name).toList(),
         Words.of(voter.replica().mode(setup.database().mode())),

@@ -132,7 +132,7 @@ public final class DrillCommand extends DatabaseCommand {
     if (!Account.isRoot()) {
       throw new DrillFailed("the drill kills Regent's processes, so run it as root");
     }
-    if (server.settings().cell().databases().size() > 1) {
+    if (server.settings().cluster().databases().size() > 1) {
       throw new DrillFailed(
           "this daemon also serves other database clusters, which the drill would interrupt");
     }

@@ -24,20 +24,20 @@ final class ClusterPause implements Securing.Pause {
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private final Path file;
-  private final ClusterSettings cell;
+  private final ClusterSettings cluster;
   private final Terminal terminal;
   private final List<DatabaseName> held = new ArrayList<>();
   private final List<DatabaseName> paused = new ArrayList<>();
 
-  ClusterPause(Path file, ClusterSettings cell, Terminal terminal) {
+  ClusterPause(Path file, ClusterSettings cluster, Terminal terminal) {
     this.file = file;
-    this.cell = cell;
+    this.cluster = cluster;
     this.terminal = terminal;
   }
 
   @Override
   public void begin() throws SetupRefused {
-    for (DatabaseSettings database : cell.databases()) {
+    for (DatabaseSettings database : cluster.databases()) {
       if (nodes().read(path(database.name())).filter(read -> read.json().is("paused")).isEmpty()) {
         give("pause", database.name());
         paused.add(database.name());

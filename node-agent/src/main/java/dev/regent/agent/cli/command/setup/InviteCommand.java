@@ -168,7 +168,7 @@ public final class InviteCommand extends DatabaseCommand {
         "If the old %s ever runs again, two primaries are possible. Is it off for good?"
             .formatted(old.id());
     if (!request.arguments().has(YES.name())
-        && !machine.settings().cell().isExcluded(old.id())
+        && !machine.settings().cluster().isExcluded(old.id())
         && confirmation
             .personToAsk(request)
             .filter(person -> person.confirm(question, request.terminal()))

@@ -115,9 +115,9 @@ public final class SecurityCommand extends ParsedCommand {
       restart(arguments, terminal);
       return;
     }
-    ClusterSettings cell = securing.settings().cell();
-    String host = cell.node(securing.settings().local().self()).orElseThrow().host();
-    ClusterPause pause = new ClusterPause(securing.node(), cell, terminal);
+    ClusterSettings cluster = securing.settings().cluster();
+    String host = cluster.node(securing.settings().local().self()).orElseThrow().host();
+    ClusterPause pause = new ClusterPause(securing.node(), cluster, terminal);
     terminal.out().println("Keep the tokens of data nodes secret: they grant access to all data.");
     try {
       securing.lead(

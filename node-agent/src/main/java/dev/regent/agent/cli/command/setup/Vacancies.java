@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject status) {
 
   void requireInviter() throws SetupRefused {
-    if (settings.cell().security().isEmpty()) {
+    if (settings.cluster().security().isEmpty()) {
       throw new SetupRefused(
           "this cluster is unsecured, so a new machine needs only its configuration and "
               + "passwords; see docs/operations/nodes.md, or secure the cluster first "
@@ -58,13 +58,13 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
   }
 
   private boolean servesOthers(NodeId node) {
-    return settings.cell().databases().stream()
+    return settings.cluster().databases().stream()
         .anyMatch(one -> !one.name().equals(database) && one.nodes().contains(node));
   }
 
   /** Returns the nodes that have a key but are no members, as after an interrupted invitation. */
   Set<NodeId> unfinished() {
-    return settings.cell().nodes().stream()
+    return settings.cluster().nodes().stream()
         .map(NodeSettings::id)
         .filter(node -> entry("nodes", node).isEmpty() && !servesOthers(node))
         .collect(Collectors.toCollection(TreeSet::new));
@@ -80,7 +80,7 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
 
   NodeSettings replaceable(String name) throws SetupRefused {
     NodeSettings node =
-        settings.cell().nodes().stream()
+        settings.cluster().nodes().stream()
             .filter(one -> one.id().name().equals(name) && entry("nodes", one.id()).isPresent())
             .findFirst()
             .orElseThrow(() ->
@@ -98,11 +98,11 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
   InvitingMachine.Vacancy replacing(NodeSettings node) throws SetupRefused {
     Optional<Endpoint> server =
         settings
-            .cell()
+            .cluster()
             .database(database)
             .flatMap(one -> one.dataNode(node.id()))
             .map(DataNodeSettings::endpoint);
-    if (!settings.cell().isExcluded(node.id()) && isRunning(node, server)) {
+    if (!settings.cluster().isExcluded(node.id()) && isRunning(node, server)) {
       throw new SetupRefused(
           ("%s is still running; turn that machine off first, and wait until regent status"
                   + " shows a primary without it. If it was stolen, run regent security"
@@ -138,7 +138,7 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
       var server =
           new LocalServer(
               settings,
-              settings.cell().database(database).orElseThrow(),
+              settings.cluster().database(database).orElseThrow(),
               DataLocation.of(settings.local().postgres(database).orElseThrow()));
       return Requirements.read(
           server.engine(),

@@ -44,19 +44,20 @@ public final class ClustersCommand extends ParsedCommand {
     }
   }
 
-  private static List<Seen> ask(Map<String, ClusterDefinitions.Context> cells, Terminal terminal) {
+  private static List<Seen> ask(
+      Map<String, ClusterDefinitions.Context> clusters, Terminal terminal) {
     List<CompletableFuture<Seen>> asked =
-        cells.entrySet().stream()
-            .map(cell ->
+        clusters.entrySet().stream()
+            .map(cluster ->
                 CompletableFuture.supplyAsync(
-                    () -> ask(cell.getKey(), cell.getValue(), terminal),
+                    () -> ask(cluster.getKey(), cluster.getValue(), terminal),
                     Thread::startVirtualThread))
             .toList();
     return asked.stream().map(CompletableFuture::join).toList();
   }
 
-  private static Seen ask(String name, ClusterDefinitions.Context cell, Terminal terminal) {
-    return switch (NodeAddresses.of(name, cell, terminal)) {
+  private static Seen ask(String name, ClusterDefinitions.Context cluster, Terminal terminal) {
+    return switch (NodeAddresses.of(name, cluster, terminal)) {
       case NodeAddresses.Found.Bad bad -> new Seen(name, Optional.empty(), List.of(bad.message()));
       case NodeAddresses.Found.Good good -> {
         ClusterClient nodes = new ClusterClient(good.http(), good.nodes());
@@ -65,9 +66,9 @@ public final class ClustersCommand extends ParsedCommand {
     };
   }
 
-  private static int show(List<Seen> cells, Terminal terminal) {
+  private static int show(List<Seen> clusters, Terminal terminal) {
     Table table = Table.withHeader("CLUSTER", "DATABASE", "PHASE", "PRIMARY", "REDUNDANT");
-    for (Seen seen : cells) {
+    for (Seen seen : clusters) {
       if (seen.list().isEmpty()) {
         table.row(seen.cluster(), "-", "no answer", "-", "-");
         seen.failures().forEach(why -> terminal.err().println(seen.cluster() + ": " + why));
@@ -84,7 +85,7 @@ public final class ClustersCommand extends ParsedCommand {
       }
     }
     terminal.print(table.lines());
-    return cells.stream()
+    return clusters.stream()
             .allMatch(seen -> seen.list().filter(ClusterClient.Read::quorum).isPresent())
         ? ExitCodes.OK
         : ExitCodes.NO_ANSWER;

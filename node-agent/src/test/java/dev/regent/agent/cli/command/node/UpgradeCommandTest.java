@@ -29,7 +29,7 @@ class UpgradeCommandTest {
 
   @Test
   void witnessThenStandbyThenPrimaryWhicheverNodeIsAsked() {
-    cell(SERVING, "0.0.9", "0.0.9", "0.0.9");
+    cluster(SERVING, "0.0.9", "0.0.9", "0.0.9");
 
     Cli.Run run = Cli.run("upgrade", "--check", "--url", b.url());
 
@@ -50,7 +50,7 @@ class UpgradeCommandTest {
 
   @Test
   void upgradedNodesStayInTheListBeforeTheOthers() {
-    cell(SERVING, "0.0.9", OURS, OURS);
+    cluster(SERVING, "0.0.9", OURS, OURS);
 
     assertThat(Cli.run("upgrade", "--check", "--json", "--url", a.url()).out())
         .contains("\"done\":false,\"next\":\"a\",\"inTheWay\":[]")
@@ -61,18 +61,18 @@ class UpgradeCommandTest {
 
   @Test
   void theUpgradeIsCompleteOnceEveryGuardIsUpgraded() {
-    cell(SERVING, OURS, OURS, OURS);
+    cluster(SERVING, OURS, OURS, OURS);
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
         .startsWith(OURS + ": all nodes run this release\n");
 
-    cell(SERVING.replaceFirst("(\"node\":\"b\",)", "$1" + OLD_GUARD), OURS, OURS, OURS);
+    cluster(SERVING.replaceFirst("(\"node\":\"b\",)", "$1" + OLD_GUARD), OURS, OURS, OURS);
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
         .startsWith(OURS + ": upgrade b next\n");
   }
 
   @Test
   void noNodeIsTakenWhileTheOthersAreNeeded() {
-    cell(
+    cluster(
         SERVING
             .replace("\"notRedundantBecause\":[]", "\"notRedundantBecause\":[\"b is silent\"]")
             .replaceFirst("(\"node\":\"b\",)", "$1\"task\":\"copy\","),
@@ -90,7 +90,7 @@ class UpgradeCommandTest {
 
   @Test
   void anUnreachableDaemonIsInTheWay() {
-    cell(Bodies.withUnreachable(SERVING), "0.0.9", "0.0.9", OURS);
+    cluster(Bodies.withUnreachable(SERVING), "0.0.9", "0.0.9", OURS);
 
     Cli.Run run = Cli.run("upgrade", "--check", "--url", a.url());
 
@@ -100,7 +100,7 @@ class UpgradeCommandTest {
 
   @Test
   void aPauseIsInTheWayAndSoIsANodeThatDoesNotAnswer() {
-    cell(Bodies.status("paused", "a", "3.17", "2.9"), "0.0.9", "0.0.9", "0.0.9");
+    cluster(Bodies.status("paused", "a", "3.17", "2.9"), "0.0.9", "0.0.9", "0.0.9");
     w.close();
 
     assertThat(Cli.run("upgrade", "--check", "--url", a.url()).out())
@@ -120,7 +120,7 @@ class UpgradeCommandTest {
 
   @Test
   void withoutAMajorityThereIsNoUpgradeAdvice() {
-    cell(SERVING.replace("\"quorum\":true", "\"quorum\":false"), OURS, OURS, OURS);
+    cluster(SERVING.replace("\"quorum\":true", "\"quorum\":false"), OURS, OURS, OURS);
 
     Cli.Run run = Cli.run("upgrade", "--check", "--url", a.url());
 
@@ -135,7 +135,7 @@ class UpgradeCommandTest {
   }
 
   /** Replaces the nodes' earlier responses. */
-  private void cell(String status, String ofA, String ofB, String ofW) {
+  private void cluster(String status, String ofA, String ofB, String ofW) {
     tell(a, "a", ofA, status);
     tell(b, "b", ofB, status);
     tell(w, "w", ofW, status);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the output of the commands from a machine's first key until it knows the other nodes. */
 class KeyCommandTest {
-  private static final String CELL =
+  private static final String CLUSTER =
       """
       regent.self = SELF
       regent.node.state-directory = "DIR/state-SELF"
@@ -96,7 +96,8 @@ class KeyCommandTest {
 
   private Cli.Run run(String self, String command, String security) throws IOException {
     String text =
-        CELL.replace("SELF", self)
+        CLUSTER
+            .replace("SELF", self)
             .replace("DIR", directory.toString())
             .replace("PORT", port)
             .replace("SECURITY", security);

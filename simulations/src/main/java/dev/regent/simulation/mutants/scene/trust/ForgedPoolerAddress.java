@@ -56,7 +56,7 @@ public final class ForgedPoolerAddress implements Directed {
       Path file = Files.writeString(Files.createTempFile("regent-scene", ".conf"), FILE + more);
       LoadResult result = ConfigLoader.loadWithoutTrustList(file);
       Files.delete(file);
-      return ((LoadResult.Loaded) result).cell();
+      return ((LoadResult.Loaded) result).cluster();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

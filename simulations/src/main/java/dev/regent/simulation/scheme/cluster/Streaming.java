@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
@@ -7,17 +7,17 @@ import java.util.List;
 public final class Streaming {
   private static final long EACH = 10 * Nanos.MILLI;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final List<SchemeHost> hosts;
 
-  Streaming(Cell cell, List<SchemeHost> hosts) {
-    this.cell = cell;
+  Streaming(SchemeCluster cluster, List<SchemeHost> hosts) {
+    this.cluster = cluster;
     this.hosts = List.copyOf(hosts);
   }
 
   void start() {
     hosts.forEach(this::stream);
-    cell.after(EACH, this::start);
+    cluster.after(EACH, this::start);
   }
 
   private void stream(SchemeHost standby) {
@@ -42,7 +42,7 @@ public final class Streaming {
     return upstream != standby
         && mine.isStandby()
         && upstream.database().answers()
-        && cell.wires().serversConnect(standby.id(), upstream.id())
+        && cluster.wires().serversConnect(standby.id(), upstream.id())
         && mine.log().isPrefixOf(upstream.database().log());
   }
 

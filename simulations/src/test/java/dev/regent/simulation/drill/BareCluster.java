@@ -29,13 +29,13 @@ import java.util.concurrent.ThreadFactory;
 /**
  * Two servers without Regent. They let a test check what a drill reports about a faulty cluster.
  */
-final class BareCell implements RunningCluster, AutoCloseable {
+final class BareCluster implements RunningCluster, AutoCloseable {
   final UnmanagedPair pair;
   private final Path root;
   private final PostgresBinaries programs = new PostgresBinaries(newestPrograms(), "postgres");
   private volatile NodeId primary = new NodeId("a");
 
-  BareCell() throws IOException {
+  BareCluster() throws IOException {
     this.root = Files.createTempDirectory("regent-bare-");
     this.pair = UnmanagedPair.start(root, programs, twoPorts());
   }

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Voters a, b and w with a network that delivers at once, unless a test cuts it. */
-final class Cell {
+final class VoterCluster {
   static final List<NodeId> ORDER = List.of(Given.W, Given.A, Given.B);
   private static final int STORM = 10_000;
 
@@ -43,19 +43,19 @@ final class Cell {
   private Predicate<Envelope> cut = envelope -> false;
 
   /** Returns three voters with empty journals. */
-  static Cell blank() {
-    Cell cell = new Cell();
+  static VoterCluster blank() {
+    VoterCluster cluster = new VoterCluster();
     for (NodeId node : ORDER) {
-      cell.start(node, Replica.blank(node), Given.voter(node).incarnation());
+      cluster.start(node, Replica.blank(node), Given.voter(node).incarnation());
     }
-    return cell;
+    return cluster;
   }
 
   /** Returns a formed cluster whose leader is w. */
-  static Cell formed() {
-    Cell cell = blank();
-    cell.run(Duration.ofSeconds(20));
-    return cell;
+  static VoterCluster formed() {
+    VoterCluster cluster = blank();
+    cluster.run(Duration.ofSeconds(20));
+    return cluster;
   }
 
   static VoterSetup setup(NodeId self) {

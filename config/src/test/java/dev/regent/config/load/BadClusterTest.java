@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BadCellTest {
+class BadClusterTest {
   @TempDir Path directory;
 
   private List<String> problems(String from, String to) {
@@ -77,7 +77,7 @@ class BadCellTest {
                 .with("{ name = w,", "{ name = c, role = witness, host = c }, { name = w,")
                 .with("[a, b, w]", "[a, w, c]")
                 .loaded()
-                .cell()
+                .cluster()
                 .databases())
         .hasSize(1);
   }

@@ -23,18 +23,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** A Regent cluster that is secured as {@code regent setup} does it, with node keys and TLS. */
-public final class RegentCell implements Contender {
+public final class RegentCluster implements Contender {
   private final LabHosts stage;
-  private final LocalCluster cell;
+  private final LocalCluster cluster;
   private final Optional<DaemonStart> release;
 
   /** Runs the given release, or else this checkout. */
-  public RegentCell(LabHosts stage, ComparedSystem system, Optional<DaemonStart> release) {
+  public RegentCluster(LabHosts stage, ComparedSystem system, Optional<DaemonStart> release) {
     this.stage = stage;
     this.release = release;
     ClusterPlan plan =
         stage.plan(terms(system.level(), system.mode())).withSettings(system.serverSettings());
-    this.cell = new LocalCluster(plan.withKeys(), said -> {});
+    this.cluster = new LocalCluster(plan.withKeys(), said -> {});
   }
 
   private static ClusterPlan.Terms terms(Level level, Replicated mode) {
@@ -54,34 +54,34 @@ public final class RegentCell implements Contender {
   public void start() {
     try {
       if (release.isPresent()) {
-        cell.start(true, release.get());
+        cluster.start(true, release.get());
       } else {
-        cell.start(true);
+        cluster.start(true);
       }
     } catch (IOException failed) {
       throw new CannotStart("a file of Regent's cell: " + failed.getMessage(), failed);
     }
-    cell.awaitReady();
+    cluster.awaitReady();
   }
 
   @Override
   public List<Server> servers() {
-    return cell.servers();
+    return cluster.servers();
   }
 
   @Override
   public Login client() {
-    return cell.client();
+    return cluster.client();
   }
 
   @Override
   public Login superuser() {
-    return cell.superuser();
+    return cluster.superuser();
   }
 
   @Override
   public List<Long> daemon(NodeId node) {
-    return cell.control(node).daemon().stream().toList();
+    return cluster.control(node).daemon().stream().toList();
   }
 
   @Override
@@ -91,7 +91,7 @@ public final class RegentCell implements Contender {
 
   @Override
   public void switchover(NodeId from, NodeId to) {
-    CommandAnswer answer = cell.switchover(to);
+    CommandAnswer answer = cluster.switchover(to);
     if (!answer.isAccepted()) {
       throw new DrillFailed("the switchover was refused: " + answer.text());
     }
@@ -99,7 +99,7 @@ public final class RegentCell implements Contender {
 
   @Override
   public Optional<String> missing() {
-    Optional<ClusterStatus> status = cell.status();
+    Optional<ClusterStatus> status = cluster.status();
     if (status.isEmpty()) {
       return Optional.of("no majority answers");
     }
@@ -112,25 +112,25 @@ public final class RegentCell implements Contender {
 
   @Override
   public void hold(NodeId node) {
-    cell.control(node).hold();
+    cluster.control(node).hold();
   }
 
   @Override
   public void release(NodeId node) {
     // A machine that boots has neither the address nor the permit of its former guard.
     stage.forgetVip(node);
-    Path run = cell.plan().node(node).files().run().resolve(ClusterPlan.DATABASE);
+    Path run = cluster.plan().node(node).files().run().resolve(ClusterPlan.DATABASE);
     try {
       PermitFile.deleteFromSharedMemory(run);
       Files.deleteIfExists(run.resolve("permit"));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    cell.control(node).release();
+    cluster.control(node).release();
   }
 
   @Override
   public void close() {
-    cell.close();
+    cluster.close();
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats the resource usage as Markdown tables: one of the systems, one of their components. */
-final class CellTable {
+final class ClusterCostTable {
   private static final double KIB_PER_MIB = 1024;
   private static final double BYTES_PER_KB = 1000;
   private static final long HOUR_MS = 3_600_000;
@@ -19,28 +19,29 @@ final class CellTable {
 
   private final CostReport report;
 
-  CellTable(CostReport report) {
+  ClusterCostTable(CostReport report) {
     this.report = report;
   }
 
   /** A row of the table. Its value is empty for a run that lacks the figure. */
-  private record Line(String title, Function<CellCost.Measured, Optional<Double>> value) {}
+  private record Line(String title, Function<ClusterCost.Measured, Optional<Double>> value) {}
 
-  private static Line line(String title, Function<CellCost.Measured, Double> value) {
+  private static Line line(String title, Function<ClusterCost.Measured, Double> value) {
     return new Line(title, value.andThen(Optional::of));
   }
 
   private static List<Line> lines() {
     List<Line> lines = new ArrayList<>();
-    lines.add(line("memory of all hosts, RSS, MiB", CellTable::rss));
-    lines.add(line("memory of all hosts, PSS, MiB", CellTable::pss));
+    lines.add(line("memory of all hosts, RSS, MiB", ClusterCostTable::rss));
+    lines.add(line("memory of all hosts, PSS, MiB", ClusterCostTable::pss));
     for (String host : List.of("a", "b", "w")) {
       lines.add(
           new Line(
               "memory of host %s, RSS, MiB".formatted(host),
-              measured -> Optional.ofNullable(measured.hosts().get(host)).map(CellTable::rss)));
+              measured ->
+                  Optional.ofNullable(measured.hosts().get(host)).map(ClusterCostTable::rss)));
     }
-    lines.add(line("CPU at rest, all hosts, % of a core", CellTable::restPercent));
+    lines.add(line("CPU at rest, all hosts, % of a core", ClusterCostTable::restPercent));
     lines.add(
         new Line(
             "CPU seconds of the hosts left, 60 s after the primary's host was killed",
@@ -54,47 +55,49 @@ final class CellTable {
             "another server was primary after, s",
             it ->
                 it.failover()
-                    .flatMap(CellCost.FailoverCost::movedAfterMs)
+                    .flatMap(ClusterCost.FailoverCost::movedAfterMs)
                     .map(millis -> millis / 1000.0)));
-    lines.add(line("control on the wire at rest, kB/s a node", CellTable::controlRate));
-    lines.add(line("PostgreSQL's port at rest, kB/s a data node", CellTable::replicationRate));
-    lines.add(new Line("syncs an hour at rest, all hosts", CellTable::syncsAnHour));
+    lines.add(line("control on the wire at rest, kB/s a node", ClusterCostTable::controlRate));
+    lines.add(
+        line("PostgreSQL's port at rest, kB/s a data node", ClusterCostTable::replicationRate));
+    lines.add(new Line("syncs an hour at rest, all hosts", ClusterCostTable::syncsAnHour));
     return lines;
   }
 
-  static double rss(CellCost.Measured measured) {
-    return measured.hosts().values().stream().mapToDouble(CellTable::rss).sum();
+  static double rss(ClusterCost.Measured measured) {
+    return measured.hosts().values().stream().mapToDouble(ClusterCostTable::rss).sum();
   }
 
-  static double rss(CellCost.HostCost host) {
-    return control(host).stream().mapToLong(CellCost.PartCost::rssKib).sum() / KIB_PER_MIB;
+  static double rss(ClusterCost.HostCost host) {
+    return control(host).stream().mapToLong(ClusterCost.PartCost::rssKib).sum() / KIB_PER_MIB;
   }
 
-  private static double pss(CellCost.Measured measured) {
+  private static double pss(ClusterCost.Measured measured) {
     return measured.hosts().values().stream()
             .flatMap(host -> control(host).stream())
-            .mapToLong(CellCost.PartCost::pssKib)
+            .mapToLong(ClusterCost.PartCost::pssKib)
             .sum()
         / KIB_PER_MIB;
   }
 
-  private static List<CellCost.PartCost> control(CellCost.HostCost host) {
+  private static List<ClusterCost.PartCost> control(ClusterCost.HostCost host) {
     return host.parts().entrySet().stream()
         .filter(part -> !part.getKey().equals(Component.POSTGRESQL.id()))
         .map(part -> part.getValue())
         .toList();
   }
 
-  private static long cpuMs(CellCost.HostCost host) {
-    return control(host).stream().mapToLong(CellCost.PartCost::restCpuMs).sum();
+  private static long cpuMs(ClusterCost.HostCost host) {
+    return control(host).stream().mapToLong(ClusterCost.PartCost::restCpuMs).sum();
   }
 
-  static double restPercent(CellCost.Measured measured) {
-    long cpuMs = measured.hosts().values().stream().mapToLong(CellTable::cpuMs).sum();
+  static double restPercent(ClusterCost.Measured measured) {
+    long cpuMs = measured.hosts().values().stream().mapToLong(ClusterCostTable::cpuMs).sum();
     return 100.0 * cpuMs / measured.restMs();
   }
 
-  private static double restOfTheLeft(CellCost.Measured measured, CellCost.FailoverCost failover) {
+  private static double restOfTheLeft(
+      ClusterCost.Measured measured, ClusterCost.FailoverCost failover) {
     long cpuMs =
         measured.hosts().entrySet().stream()
             .filter(host -> failover.hosts().contains(host.getKey()))
@@ -103,12 +106,12 @@ final class CellTable {
     return cpuMs / 1000.0 * failover.windowMs() / measured.restMs();
   }
 
-  static double controlRate(CellCost.Measured measured) {
+  static double controlRate(ClusterCost.Measured measured) {
     long bytes = measured.hosts().values().stream().mapToLong(it -> it.wire().control()).sum();
     return rate(bytes, measured.restMs()) / measured.hosts().size();
   }
 
-  private static double replicationRate(CellCost.Measured measured) {
+  private static double replicationRate(ClusterCost.Measured measured) {
     List<Long> bytes =
         measured.hosts().values().stream()
             .map(host -> host.wire().replicationIn() + host.wire().replicationOut())
@@ -122,7 +125,7 @@ final class CellTable {
     return bytes / BYTES_PER_KB / (millis / 1000.0);
   }
 
-  private static Optional<Double> syncsAnHour(CellCost.Measured measured) {
+  private static Optional<Double> syncsAnHour(ClusterCost.Measured measured) {
     return measured
         .syncs()
         .map(syncs -> {
@@ -149,13 +152,13 @@ final class CellTable {
     return text.append('\n').toString();
   }
 
-  private static long disturbed(List<CellCost.Measured> measured) {
+  private static long disturbed(List<ClusterCost.Measured> measured) {
     return measured.stream().filter(it -> it.standstillMs() >= CostTable.DISTURBED_MS).count();
   }
 
   /** Formats the median and range, computed in thousandths so that small values survive. */
   private static String median(
-      List<CellCost.Measured> measured, Function<CellCost.Measured, Optional<Double>> value) {
+      List<ClusterCost.Measured> measured, Function<ClusterCost.Measured, Optional<Double>> value) {
     List<Long> thousandths =
         measured.stream()
             .flatMap(one -> value.apply(one).stream())
@@ -184,7 +187,7 @@ final class CellTable {
             |---|---|---|---|---|---|---|---|
             """);
     for (String system : report.systems()) {
-      List<CellCost.Measured> measured = report.of(system);
+      List<ClusterCost.Measured> measured = report.of(system);
       for (List<String> place : places(measured)) {
         text.append(part(system, place.getFirst(), place.getLast(), measured));
       }
@@ -192,7 +195,7 @@ final class CellTable {
     return text.toString();
   }
 
-  private static List<List<String>> places(List<CellCost.Measured> measured) {
+  private static List<List<String>> places(List<ClusterCost.Measured> measured) {
     SortedSet<String> hosts =
         measured.stream()
             .flatMap(one -> one.hosts().keySet().stream())
@@ -210,7 +213,7 @@ final class CellTable {
   }
 
   private static String part(
-      String system, String host, String part, List<CellCost.Measured> measured) {
+      String system, String host, String part, List<ClusterCost.Measured> measured) {
     return "| %s | %s | %s | %s | %s | %s | %s | %s |%n"
         .formatted(
             system,
@@ -227,13 +230,13 @@ final class CellTable {
                 : median(measured, one -> syncs(one, host + " " + part)));
   }
 
-  private static Optional<CellCost.PartCost> cost(
-      CellCost.Measured measured, String host, String part) {
+  private static Optional<ClusterCost.PartCost> cost(
+      ClusterCost.Measured measured, String host, String part) {
     return Optional.ofNullable(measured.hosts().get(host))
         .flatMap(found -> Optional.ofNullable(found.parts().get(part)));
   }
 
-  private static Optional<Double> syncs(CellCost.Measured measured, String place) {
+  private static Optional<Double> syncs(ClusterCost.Measured measured, String place) {
     return measured
         .syncs()
         .flatMap(syncs ->

@@ -3,6 +3,6 @@
  * run.
  */
 @NullMarked
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import org.jspecify.annotations.NullMarked;

@@ -6,13 +6,13 @@ import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
 
 /** The standard test cluster, with the shipped actors on every node. */
-final class Cells {
+final class Clusters {
   static final NodeId A = new NodeId("a");
   static final NodeId B = new NodeId("b");
   static final NodeId W = new NodeId("w");
   static final Duration FAILOVER = Duration.ofSeconds(8);
 
-  private Cells() {}
+  private Clusters() {}
 
   static Cluster usual(long seed) {
     return Cluster.settled(settings(seed));

@@ -15,13 +15,13 @@ import java.util.TreeMap;
  * @param skipped what could not be measured here, and why
  * @param problems what went wrong, or why the system was not run
  */
-public record CellCost(
+public record ClusterCost(
     String system,
     int run,
     Optional<Measured> measured,
     List<String> skipped,
     List<String> problems) {
-  public CellCost {
+  public ClusterCost {
     skipped = List.copyOf(skipped);
     problems = List.copyOf(problems);
   }

@@ -44,18 +44,18 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock("real nodes")
 @ExtendWith(ArchivedClasses.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class DemoCellTest {
+class DemoClusterTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  private LocalCluster cell;
+  private LocalCluster cluster;
   private Drills drills;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    cell = new LocalCluster(plan(directory), System.out::println);
-    cell.start(false);
-    cell.awaitReady();
-    drills = new Drills(cell, Drills.Audience.none());
+    cluster = new LocalCluster(plan(directory), System.out::println);
+    cluster.start(false);
+    cluster.awaitReady();
+    drills = new Drills(cluster, Drills.Audience.none());
   }
 
   static ClusterPlan plan(Path directory) throws IOException {
@@ -79,13 +79,13 @@ class DemoCellTest {
 
   @AfterAll
   void endsAndLeavesNothingRunning() throws IOException {
-    cell.close();
-    for (NodePlan node : cell.plan().nodes()) {
+    cluster.close();
+    for (NodePlan node : cluster.plan().nodes()) {
       assertThat(NodeProcesses.named(node.files().daemonPid())).isEmpty();
       assertThat(NodeProcesses.guard(node.files())).isEmpty();
       assertThat(Processes.in(node.files().data())).isEmpty();
     }
-    new ClusterFiles(cell.plan()).clear();
+    new ClusterFiles(cluster.plan()).clear();
   }
 
   @Test
@@ -93,10 +93,10 @@ class DemoCellTest {
     assumeTrue(
         Account.SELF.uid() == 0 && niceness(ProcessHandle.current().pid()) == 0,
         "this test needs root and the ordinary priority");
-    RedundancyWatch.awaitCalm(cell, LIMIT);
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
 
-    for (Server server : cell.servers()) {
-      NodeControl node = cell.control(server.node());
+    for (Server server : cluster.servers()) {
+      NodeControl node = cluster.control(server.node());
       assertThat(niceness(node.daemon().orElseThrow())).isEqualTo(-5);
       assertThat(niceness(node.guard().orElseThrow())).isEqualTo(-5);
       assertThat(ProcessHandle.of(node.guard().orElseThrow()).orElseThrow().children().toList())
@@ -112,8 +112,8 @@ class DemoCellTest {
 
   @Test
   void staysWithinItsBudgetsAtRest() {
-    RedundancyWatch.awaitCalm(cell, LIMIT);
-    WorkAtRest.awaitWithinBudgets(cell);
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
+    WorkAtRest.awaitWithinBudgets(cluster);
   }
 
   @Test
@@ -158,15 +158,15 @@ class DemoCellTest {
   @Test
   void thePageShowsWhatHappensAndHandsOverByAClick(@TempDir Path directory) throws Exception {
     assumeTrue(Browser.isHere(), "chromium is needed");
-    RedundancyWatch.awaitCalm(cell, LIMIT);
+    RedundancyWatch.awaitCalm(cluster, LIMIT);
     NodeId first = primary();
     NodeId second =
-        cell.servers().stream()
+        cluster.servers().stream()
             .map(Server::node)
             .filter(node -> !node.equals(first))
             .findFirst()
             .orElseThrow();
-    URI page = cell.plan().node(first).http().resolve("/");
+    URI page = cluster.plan().node(first).http().resolve("/");
     try (Browser browser = Browser.open(directory, page)) {
       browser.await("#answer", first + " is the primary");
       browser.await("#answer", "Any one machine may fail now");
@@ -196,7 +196,7 @@ class DemoCellTest {
   }
 
   private NodeId primary() {
-    return Await.some(LIMIT, "a primary", () -> cell.status().flatMap(ClusterStatus::primary));
+    return Await.some(LIMIT, "a primary", () -> cluster.status().flatMap(ClusterStatus::primary));
   }
 
   private void assertPassed(String fault) {
@@ -208,7 +208,7 @@ class DemoCellTest {
     assertThat(results).hasSameSizeAs(faults).isNotEmpty();
     for (DrillResult result : results) {
       assertThat(result.isPassed())
-          .as("%s; %s", result, cell.history(cell.nodes().getFirst()))
+          .as("%s; %s", result, cluster.history(cluster.nodes().getFirst()))
           .isTrue();
     }
   }

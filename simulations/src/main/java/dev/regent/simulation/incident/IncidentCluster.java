@@ -20,33 +20,33 @@ import java.util.stream.Stream;
  *
  * @param assumed the assumptions about what the history does not say, as sentences
  */
-record IncidentCell(WorldSettings settings, List<String> assumed) {
+record IncidentCluster(WorldSettings settings, List<String> assumed) {
   private static final long WRITES_EACH_MILLIS = 20;
 
-  IncidentCell {
+  IncidentCluster {
     assumed = List.copyOf(assumed);
   }
 
   /** Takes the settings from the history, or infers them from its transitions if it has none. */
-  static IncidentCell of(String file, Dump dump) throws BadDump {
+  static IncidentCluster of(String file, Dump dump) throws BadDump {
     List<String> assumed = new ArrayList<>();
-    Dump.Cell cell = dump.cell().orElseGet(() -> shown(dump, assumed));
-    int voters = cell.dataNodes().size() + cell.witnesses().size();
-    if (cell.dataNodes().isEmpty() || (voters != 3 && voters != 5)) {
+    Dump.Cluster cluster = dump.cluster().orElseGet(() -> shown(dump, assumed));
+    int voters = cluster.dataNodes().size() + cluster.witnesses().size();
+    if (cluster.dataNodes().isEmpty() || (voters != 3 && voters != 5)) {
       throw new BadDump(
           file,
           "cell",
           "%d data nodes and %d witnesses; expected 3 or 5 nodes together, as the simulator has"
-              .formatted(cell.dataNodes().size(), cell.witnesses().size()));
+              .formatted(cluster.dataNodes().size(), cluster.witnesses().size()));
     }
     WorldSettings settings =
         new WorldSettings(
             1,
-            nodes(cell.dataNodes()),
-            nodes(cell.witnesses()),
-            mode(cell.mode()),
-            Math.max(1, cell.confirmations()),
-            profile(cell.suspectTimeMs(), assumed),
+            nodes(cluster.dataNodes()),
+            nodes(cluster.witnesses()),
+            mode(cluster.mode()),
+            Math.max(1, cluster.confirmations()),
+            profile(cluster.suspectTimeMs(), assumed),
             true,
             WRITES_EACH_MILLIS,
             List.of(),
@@ -54,11 +54,11 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
             Fidelity.CORE,
             false,
             Collections.emptySortedMap());
-    return new IncidentCell(settings, assumed);
+    return new IncidentCluster(settings, assumed);
   }
 
   /** Infers the cluster from the transitions, because older versions do not export it. */
-  private static Dump.Cell shown(Dump dump, List<String> assumed) {
+  private static Dump.Cluster shown(Dump dump, List<String> assumed) {
     SortedSet<String> data = new TreeSet<>();
     SortedSet<String> all = new TreeSet<>();
     boolean synchronous = false;
@@ -90,7 +90,7 @@ record IncidentCell(WorldSettings settings, List<String> assumed) {
     }
     ProtectionMode mode = synchronous ? ProtectionMode.AVAILABILITY : ProtectionMode.PERFORMANCE;
     assumed.add("mode %s, judging by the synchronous standbys".formatted(text(mode)));
-    return new Dump.Cell(
+    return new Dump.Cluster(
         List.copyOf(data),
         witnesses,
         text(mode),

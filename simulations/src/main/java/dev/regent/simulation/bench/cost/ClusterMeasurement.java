@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * Measures the resource usage of one running system, first while it is idle, without requests or
  * clients, and then during a failover.
  */
-public final class CellMeasurement {
+public final class ClusterMeasurement {
   /** The time for a newly started system to warm up. */
   private static final Duration SETTLE = Duration.ofSeconds(30);
 
@@ -38,7 +38,7 @@ public final class CellMeasurement {
   private final List<String> skipped = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private CellMeasurement(LabHosts stage, Contender contender, Duration rest) {
+  private ClusterMeasurement(LabHosts stage, Contender contender, Duration rest) {
     this.stage = stage;
     this.contender = contender;
     this.rest = rest;
@@ -54,10 +54,11 @@ public final class CellMeasurement {
    * @param rest how long to observe the idle system
    * @throws DrillFailed if it could not be measured
    */
-  public static CellCost of(LabHosts stage, Contender contender, Subject subject, Duration rest) {
-    CellMeasurement measurement = new CellMeasurement(stage, contender, rest);
-    CellCost.Measured measured = measurement.measure(measurement::failover);
-    return new CellCost(
+  public static ClusterCost of(
+      LabHosts stage, Contender contender, Subject subject, Duration rest) {
+    ClusterMeasurement measurement = new ClusterMeasurement(stage, contender, rest);
+    ClusterCost.Measured measured = measurement.measure(measurement::failover);
+    return new ClusterCost(
         subject.system(),
         subject.run(),
         Optional.of(measured),
@@ -70,8 +71,8 @@ public final class CellMeasurement {
    *
    * @throws DrillFailed when it could not be measured
    */
-  public static CellCost.Measured atRest(LabHosts stage, Contender contender, Duration rest) {
-    return new CellMeasurement(stage, contender, rest).measure(Optional::empty);
+  public static ClusterCost.Measured atRest(LabHosts stage, Contender contender, Duration rest) {
+    return new ClusterMeasurement(stage, contender, rest).measure(Optional::empty);
   }
 
   private List<NodeId> hosts() {
@@ -80,7 +81,7 @@ public final class CellMeasurement {
     return hosts;
   }
 
-  private CellCost.Measured measure(Supplier<Optional<CellCost.FailoverCost>> afterRest) {
+  private ClusterCost.Measured measure(Supplier<Optional<ClusterCost.FailoverCost>> afterRest) {
     hosts().forEach(node -> WireCounters.count(stage, node));
     if (!Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {
       throw new DrillFailed("not ready: " + contender.missing().orElse(""));
@@ -90,14 +91,16 @@ public final class CellMeasurement {
     try (PeriodicTask _ =
         PeriodicTask.start("standstill", StallDetector.BEAT, Thread::new, standstill)) {
       Rest seen = rest();
-      Optional<CellCost.FailoverCost> failover = afterRest.get();
-      return new CellCost.Measured(
+      Optional<ClusterCost.FailoverCost> failover = afterRest.get();
+      return new ClusterCost.Measured(
           seen.windowMs(), seen.hosts(), seen.syncs(), failover, standstill.longest().toMillis());
     }
   }
 
   private record Rest(
-      long windowMs, SortedMap<String, CellCost.HostCost> hosts, Optional<CellCost.Syncs> syncs) {}
+      long windowMs,
+      SortedMap<String, ClusterCost.HostCost> hosts,
+      Optional<ClusterCost.Syncs> syncs) {}
 
   private Rest rest() {
     SortedMap<NodeId, Snapshot> before = snapshots();
@@ -128,14 +131,15 @@ public final class CellMeasurement {
     return UsageSample.of(stage.processes(node));
   }
 
-  private static SortedMap<String, CellCost.HostCost> costs(
+  private static SortedMap<String, ClusterCost.HostCost> costs(
       SortedMap<NodeId, Snapshot> before, SortedMap<NodeId, Snapshot> after) {
-    SortedMap<String, CellCost.HostCost> costs = new TreeMap<>();
+    SortedMap<String, ClusterCost.HostCost> costs = new TreeMap<>();
     after.forEach((node, now) -> {
       Snapshot then = before.getOrDefault(node, now);
       costs.put(
           node.name(),
-          new CellCost.HostCost(now.census().since(then.census()), now.wire().since(then.wire())));
+          new ClusterCost.HostCost(
+              now.census().since(then.census()), now.wire().since(then.wire())));
     });
     return costs;
   }
@@ -164,9 +168,9 @@ public final class CellMeasurement {
     }
   }
 
-  private Optional<CellCost.Syncs> counts(SyncTrace trace, SortedMap<Long, String> processes) {
+  private Optional<ClusterCost.Syncs> counts(SyncTrace trace, SortedMap<Long, String> processes) {
     try {
-      return Optional.of(new CellCost.Syncs(trace.counts(processes)));
+      return Optional.of(new ClusterCost.Syncs(trace.counts(processes)));
     } catch (DrillFailed lost) {
       skipped.add(lost.what());
       return Optional.empty();
@@ -174,7 +178,7 @@ public final class CellMeasurement {
   }
 
   /** Measures a failover. If the system is not ready, the idle measurements are still kept. */
-  private Optional<CellCost.FailoverCost> failover() {
+  private Optional<ClusterCost.FailoverCost> failover() {
     Optional<NodeId> victim = primary().map(Server::node);
     if (victim.isEmpty() || !Await.holds(CALM_LIMIT, () -> contender.missing().isEmpty())) {
       problems.add("no failover, as it was not ready: " + contender.missing().orElse("no primary"));
@@ -183,7 +187,7 @@ public final class CellMeasurement {
     return Optional.of(failover(victim.get()));
   }
 
-  private CellCost.FailoverCost failover(NodeId victim) {
+  private ClusterCost.FailoverCost failover(NodeId victim) {
     List<NodeId> left = hosts().stream().filter(node -> !node.equals(victim)).toList();
     long before = left.stream().mapToLong(node -> census(node).controlCpuMillis()).sum();
     MonotonicTime struck = ProbeClock.now();
@@ -196,7 +200,7 @@ public final class CellMeasurement {
     if (!moved) {
       problems.add("no other primary within %d s".formatted(FAILOVER.toSeconds()));
     }
-    return new CellCost.FailoverCost(
+    return new ClusterCost.FailoverCost(
         left.stream().map(NodeId::name).toList(),
         ProbeClock.now().since(struck).toMillis(),
         after - before,

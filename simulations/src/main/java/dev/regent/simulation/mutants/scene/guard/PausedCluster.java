@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 
 /** H6: during a pause, the lease is not renewed, but the guard lets the primary keep serving. */
-public final class PausedCell implements Directed {
+public final class PausedCluster implements Directed {
   @Override
   public void play() {
     Cluster cluster = SceneKit.usual(45);

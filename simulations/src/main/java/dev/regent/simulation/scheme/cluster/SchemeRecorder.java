@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.scenario.Recording;
@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 
 /** Observes a cluster after every event, and produces the recording of a run. */
 public final class SchemeRecorder {
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Predicate<SchemeHost> leads;
   private final SortedMap<String, NodeSnapshot> last = new TreeMap<>();
   private final List<Change> changes = new ArrayList<>();
@@ -24,40 +24,40 @@ public final class SchemeRecorder {
    *
    * @param leads whether a node is the leader under the running scheme
    */
-  public SchemeRecorder(Cell cell, Predicate<SchemeHost> leads) {
-    this.cell = cell;
+  public SchemeRecorder(SchemeCluster cluster, Predicate<SchemeHost> leads) {
+    this.cluster = cluster;
     this.leads = leads;
   }
 
   /** Runs the cluster up to the given time. */
   public Recording run(long end, SortedMap<String, String> cast) {
     look();
-    while (cell.agenda().step(end)) {
+    while (cluster.agenda().step(end)) {
       look();
     }
     SchemeHost line = lastPrimary();
     boolean isGone = line.database().state() == Database.State.EMPTY;
     return new Recording(
-        cell.hosts().stream().map(SchemeHost::toString).toList(),
+        cluster.hosts().stream().map(SchemeHost::toString).toList(),
         cast,
         changes,
-        cell.marks(),
+        cluster.marks(),
         List.of(),
-        cell.clients().service(),
+        cluster.clients().service(),
         List.of(),
         SchemeClients.EACH,
         end,
-        cell.clients().missing(isGone ? new BitSet() : line.database().log().all()),
+        cluster.clients().missing(isGone ? new BitSet() : line.database().log().all()),
         isRedundant(),
         Optional.empty());
   }
 
   private void look() {
-    for (SchemeHost host : cell.hosts()) {
+    for (SchemeHost host : cluster.hosts()) {
       NodeSnapshot look =
           new NodeSnapshot(part(host), host.hasVip(), host.isOn() && leads.test(host));
       if (!look.equals(last.put(host.toString(), look))) {
-        changes.add(new Change(cell.now(), host.toString(), look));
+        changes.add(new Change(cluster.now(), host.toString(), look));
       }
     }
   }
@@ -77,7 +77,7 @@ public final class SchemeRecorder {
    * timeline.
    */
   private SchemeHost lastPrimary() {
-    return cell.dataHosts().stream()
+    return cluster.dataHosts().stream()
         .max(
             Comparator.<SchemeHost, Boolean>comparing(
                     host -> host.database().state() != Database.State.EMPTY)
@@ -90,12 +90,12 @@ public final class SchemeRecorder {
 
   private boolean isRedundant() {
     List<SchemeHost> primaries =
-        cell.dataHosts().stream().filter(host -> host.database().isPrimary()).toList();
+        cluster.dataHosts().stream().filter(host -> host.database().isPrimary()).toList();
     return primaries.size() == 1
-        && cell.dataHosts().stream()
+        && cluster.dataHosts().stream()
             .filter(host -> host != primaries.getFirst())
             .allMatch(host ->
                 host.database().upstream() == primaries.getFirst()
-                    && cell.streaming().isStreaming(host));
+                    && cluster.streaming().isStreaming(host));
   }
 }

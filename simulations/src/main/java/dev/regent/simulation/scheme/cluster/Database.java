@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.simulation.scenario.NodeSnapshot;
 import dev.regent.simulation.world.base.Life;
@@ -23,7 +23,7 @@ public final class Database {
   }
 
   private final SchemeHost host;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final Log log;
   private State state = State.RUNNING;
   private boolean recovery = true;
@@ -33,9 +33,9 @@ public final class Database {
   private SchemeHost upstream;
   private Life server = new Life("postgres");
 
-  Database(SchemeHost host, Cell cell) {
+  Database(SchemeHost host, SchemeCluster cluster) {
     this.host = host;
-    this.cell = cell;
+    this.cluster = cluster;
     this.log = new Log();
     this.upstream = host;
   }
@@ -90,7 +90,7 @@ public final class Database {
   void beginAsPrimary() {
     recovery = false;
     upstream = host;
-    log.branch(cell.nextTimeline());
+    log.branch(cluster.nextTimeline());
   }
 
   /** Configures the server as a standby of another. */
@@ -108,14 +108,14 @@ public final class Database {
     ordered = false;
     doorStuck = false;
     server = host.process("postgres");
-    long takes = crashed ? cell.times().recovery() : cell.times().start();
-    cell.agenda().after(takes, server, () -> started());
+    long takes = crashed ? cluster.times().recovery() : cluster.times().start();
+    cluster.agenda().after(takes, server, () -> started());
   }
 
   private void started() {
     state = State.RUNNING;
     crashed = false;
-    cell.action(host, recovery ? "PostgreSQL runs as standby" : "PostgreSQL runs as primary");
+    cluster.action(host, recovery ? "PostgreSQL runs as standby" : "PostgreSQL runs as primary");
   }
 
   /** Shuts down cleanly. Connected standbys receive the whole log first. */
@@ -124,7 +124,7 @@ public final class Database {
       return;
     }
     if (isPrimary()) {
-      cell.streaming().flush(host);
+      cluster.streaming().flush(host);
     }
     ordered = state == State.RUNNING;
     crashed = !ordered;
@@ -158,7 +158,7 @@ public final class Database {
   public void hang() {
     if (state == State.RUNNING) {
       state = State.HUNG;
-      server.freeze(cell.now());
+      server.freeze(cluster.now());
     }
   }
 
@@ -172,7 +172,7 @@ public final class Database {
     doorStuck = false;
     if (state == State.HUNG) {
       state = State.RUNNING;
-      server.wake(cell.now());
+      server.wake(cluster.now());
     }
   }
 
@@ -181,11 +181,12 @@ public final class Database {
     if (!isStandby()) {
       return;
     }
-    cell.action(host, "PostgreSQL is promoted");
+    cluster.action(host, "PostgreSQL is promoted");
     upstream = host;
-    cell.agenda()
+    cluster
+        .agenda()
         .after(
-            cell.times().promotion(),
+            cluster.times().promotion(),
             server,
             () -> {
               if (recovery) {
@@ -199,13 +200,14 @@ public final class Database {
   public void rewind(SchemeHost other, Runnable done) {
     crash();
     Life work = host.process("pg_rewind");
-    cell.agenda()
+    cluster
+        .agenda()
         .after(
-            cell.times().rewind(),
+            cluster.times().rewind(),
             work,
             () -> {
               if (other.database().answers()
-                  && cell.wires().serversConnect(host.id(), other.id())) {
+                  && cluster.wires().serversConnect(host.id(), other.id())) {
                 log.rewindTo(other.database().log());
               }
               follow(other);
@@ -217,13 +219,15 @@ public final class Database {
   public void copy(SchemeHost other, Consumer<Boolean> done) {
     loseData();
     Life work = host.process("pg_basebackup");
-    cell.agenda()
+    cluster
+        .agenda()
         .after(
-            cell.times().backup(),
+            cluster.times().backup(),
             work,
             () -> {
               boolean complete =
-                  other.database().answers() && cell.wires().serversConnect(host.id(), other.id());
+                  other.database().answers()
+                      && cluster.wires().serversConnect(host.id(), other.id());
               if (complete) {
                 log.copy(other.database().log());
                 state = State.STOPPED;
@@ -244,7 +248,7 @@ public final class Database {
   /** Commits a row. {@code acknowledged} runs at once, or after a synchronous standby has it. */
   public void write(int row, Runnable acknowledged) {
     log.append(row);
-    if (cell.isSynchronous()) {
+    if (cluster.isSynchronous()) {
       log.await(acknowledged);
     } else {
       acknowledged.run();
@@ -253,7 +257,7 @@ public final class Database {
 
   /** Returns whether a client's commit would be acknowledged. */
   public boolean commits() {
-    return isPrimary() && (!cell.isSynchronous() || cell.streaming().hasStandby(host));
+    return isPrimary() && (!cluster.isSynchronous() || cluster.streaming().hasStandby(host));
   }
 
   NodeSnapshot.Part part() {

@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.scenario.Recording.Kind;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * The cluster on which another scheme runs. It has data nodes, of which the first is the primary,
  * and witnesses. It is settled at time 0, and all randomness comes from the seed.
  */
-public final class Cell {
+public final class SchemeCluster {
   private final Agenda agenda = new Agenda();
   private final SplitMix random;
   private final Wires wires;
@@ -26,7 +26,7 @@ public final class Cell {
   private final boolean synchronous;
   private int timelines;
 
-  private Cell(WorldSettings settings, SchemeTimes times, boolean synchronous) {
+  private SchemeCluster(WorldSettings settings, SchemeTimes times, boolean synchronous) {
     this.random = new SplitMix(settings.seed());
     this.times = times;
     this.synchronous = synchronous;
@@ -38,14 +38,15 @@ public final class Cell {
   }
 
   /** Returns a settled cluster. */
-  public static Cell atRest(WorldSettings settings, SchemeTimes times, boolean synchronous) {
-    Cell cell = new Cell(settings, times, synchronous);
-    cell.primary().vip(true);
-    cell.primary().database().beginAsPrimary();
-    cell.standbys().forEach(each -> each.database().follow(cell.primary()));
-    cell.streaming.start();
-    cell.clients.start();
-    return cell;
+  public static SchemeCluster atRest(
+      WorldSettings settings, SchemeTimes times, boolean synchronous) {
+    SchemeCluster cluster = new SchemeCluster(settings, times, synchronous);
+    cluster.primary().vip(true);
+    cluster.primary().database().beginAsPrimary();
+    cluster.standbys().forEach(each -> each.database().follow(cluster.primary()));
+    cluster.streaming.start();
+    cluster.clients.start();
+    return cluster;
   }
 
   public Agenda agenda() {

@@ -18,13 +18,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** A cluster of two data nodes and a witness, each on its own loopback address. */
-public final class Cells {
+public final class Clusters {
   public static final DatabaseName ORDERS = new DatabaseName("orders");
   public static final NodeId A = new NodeId("a");
   public static final NodeId B = new NodeId("b");
   public static final NodeId W = new NodeId("w");
 
-  private Cells() {}
+  private Clusters() {}
 
   /** Returns a cluster that is not secured. */
   static ClusterSettings three() {

@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Agenda;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes that use TLS, and other clients of their ports. */
 @Tag("process")
-class SecuredCellTest {
+class SecuredClusterTest {
   private static final int PATIENCE_MILLIS = 20_000;
   private static final int GLANCE_MILLIS = 500;
 
@@ -51,19 +51,19 @@ class SecuredCellTest {
   private final Map<NodeId, MemberKey> keys = new TreeMap<>();
   private final AtomicReference<ClusterSettings> latest = new AtomicReference<>();
   private final Set<KeyDigest> refused = ConcurrentHashMap.newKeySet();
-  private ClusterSettings cell;
+  private ClusterSettings cluster;
   private LocalNodes nodes;
 
   @BeforeEach
   void makeKeys() {
     TreeMap<NodeId, KeyDigest> digests = new TreeMap<>();
-    for (NodeId node : List.of(Cells.A, Cells.B, Cells.W)) {
+    for (NodeId node : List.of(Clusters.A, Clusters.B, Clusters.W)) {
       keys.put(node, make(node));
       digests.put(node, key(node).digest());
     }
-    cell = Cells.three(Optional.of(new ClusterSecurity(digests, new TreeMap<>())));
-    nodes = new LocalNodes(directory, cell, latest::get, node -> Optional.of(tls(node)));
-    latest.set(cell);
+    cluster = Clusters.three(Optional.of(new ClusterSecurity(digests, new TreeMap<>())));
+    nodes = new LocalNodes(directory, cluster, latest::get, node -> Optional.of(tls(node)));
+    latest.set(cluster);
   }
 
   @AfterEach
@@ -89,7 +89,7 @@ class SecuredCellTest {
     try {
       // Each node knows its own key, even if the others do not list it yet.
       Supplier<ClusterSecurity> security =
-          () -> (node.equals(Cells.W) ? cell : latest.get()).security().orElseThrow();
+          () -> (node.equals(Clusters.W) ? cluster : latest.get()).security().orElseThrow();
       MemberTls tls = MemberTls.of(node, key(node), security, (who, shown) -> refused.add(shown));
       tls.rehearse();
       return tls;
@@ -101,7 +101,7 @@ class SecuredCellTest {
   @Test
   void theNodesAgreeAndAnotherVoterLeadsAfterTheLeaderIsGone() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.areAllUp(Cells.A));
+    LocalNodes.await(() -> nodes.areAllUp(Clusters.A));
     NodeId gone = nodes.leader().orElseThrow();
     nodes.stop(gone);
     LocalNodes.await(() -> nodes.leader().filter(leader -> !leader.equals(gone)).isPresent());
@@ -113,53 +113,55 @@ class SecuredCellTest {
   @Test
   void aNodeIsLetInWhenTheOthersLearnItsKey() {
     nodes.startAll();
-    LocalNodes.await(() -> nodes.areAllUp(Cells.A));
-    nodes.stop(Cells.W);
-    TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
-    others.put(Cells.W, make(Cells.W).digest());
+    LocalNodes.await(() -> nodes.areAllUp(Clusters.A));
+    nodes.stop(Clusters.W);
+    TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cluster.security().orElseThrow().keys());
+    others.put(Clusters.W, make(Clusters.W).digest());
     latest.set(secured(new ClusterSecurity(others, new TreeMap<>())));
-    nodes.start(Cells.W);
-    LocalNodes.await(() -> refused.contains(key(Cells.W).digest()));
-    latest.set(cell);
+    nodes.start(Clusters.W);
+    LocalNodes.await(() -> refused.contains(key(Clusters.W).digest()));
+    latest.set(cluster);
     LocalNodes.await(() -> nodes.leader().isPresent());
   }
 
   private ClusterSettings secured(ClusterSecurity security) {
     return new ClusterSettings(
-        cell.name(),
-        cell.nodes(),
-        cell.lease(),
-        cell.election(),
-        cell.databases(),
+        cluster.name(),
+        cluster.nodes(),
+        cluster.lease(),
+        cluster.election(),
+        cluster.databases(),
         Optional.of(security));
   }
 
   @Test
   void neitherPlaintextNorAForeignKeyGetsAnAnswer() throws Exception {
-    nodes.start(Cells.A);
-    for (int port : AkkaConfig.peerPorts(cell)) {
-      Endpoint door = new Endpoint(cell.node(Cells.A).orElseThrow().host(), port);
+    nodes.start(Clusters.A);
+    for (int port : AkkaConfig.peerPorts(cluster)) {
+      Endpoint door = new Endpoint(cluster.node(Clusters.A).orElseThrow().host(), port);
       LocalNodes.await(() -> isListening(door));
       try (Socket plain = connect(door)) {
         plain.getOutputStream().write("AKKA\1".getBytes(StandardCharsets.US_ASCII));
         plain.getOutputStream().write(new byte[1024]);
         assertThat(isEnded(plain)).as("port %d", port).isTrue();
       }
-      assertThatThrownBy(() -> shake(door, foreign(Cells.B), PATIENCE_MILLIS))
+      assertThatThrownBy(() -> shake(door, foreign(Clusters.B), PATIENCE_MILLIS))
           .isInstanceOf(IOException.class);
-      shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
+      shake(door, tls(Clusters.B).socketsTo(Clusters.A), GLANCE_MILLIS);
     }
   }
 
   @Test
   void unfinishedHandshakesAreBoundedAndKeepNoNodeOut() throws Exception {
-    nodes.start(Cells.A);
-    for (int port : AkkaConfig.peerPorts(cell)) {
-      Endpoint door = new Endpoint(cell.node(Cells.A).orElseThrow().host(), port);
+    nodes.start(Clusters.A);
+    for (int port : AkkaConfig.peerPorts(cluster)) {
+      Endpoint door = new Endpoint(cluster.node(Clusters.A).orElseThrow().host(), port);
       LocalNodes.await(() -> isListening(door));
       List<Socket> idle = new ArrayList<>();
       try (Socket node =
-          tls(Cells.B).socketsTo(Cells.A).createSocket(connect(door), door.host(), port, true)) {
+          tls(Clusters.B)
+              .socketsTo(Clusters.A)
+              .createSocket(connect(door), door.host(), port, true)) {
         node.getOutputStream().write('A');
         assertThat(isStillOpen(node)).isTrue();
         for (int i = 0; i < 3 * OpenHandshakes.limit(3); i++) {
@@ -169,7 +171,7 @@ class SecuredCellTest {
           assertThat(isEnded(oldest)).as("port %d", port).isTrue();
         }
         assertThat(isStillOpen(node)).isTrue();
-        shake(door, tls(Cells.W).socketsTo(Cells.A), GLANCE_MILLIS);
+        shake(door, tls(Clusters.W).socketsTo(Clusters.A), GLANCE_MILLIS);
       } finally {
         for (Socket one : idle) {
           one.close();
@@ -185,8 +187,8 @@ class SecuredCellTest {
 
   @Test
   void noDamagedHandshakeStopsThePort() throws Exception {
-    nodes.start(Cells.A);
-    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    nodes.start(Clusters.A);
+    Endpoint door = cluster.node(Clusters.A).orElseThrow().clusterEndpoint();
     LocalNodes.await(() -> isListening(door));
     List<String> hello = List.of(TlsSamples.clientHello());
     Damage damage = new Damage();
@@ -195,13 +197,13 @@ class SecuredCellTest {
         TlsSamples.exchange(stranger, damage.of(hello));
       }
     }
-    shake(door, tls(Cells.B).socketsTo(Cells.A), GLANCE_MILLIS);
+    shake(door, tls(Clusters.B).socketsTo(Clusters.A), GLANCE_MILLIS);
   }
 
   @Test
   void anAddressOfNoNodeGetsNoConnection() throws Exception {
-    nodes.start(Cells.A);
-    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    nodes.start(Clusters.A);
+    Endpoint door = cluster.node(Clusters.A).orElseThrow().clusterEndpoint();
     LocalNodes.await(() -> isListening(door));
     LocalNodes.await(() -> !isListeningToStranger(door));
     assertThat(isListening(door)).isTrue();
@@ -219,14 +221,14 @@ class SecuredCellTest {
 
   @Test
   void aRemovedNodeCannotResumeAnEarlierTlsSession() throws Exception {
-    nodes.start(Cells.A);
-    Endpoint door = cell.node(Cells.A).orElseThrow().clusterEndpoint();
+    nodes.start(Clusters.A);
+    Endpoint door = cluster.node(Clusters.A).orElseThrow().clusterEndpoint();
     LocalNodes.await(() -> isListening(door));
-    SSLSocketFactory remembering = tls(Cells.W).socketsTo(Cells.A);
+    SSLSocketFactory remembering = tls(Clusters.W).socketsTo(Clusters.A);
     shake(door, remembering, GLANCE_MILLIS);
 
-    TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cell.security().orElseThrow().keys());
-    others.put(Cells.W, new KeyDigest("0".repeat(64)));
+    TreeMap<NodeId, KeyDigest> others = new TreeMap<>(cluster.security().orElseThrow().keys());
+    others.put(Clusters.W, new KeyDigest("0".repeat(64)));
     latest.set(secured(new ClusterSecurity(others, new TreeMap<>())));
 
     assertThatThrownBy(() -> shake(door, remembering, PATIENCE_MILLIS))
@@ -236,10 +238,10 @@ class SecuredCellTest {
   /** Returns sockets with a key that only another cluster would list for this node. */
   private SSLSocketFactory foreign(NodeId node) throws IOException {
     MemberKey key = make(node);
-    TreeMap<NodeId, KeyDigest> known = new TreeMap<>(cell.security().orElseThrow().keys());
+    TreeMap<NodeId, KeyDigest> known = new TreeMap<>(cluster.security().orElseThrow().keys());
     known.put(node, key.digest());
     ClusterSecurity another = new ClusterSecurity(known, new TreeMap<>());
-    return MemberTls.of(node, key, () -> another, new RefusedKeyLog()).socketsTo(Cells.A);
+    return MemberTls.of(node, key, () -> another, new RefusedKeyLog()).socketsTo(Clusters.A);
   }
 
   /** Connects from a member's address, because other addresses are filtered earlier. */

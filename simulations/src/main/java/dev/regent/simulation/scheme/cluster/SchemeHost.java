@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.world.base.Life;
@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class SchemeHost {
   private final NodeId id;
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final boolean hasData;
   private final Database database;
   private final List<Life> processes = new ArrayList<>();
@@ -24,19 +24,19 @@ public final class SchemeHost {
   private int boots;
   private long clockAhead;
 
-  SchemeHost(NodeId id, Cell cell, boolean hasData) {
+  SchemeHost(NodeId id, SchemeCluster cluster, boolean hasData) {
     this.id = id;
-    this.cell = cell;
+    this.cluster = cluster;
     this.hasData = hasData;
-    this.database = new Database(this, cell);
+    this.database = new Database(this, cluster);
   }
 
   public NodeId id() {
     return id;
   }
 
-  public Cell cell() {
-    return cell;
+  public SchemeCluster cluster() {
+    return cluster;
   }
 
   /** Returns whether the machine has a server. A witness has none. */
@@ -65,7 +65,7 @@ public final class SchemeHost {
   public Life process(String name) {
     Life life = new Life(id + " " + name);
     if (frozen) {
-      life.freeze(cell.now());
+      life.freeze(cluster.now());
     }
     processes.removeIf(Life::isEnded);
     processes.add(life);
@@ -96,8 +96,8 @@ public final class SchemeHost {
   /** Powers the machine on. Its services start after the boot time. */
   public void powerOn() {
     int mine = ++boots;
-    cell.after(
-        cell.times().boot(),
+    cluster.after(
+        cluster.times().boot(),
         () -> {
           if (!on && mine == boots) {
             on = true;
@@ -109,13 +109,13 @@ public final class SchemeHost {
   /** Freezes all processes. */
   public void freeze() {
     frozen = true;
-    processes.forEach(life -> life.freeze(cell.now()));
+    processes.forEach(life -> life.freeze(cluster.now()));
   }
 
   /** Wakes all processes. */
   public void wake() {
     frozen = false;
-    List.copyOf(processes).forEach(life -> life.wake(cell.now()));
+    List.copyOf(processes).forEach(life -> life.wake(cluster.now()));
   }
 
   public boolean isLinkUp() {
@@ -141,7 +141,7 @@ public final class SchemeHost {
 
   /** Returns the machine's wall clock time. */
   public long clock() {
-    return cell.now() + clockAhead;
+    return cluster.now() + clockAhead;
   }
 
   /** Moves the machine's wall clock by the given offset. */

@@ -1,4 +1,4 @@
-package dev.regent.simulation.scheme.cell;
+package dev.regent.simulation.scheme.cluster;
 
 import dev.regent.simulation.scenario.Recording.Ack;
 import dev.regent.simulation.world.base.Nanos;
@@ -16,7 +16,7 @@ import java.util.function.Function;
 public final class SchemeClients {
   static final long EACH = 20 * Nanos.MILLI;
 
-  private final Cell cell;
+  private final SchemeCluster cluster;
   private final List<Ack> service = new ArrayList<>();
   private final BitSet acknowledged = new BitSet();
   private Function<SchemeHost, Optional<SchemeHost>> route = Optional::of;
@@ -24,8 +24,8 @@ public final class SchemeClients {
   private boolean arpRefused;
   private int rows;
 
-  SchemeClients(Cell cell, SchemeHost vipAtRest) {
-    this.cell = cell;
+  SchemeClients(SchemeCluster cluster, SchemeHost vipAtRest) {
+    this.cluster = cluster;
     this.arpEntry = vipAtRest;
   }
 
@@ -41,31 +41,31 @@ public final class SchemeClients {
 
   /** Points the client's ARP entry to this node, if the announcement reaches the client. */
   public void gratuitousArp(SchemeHost from) {
-    if (!arpRefused && cell.wires().reachesClients(from.id())) {
+    if (!arpRefused && cluster.wires().reachesClients(from.id())) {
       arpEntry = from;
     }
   }
 
   void start() {
-    cell.after(cell.random().between(1, EACH), this::writeToVip);
-    for (SchemeHost host : cell.dataHosts()) {
-      cell.after(cell.random().between(1, EACH), () -> writeLocally(host));
+    cluster.after(cluster.random().between(1, EACH), this::writeToVip);
+    for (SchemeHost host : cluster.dataHosts()) {
+      cluster.after(cluster.random().between(1, EACH), () -> writeLocally(host));
     }
   }
 
   private void writeToVip() {
     SchemeHost door = arpEntry;
     boolean isThere =
-        door.runs() && door.hasVip() && cell.wires().serversConnect(Wires.CLIENTS, door.id());
+        door.runs() && door.hasVip() && cluster.wires().serversConnect(Wires.CLIENTS, door.id());
     if (isThere) {
       route.apply(door).ifPresent(server -> write(server, true));
     }
-    cell.after(EACH, this::writeToVip);
+    cluster.after(EACH, this::writeToVip);
   }
 
   private void writeLocally(SchemeHost host) {
     write(host, false);
-    cell.after(EACH, () -> writeLocally(host));
+    cluster.after(EACH, () -> writeLocally(host));
   }
 
   private void write(SchemeHost server, boolean isService) {
@@ -80,7 +80,7 @@ public final class SchemeClients {
             () -> {
               acknowledged.set(row);
               if (isService) {
-                service.add(new Ack(cell.now(), server.id().name()));
+                service.add(new Ack(cluster.now(), server.id().name()));
               }
             });
   }
