@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("V1: two tokens never overlap at one voter, whatever the ledger did")
+@DisplayName("V1: two tokens never overlap at one voter, whatever the ledger says")
 class V1PropertyTest {
   private static final long SEED = 99;
   private static final Duration TTL = Given.LEASE.ttl();
@@ -31,7 +31,7 @@ class V1PropertyTest {
           new Phase.Paused(Optional.empty()));
 
   @Test
-  @DisplayName("V1: random requests, releases, restarts and times, under any accepted state")
+  @DisplayName("V1: tokens do not overlap under random requests, releases, restarts and states")
   void twoTokensNeverOverlap() {
     int given = 0;
     for (int run = 0; run < 2000; run++) {

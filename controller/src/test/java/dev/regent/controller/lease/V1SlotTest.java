@@ -15,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("V1 to V4, V6: when a voter gives, renews and takes back its slot")
+@DisplayName("V1 to V4, V6: when a voter grants, renews and frees the lease")
 class V1SlotTest {
   private static final Duration TTL = Given.LEASE.ttl();
   private static final MonotonicTime LATER = Given.NOW.plus(Duration.ofSeconds(1));
@@ -25,14 +25,14 @@ class V1SlotTest {
   private static final DatabaseState GRANTED_T2 = Given.state(Given.granted());
 
   @Test
-  @DisplayName("V1: an empty slot is given for one TTL")
+  @DisplayName("V1: a voter with a free grant gives the lease for one TTL")
   void aFreeGrantIsGivenForOneTtl() {
     assertThat(request(new LeaseSlot.Empty(), GRANTED_T2, Given.T2, Given.ON_B))
         .isEqualTo(new LeaseRules.Verdict.Given(GIVEN_T2));
   }
 
   @Test
-  @DisplayName("V1: another token's slot is not given before it ran out")
+  @DisplayName("V1: the lease is refused until the grant of another token has expired")
   void aGrantIsRefusedWhileAnotherTokenHoldsIt() {
     assertThat(request(HELD_BY_T1, GRANTED_T2, Given.T2, Given.ON_B))
         .isEqualTo(refused(LeaseRules.Refusal.SLOT_TAKEN));
@@ -42,7 +42,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V1: the token that holds the slot renews it")
+  @DisplayName("V1: the token that holds the grant renews it")
   void theHolderRenews() {
     LeaseSlot own = new LeaseSlot.Held(Given.T2, Given.ON_B, LATER);
     assertThat(request(own, GRANTED_T2, Given.T2, Given.ON_B))
@@ -50,7 +50,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V1: a slot of the token that STONITH confirmed off is given at once")
+  @DisplayName("V1: the grant of a token whose node is confirmed as fenced is free at once")
   void aFencedTokensGrantIsFreeAtOnce() {
     Phase fenced = new Phase.Granted(Given.T2, Given.ON_B, Given.TL3, false, Optional.of(Given.T1));
     assertThat(request(HELD_BY_T1, Given.state(fenced), Given.T2, Given.ON_B))
@@ -61,7 +61,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V2: only the token, node and session that the accepted state names as granted")
+  @DisplayName("V2: only the token, node and session in the accepted state get a grant")
   void onlyTheHolderThatTheStateNamesGetsAGrant() {
     LeaseSlot empty = new LeaseSlot.Empty();
     assertThat(request(empty, GRANTED_T2, Given.T1, Given.ON_B))
@@ -73,7 +73,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V2: a state without a granted token gives to nobody")
+  @DisplayName("V2: no lease is granted if the state names no token")
   void noLeaseIsGrantedUnlessTheStateNamesAHolder() {
     for (Phase phase : Given.phases()) {
       boolean given =
@@ -84,7 +84,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V2, V6: whoever is no voter of the voter set neither gives nor renews")
+  @DisplayName("V2, V6: a node outside the voter set neither grants nor renews a lease")
   void aNodeWithoutAVoteGrantsNothing() {
     assertThat(
             LeaseRules.request(HELD_BY_T1, asking(Given.T1, Given.ON_A), Optional.empty(), clock()))
@@ -92,7 +92,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V3: after a restart the slot is taken by an unknown token for one maximum TTL")
+  @DisplayName("V3: after a restart the grant counts as taken for one maximum TTL")
   void afterARestartTheGrantCountsAsTaken() {
     LeaseSlot unknown = LeaseSlot.afterRestart(Given.NOW, TTL);
     assertThat(request(unknown, GRANTED_T2, Given.T2, Given.ON_B))
@@ -102,7 +102,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V4: the holder's session, or a later one of its node, gives the slot back")
+  @DisplayName("V4: the holder's session, or a later one of its node, releases the grant")
   void theHolderReleases() {
     assertThat(release(HELD_BY_T1, Given.T1, Given.ON_A)).isEqualTo(new LeaseSlot.Empty());
     assertThat(release(HELD_BY_T1, Given.T1, Given.next(Given.ON_A)))
@@ -110,7 +110,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V4: nobody else's Release, and no Release of another token, frees a slot (trace 3)")
+  @DisplayName("V4: a release by another node or for another token frees no grant (trace 3)")
   void onlyTheHolderCanReleaseAGrant() {
     assertThat(release(HELD_BY_T1, Given.T2, Given.ON_A)).isEqualTo(HELD_BY_T1);
     assertThat(release(HELD_BY_T1, Given.T1, Given.ON_B)).isEqualTo(HELD_BY_T1);
@@ -120,7 +120,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("V6: a revoked state stops renewals and shortens nothing")
+  @DisplayName("V6: a revocation stops renewals, but does not shorten the grant")
   void aRevocationStopsRenewals() {
     assertThat(request(HELD_BY_T1, Given.state(Given.revoked()), Given.T1, Given.ON_A))
         .isEqualTo(refused(LeaseRules.Refusal.NOT_GRANTED));
@@ -128,7 +128,7 @@ class V1SlotTest {
   }
 
   @Test
-  @DisplayName("R2: a slot tells how long it is taken, and nothing once it is free")
+  @DisplayName("R2: a grant reports its remaining time, and none once it is free")
   void aGrantReportsItsRemainingTime() {
     assertThat(HELD_BY_T1.remaining(Given.NOW)).isEqualTo(Duration.ofSeconds(1));
     assertThat(new LeaseSlot.Unknown(LATER).remaining(Given.NOW)).isEqualTo(Duration.ofSeconds(1));

@@ -10,12 +10,12 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L1: a promise is made once, durably, and upwards only")
+@DisplayName("L1: a promise is durable, is made once, and is only for a higher term")
 class L1PrepareTest {
   private static final Replica PROMISED_3_TO_W = Ledgers.voter(Given.B);
 
   @Test
-  @DisplayName("L1: above the promise it is persisted, then answered")
+  @DisplayName("L1: a promise for a higher term is persisted before it is answered")
   void aHigherTermIsPersisted() {
     assertThat(prepare(4, Given.A))
         .isEqualTo(
@@ -24,7 +24,7 @@ class L1PrepareTest {
   }
 
   @Test
-  @DisplayName("L1: the same promise again is answered again, and not persisted again")
+  @DisplayName("L1: a repeated Prepare is answered again, but not persisted again")
   void theSamePromiseIsRepeated() {
     assertThat(prepare(3, Given.W)).isEqualTo(new Acceptor.PrepareVerdict.Promise(List.of()));
   }
@@ -42,7 +42,7 @@ class L1PrepareTest {
   }
 
   @Test
-  @DisplayName("L1: the promise is durable: it comes back with the journal")
+  @DisplayName("L1: a promise is recovered from the journal")
   void thePromiseIsInTheJournal() {
     Replica after = PROMISED_3_TO_W.apply(new JournalEvent.PromiseMade(new Term(4), Given.A));
     assertThat(after.promised()).isEqualTo(new Term(4));
@@ -50,7 +50,7 @@ class L1PrepareTest {
   }
 
   @Test
-  @DisplayName("L8: shielded by a living leader, nothing is promised or persisted")
+  @DisplayName("L8: a voter that hears from its leader promises and persists nothing")
   void aShieldedVoterPromisesNothing() {
     assertThat(Acceptor.prepare(PROMISED_3_TO_W, new Term(4), Given.A, true))
         .isEqualTo(new Acceptor.PrepareVerdict.Refuse(true));

@@ -13,12 +13,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L2: what is accepted, and what is acked again")
+@DisplayName("L2: which entries a voter accepts, and which it acknowledges again")
 class L2AcceptTest {
   private static final Replica REPLICA = Ledgers.voter(Given.B);
 
   @Test
-  @DisplayName("L2: at the promise and above what was accepted it is persisted")
+  @DisplayName("L2: an entry of the promised term with a higher revision is persisted")
   void aHigherRevisionIsStored() {
     Entry entry = Ledgers.entry(Given.revision(3, 18));
     assertThat(Acceptor.accept(REPLICA, entry)).isEqualTo(store(entry));
@@ -34,7 +34,7 @@ class L2AcceptTest {
   }
 
   @Test
-  @DisplayName("L2: below the promise it is rejected, whatever its index")
+  @DisplayName("L2: an entry below the promised term is rejected, whatever its index")
   void anEntryBelowThePromiseIsRejected() {
     Replica promised = REPLICA.apply(new JournalEvent.PromiseMade(new Term(4), Given.A));
     assertThat(Acceptor.accept(promised, Ledgers.entry(Given.revision(3, 99))))
@@ -42,21 +42,21 @@ class L2AcceptTest {
   }
 
   @Test
-  @DisplayName("L2: not above what was accepted it is rejected")
+  @DisplayName("L2: an entry older than the accepted one is rejected")
   void anOlderRevisionIsRejected() {
     assertThat(Acceptor.accept(REPLICA, Ledgers.entry(Given.revision(3, 16))))
         .isEqualTo(new Acceptor.AcceptVerdict.Refuse());
   }
 
   @Test
-  @DisplayName("L2: the same revision and content is acked again")
+  @DisplayName("L2: an entry with the same revision and content is acknowledged again")
   void theSameEntryIsAckedAgain() {
     assertThat(Acceptor.accept(REPLICA, Ledgers.entry(Given.REVISION)))
         .isEqualTo(new Acceptor.AcceptVerdict.Again());
   }
 
   @Test
-  @DisplayName("L2: the same revision with other content is a bug, and said so (trace 8)")
+  @DisplayName("L2: the same revision with different content is reported as a bug (trace 8)")
   void twoContentsForOneRevisionAreABug() {
     Entry mine = Ledgers.entry(Given.REVISION);
     Entry other =
@@ -77,7 +77,7 @@ class L2AcceptTest {
   }
 
   @Test
-  @DisplayName("L2: what an older release stored without its receipts is acked again")
+  @DisplayName("L2: an entry that an older release stored without receipts is acknowledged again")
   void receiptsAreNoConflict() {
     Entry stored = REPLICA.accepted().orElseThrow();
 

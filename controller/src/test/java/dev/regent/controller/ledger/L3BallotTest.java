@@ -23,7 +23,7 @@ class L3BallotTest {
   }
 
   @Test
-  @DisplayName("L3: the highest accepted entry is adopted: a higher term before a higher index")
+  @DisplayName("L3: the highest accepted entry is adopted, by term and then by index")
   void theHighestAcceptedEntryIsAdopted() {
     assertThat(
             Ballot.count(
@@ -56,7 +56,7 @@ class L3BallotTest {
   }
 
   @Test
-  @DisplayName("L2, L3: a proposal follows the adopted one, in the leader's term")
+  @DisplayName("L2, L3: a proposal follows the adopted entry, in the leader's term")
   void aProposalFollowsTheAdoptedEntry() {
     Entry next =
         Ballot.propose(HIGH, new Term(9), new LedgerEvent.LeaderElected(Given.B), Given.WALL);
@@ -65,8 +65,7 @@ class L3BallotTest {
   }
 
   @Test
-  @DisplayName(
-      "L6: a change of voters is decided by the old set; the newcomer's ack is none (trace 9)")
+  @DisplayName("L6: the old voter set decides a change of voters, without the new voter (trace 9)")
   void aNewcomerDoesNotDecideItsOwnAdmission() {
     Entry change =
         Ballot.propose(

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L6: formation's genesis, and a voter whose journal was lost")
+@DisplayName("L6: the genesis of a formation, and a voter that has lost its journal")
 class L6LearnerTest {
   private static final Replica LEARNER = Ledgers.learner(Given.B, Ledgers.withSuccessor(Given.B));
 
@@ -35,7 +35,7 @@ class L6LearnerTest {
   }
 
   @Test
-  @DisplayName("L6: whoever genesis names votes from its acceptance on")
+  @DisplayName("L6: a voter that the genesis names votes once it has accepted the genesis")
   void aFounderVotes() {
     Entry genesis =
         Genesis.of(Given.voters().voters(), "hash", ProtectionMode.AVAILABILITY, Given.LEASE.ttl());
@@ -53,7 +53,7 @@ class L6LearnerTest {
   }
 
   @Test
-  @DisplayName("L6: a learner stores Accepts, and votes by none of them")
+  @DisplayName("L6: a learner stores entries, but does not vote")
   void aLearnerStoresEntriesWithoutVoting() {
     Replica after =
         store(LEARNER, Ledgers.entry(Given.revision(4, 1), Ledgers.withSuccessor(Given.B)));
@@ -63,14 +63,14 @@ class L6LearnerTest {
   }
 
   @Test
-  @DisplayName("L6: a learner is admitted when its leader says that the naming entry is committed")
+  @DisplayName("L6: a learner is admitted when the entry that names it is committed")
   void aLearnerIsAdmittedByTheCommit() {
     assertThat(Acceptor.isAdmittedBy(LEARNER, Given.REVISION)).isTrue();
     assertThat(Acceptor.isAdmittedBy(LEARNER, Given.revision(3, 16))).isFalse();
   }
 
   @Test
-  @DisplayName("L6: the commit of another leader says nothing of this entry")
+  @DisplayName("L6: a commit by the leader of another term admits no learner")
   void anotherTermsCommitAdmitsNobody() {
     assertThat(Acceptor.isAdmittedBy(LEARNER, Given.revision(4, 99))).isFalse();
   }
@@ -83,7 +83,7 @@ class L6LearnerTest {
   }
 
   @Test
-  @DisplayName("L6: a voter that was replaced votes no more")
+  @DisplayName("L6: a voter that was replaced no longer votes")
   void aReplacedVoterVotesNoMore() {
     Replica old = Ledgers.voter(Given.B);
     Replica after =

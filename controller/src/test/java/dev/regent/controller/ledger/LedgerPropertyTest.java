@@ -20,12 +20,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L1, L2, L3, I4: duelling candidates keep one value per revision and one line")
+@DisplayName("L1, L2, L3, I4: competing candidates keep one value per revision and one history")
 class LedgerPropertyTest {
   private static final long SEED = 4_711;
 
   @Test
-  @DisplayName("L1, L2, L3: any order, loss and repetition of messages keeps the ledger one line")
+  @DisplayName("L1, L2, L3: reordered, lost and repeated messages never fork the committed ledger")
   void theCommittedLedgerIsOneLine() {
     int committed = 0;
     for (int run = 0; run < 1500; run++) {

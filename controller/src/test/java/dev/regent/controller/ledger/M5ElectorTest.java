@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("M5: who votes no more")
+@DisplayName("M5: a node that has left the voter set")
 class M5ElectorTest {
   private static final DatabaseState BEFORE = Given.state(Given.primary());
   private static final Revision REMOVED = Given.revision(3, 18);
@@ -28,7 +28,7 @@ class M5ElectorTest {
           .apply(new JournalEvent.Admitted());
 
   @Test
-  @DisplayName("M5: it promises and acks where an older set counts it, and is no voter")
+  @DisplayName("M5: a removed voter still promises and acknowledges for an older voter set")
   void aRemovedVoterStillPromisesForAnOlderVoterSet() {
     Replica left = VOTER.apply(new JournalEvent.EntryAccepted(entry(REMOVED, without())));
     assertThat(VOTER.isVoter()).isTrue();
@@ -39,7 +39,7 @@ class M5ElectorTest {
   }
 
   @Test
-  @DisplayName("M3: to vote again it begins another life, once the order is committed")
+  @DisplayName("M3: a removed voter needs a new incarnation to vote again, once that is committed")
   void aRemovedVoterNeedsANewIncarnationToVoteAgain() {
     DatabaseState recorded =
         StateChange.apply(

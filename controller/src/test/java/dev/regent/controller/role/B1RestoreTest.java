@@ -44,7 +44,7 @@ class B1RestoreTest extends LedgerSteps {
   }
 
   @Test
-  @DisplayName("B1: there is one restore at a time, on a standby, and a ready one can be moved")
+  @DisplayName("B1: one restore runs at a time, on a standby, and a ready one can be moved")
   void onlyOneRestoreRunsAtATime() {
     assertThat(refusal(ACCEPT)).contains("no restore is under way");
     give(start(Optional.empty()));
@@ -73,7 +73,8 @@ class B1RestoreTest extends LedgerSteps {
   }
 
   @Test
-  @DisplayName("B2, S5: the copy's timeline is above all in the archive, and the primary serves on")
+  @DisplayName(
+      "B2, S5: the copy's timeline is above every archived one, and the primary keeps serving")
   void theCopysTimelineIsAboveEveryArchivedOne() {
     accept(new TimelineId(9));
     assertThat(restore().stage()).isEqualTo(new Restore.Accepted(POINT, new TimelineId(10), "ann"));
@@ -112,7 +113,7 @@ class B1RestoreTest extends LedgerSteps {
   }
 
   @Test
-  @DisplayName("B3: neither the old primary nor the node's own directory is granted for the copy")
+  @DisplayName("B3: neither the old primary nor the node's own directory is promoted for the copy")
   void onlyTheCopyIsGranted() {
     assertThat(reasonWhileSwitching()).isEqualTo(Reason.WAITING_FOR_RESTORED_COPY);
   }
@@ -133,7 +134,7 @@ class B1RestoreTest extends LedgerSteps {
   }
 
   @Test
-  @DisplayName("B5: a time leads to the history that was live then")
+  @DisplayName("B5: a target time selects the timeline that was current at that time")
   void aTargetTimeSelectsTheTimelineThatWasLiveThen() {
     Instant first = Given.WALL;
     Instant second = first.plusSeconds(60);

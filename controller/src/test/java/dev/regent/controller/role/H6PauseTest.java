@@ -37,7 +37,7 @@ class H6PauseTest {
   private static final Command RESUME = new Command.Resume("ann");
 
   @Test
-  @DisplayName("H6: paused, no role changes whatever happens (I10)")
+  @DisplayName("H6: no role changes during a pause, whatever happens (I10)")
   void noRoleChangesDuringAPause() {
     ViewBuilder view =
         ViewBuilder.in(PAUSED)
@@ -49,7 +49,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: paused, every node is told to change nothing, and no token is leasable")
+  @DisplayName("H6: during a pause, every node is told to change nothing and no lease is granted")
   void everyNodeIsLeftAloneDuringAPause() {
     DatabaseState state = Given.state(PAUSED);
     assertThat(Instructions.desired(state, Given.ON_A, Given.REVISION))
@@ -60,7 +60,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: resume grants the node whose report shows the only writable PostgreSQL")
+  @DisplayName("H6: a resume grants the lease to the only node that reports a writable server")
   void aResumeGrantsTheOnlyWritableNode() {
     RoleView view =
         ViewBuilder.in(PAUSED)
@@ -74,7 +74,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: a deposed primary that woke up is not granted, though it alone is writable")
+  @DisplayName("H6: a deposed primary is not granted the lease, even if it alone is writable")
   void aDeposedPrimaryIsNotGranted() {
     ReportBuilder woken = ReportBuilder.primary(Given.B).at(Given.at(new TimelineId(1), 700));
     ReportBuilder down = ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED);
@@ -86,8 +86,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName(
-      "V3: a new maximum TTL comes into force with the resume, one old TTL after the pause")
+  @DisplayName("V3: a new maximum TTL takes effect with the resume, one old TTL after the pause")
   void aNewTtlComesIntoForceWithTheResume() {
     Duration old = Given.LEASE.ttl().multipliedBy(3);
     ViewBuilder view =
@@ -105,7 +104,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("V3: once a resume is requested the maximum TTL stays: a lease may have been given")
+  @DisplayName("V3: the maximum TTL cannot change during a resume, because a lease may exist")
   void theTtlStaysWhileResuming() {
     Optional<Duration> old = Optional.of(Given.LEASE.ttl().multipliedBy(3));
     ViewBuilder view = resuming(ReportBuilder.primary(Given.A).in(Given.next(Given.ON_A))).ttl(old);
@@ -120,7 +119,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: with none writable the last promoted is granted")
+  @DisplayName("H6: if no node is writable, a resume grants the lease to the last promoted node")
   void withoutAWritableNodeAResumeGrantsTheLastPromoted() {
     RoleView view =
         ViewBuilder.in(PAUSED)
@@ -143,7 +142,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: two writable ones are never resumed (trace 2)")
+  @DisplayName("H6: a resume is refused while two nodes are writable (trace 2)")
   void aResumeIsRefusedWhileTwoNodesAreWritable() {
     RoleView view =
         ViewBuilder.in(PAUSED)
@@ -155,7 +154,8 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: ResumeRequested is a grant with its own token, S = {}, k = 0 and last promoted")
+  @DisplayName(
+      "H6: ResumeRequested grants a new token with S = {}, k = 0, and sets the last promoted")
   void resumeRequestedIsAGrant() {
     DatabaseState resuming =
         StateChange.apply(
@@ -174,7 +174,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: Resumed needs the holder's lease under this token and a guard that is armed")
+  @DisplayName("H6: Resumed requires a lease under the new token and an armed guard")
   void resumedNeedsLeaseAndGuard() {
     assertThat(resuming(ReportBuilder.primary(Given.A)).decide())
         .isEqualTo(new RoleDecision.Propose(new LedgerEvent.Resumed(Given.TL2)));
@@ -186,7 +186,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: between ResumeRequested and Resumed nobody is revoked by himself")
+  @DisplayName("H6: no holder is revoked automatically between ResumeRequested and Resumed")
   void resumingIsNotRevoked() {
     ViewBuilder silent =
         resuming(ReportBuilder.primary(Given.A).status(PostgresStatus.STOPPED).paused())
@@ -198,8 +198,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName(
-      "H6: a named person's word that the resuming node is off revokes and fences its token")
+  @DisplayName("H6: an operator's confirmation that the resuming node is off fences its token")
   void aConfirmedFenceEndsAResume() {
     RoleView view = ViewBuilder.in(Given.resuming()).build();
     LedgerEvent fenced = accepted(view, new Command.ConfirmFenced(Given.A, "ann"));
@@ -218,14 +217,14 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: the word that another node is off ends no resume")
+  @DisplayName("H6: a confirmation that another node is off does not end a resume")
   void anotherNodesFenceEndsNoResume() {
     RoleView view = ViewBuilder.in(Given.resuming()).build();
     assertThat(refused(view, new Command.ConfirmFenced(Given.B, "ann"))).isEqualTo(Kind.CONFLICT);
   }
 
   @Test
-  @DisplayName("H6: a failover while resuming is refused, and says what has to come first")
+  @DisplayName("H6: a failover during a resume is refused, with advice on what to do first")
   void aFailoverDuringAResumeIsRefusedWithAdvice() {
     RoleView view = ViewBuilder.in(Given.resuming()).build();
     Command failover = new Command.Failover(Optional.empty(), true, "ann");
@@ -236,7 +235,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: nobody may accept a revocation of a resuming holder without its fence")
+  @DisplayName("H6: the state refuses to revoke a resuming holder that is not fenced")
   void aBareRevocationIsRefusedByTheState() {
     LedgerEvent bare =
         new LedgerEvent.PrimaryRevoked(Given.T1, RevokeReason.SILENT, Optional.empty(), false);
@@ -246,7 +245,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: a new session, or a dead token, asks for the resume again (trace 30)")
+  @DisplayName("H6: the resume is requested again after a new session or a dead token (trace 30)")
   void aNewSessionIsResumedAgain() {
     assertThat(
             proposed(resuming(ReportBuilder.primary(Given.A).in(Given.next(Given.ON_A))).decide()))
@@ -256,7 +255,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: Paused may be committed again while resuming, and only then or with a primary")
+  @DisplayName("H6: a pause requires a primary, or a resume in progress")
   void aPauseNeedsAPrimaryOrAResumeInProgress() {
     Command pause = new Command.Pause("ann");
     for (Phase phase : Given.phases()) {
@@ -271,7 +270,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: a new session is not resumed while two are writable, or by an older session")
+  @DisplayName("H6: a resume is not repeated while two nodes are writable, or for an older session")
   void aNewSessionWaitsForOneWritable() {
     ViewBuilder two =
         resuming(ReportBuilder.primary(Given.A).in(Given.next(Given.ON_A)))
@@ -290,7 +289,7 @@ class H6PauseTest {
   }
 
   @Test
-  @DisplayName("H6: a server that is down tells no timeline: the last promoted one is resumed on")
+  @DisplayName("H6: a stopped server, which reports no timeline, resumes on the last promoted one")
   void aStoppedServerIsResumedOnItsTimeline() {
     RoleView view =
         ViewBuilder.in(PAUSED)

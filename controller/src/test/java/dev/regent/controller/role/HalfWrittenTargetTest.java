@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class HalfWrittenTargetTest extends LedgerSteps {
   @Test
-  @DisplayName("S2: no failover is ordered to a node whose data is being overwritten")
+  @DisplayName("S2: a failover to a node whose data is being overwritten is refused")
   void anAcceptedLossDoesNotMakeAHalfWrittenCopyATarget() {
     Command failover = new Command.Failover(Optional.of(Given.B), true, "ann");
     reports = ViewBuilder.in(Given.primary()).report(primary()).report(standby().damaged());

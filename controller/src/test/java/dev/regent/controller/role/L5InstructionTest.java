@@ -66,7 +66,7 @@ class L5InstructionTest {
   }
 
   @Test
-  @DisplayName("V4: whichever session of the revoked node lives is told to yield")
+  @DisplayName("V4: any live session of the revoked node is told to yield")
   void anySessionOfTheRevokedNodeYields() {
     DatabaseState state = Given.state(Given.revoked());
     assertThat(Instructions.desired(state, Given.ON_A, Given.REVISION))
@@ -124,7 +124,7 @@ class L5InstructionTest {
   }
 
   @Test
-  @DisplayName("S2: between primaries nobody is told to follow, so nobody is rewound")
+  @DisplayName("S2: no node is told to follow between primaries, so none is rewound")
   void noNodeIsToldToFollowBetweenPrimaries() {
     for (Phase phase : List.of(Given.granted(), Given.restarting(), Given.revoked())) {
       assertThat(Instructions.desired(Given.state(phase), Given.next(Given.ON_B), Given.REVISION))
@@ -133,14 +133,15 @@ class L5InstructionTest {
   }
 
   @Test
-  @DisplayName("S2: a member of S leaves S before it may be rewound or rebuilt")
+  @DisplayName("S2: a member of S leaves S before it may be rewound or reinitialized")
   void aMemberIsNeverRewound() {
     assertThat(remedy(ProtectionMode.AVAILABILITY, Given.sync(1, Given.B))).isEqualTo(Remedy.NONE);
     assertThat(remedy(ProtectionMode.AVAILABILITY, Given.sync(0))).isEqualTo(Remedy.REWIND);
   }
 
   @Test
-  @DisplayName("S2, D1: a member that protection keeps may be replaced by a copy, never rewound")
+  @DisplayName(
+      "S2, D1: a member that protection mode keeps may be reinitialized, but never rewound")
   void aProtectedMemberMayBeReplaced() {
     assertThat(remedy(ProtectionMode.PROTECTION, Given.sync(1, Given.B))).isEqualTo(Remedy.COPY);
     assertThat(remedy(ProtectionMode.PROTECTION, Given.sync(1, Given.C))).isEqualTo(Remedy.REWIND);

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 class L6FirstGrantTest {
 
   @Test
-  @DisplayName("L6: one data node that has not reported holds up the first grant")
+  @DisplayName("L6: the first grant waits until every data node has reported")
   void everyDataNodeMustReport() {
     assertThat(ViewBuilder.vacant().report(ReportBuilder.standby(Given.A)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_ALL_DATA_NODES));
   }
 
   @Test
-  @DisplayName("L6: a report that is not fresh is none")
+  @DisplayName("L6: a stale report does not count")
   void aStaleReportDoesNotCount() {
     assertThat(
             ViewBuilder.vacant()
@@ -41,7 +41,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6, D2: two system identifiers are never replicated over each other")
+  @DisplayName("L6, D2: different system identifiers block the first grant")
   void differentSystemIdentifiersBlockTheFirstGrant() {
     assertThat(
             ViewBuilder.vacant()
@@ -52,7 +52,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6: a data directory that is not consistent yet is waited for")
+  @DisplayName("L6: the first grant waits for a data directory that is not yet consistent")
   void everyPositionMustBeExact() {
     assertThat(
             ViewBuilder.vacant()
@@ -63,7 +63,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6: the highest (timeline, LSN) is granted")
+  @DisplayName("L6: the node with the highest timeline and LSN is granted the lease")
   void theNodeWithTheHighestPositionIsGranted() {
     var grant =
         granted(
@@ -77,7 +77,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6: all directories empty: the first in order creates the database")
+  @DisplayName("L6: if all directories are empty, the first node creates the database")
   void aDatabaseIsCreatedIfAllDirectoriesAreEmpty() {
     assertThat(
             proposed(
@@ -101,7 +101,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6: an empty directory beside a full one is no database")
+  @DisplayName("L6: an empty directory is ignored if another node has a database")
   void anEmptyDirectoryBesideAFullOneDoesNotCount() {
     assertThat(
             granted(
@@ -114,7 +114,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("H6: over the one primary that runs on a paused node the formation begins paused")
+  @DisplayName("H6: the formation begins paused if one primary already runs on a paused node")
   void theClusterBeginsPausedIfAPrimaryIsAlreadyRunning() {
     ViewBuilder view =
         ViewBuilder.vacant()
@@ -131,7 +131,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("H6: two writable ones, none, or one that its guard watches are not taken over")
+  @DisplayName("H6: adoption requires exactly one writable server, which no guard watches")
   void adoptionWaitsForExactlyOneRunningPrimary() {
     for (ReportBuilder other :
         List.of(
@@ -159,7 +159,7 @@ class L6FirstGrantTest {
   }
 
   @Test
-  @DisplayName("L6: the bootstrapping node is granted when its database is there")
+  @DisplayName("L6: the bootstrapping node is granted the lease once its database exists")
   void theBootstrappedNodeIsGranted() {
     Phase phase = new Phase.Bootstrapping(Given.A);
     assertThat(ViewBuilder.in(phase).report(ReportBuilder.standby(Given.B)).decide())

@@ -24,14 +24,14 @@ class L7VoterChangeTest {
   private static final MonotonicTime UNSETTLED = SETTLED.plus(java.time.Duration.ofMillis(1));
 
   @Test
-  @DisplayName("L6: a new journal on the same machine replaces the lost one by itself")
+  @DisplayName("L6: a new journal on the same machine replaces the lost one automatically")
   void aNewJournalOnTheSameMachineReplacesTheLostOne() {
     assertThat(placed(view(SETTLED, NEW_B)))
         .contains(new RoleDecision.Propose(new LedgerEvent.VoterReplaced(NEW_B)));
   }
 
   @Test
-  @DisplayName("L7: within one maximum TTL of the last change there is no other (trace 11)")
+  @DisplayName("L7: the next change of voters waits for one maximum TTL (trace 11)")
   void theNextVoterChangeWaitsOneMaximumTtl() {
     assertThat(placed(view(UNSETTLED, NEW_B))).isEmpty();
   }
@@ -45,7 +45,7 @@ class L7VoterChangeTest {
   }
 
   @Test
-  @DisplayName("L6: on another machine only an operator may say that the old one is gone")
+  @DisplayName("L6: a replacement on another machine needs an operator's confirmation")
   void anotherMachineNeedsAnOperator() {
     Voter elsewhere = new Voter(Given.B, NEW_B.incarnation(), "another machine");
     assertThat(placed(view(SETTLED, elsewhere))).isEmpty();
@@ -54,7 +54,7 @@ class L7VoterChangeTest {
   }
 
   @Test
-  @DisplayName("L6: without a hello of a new journal there is nobody to replace with")
+  @DisplayName("L6: no voter is replaced until a new journal has sent a hello")
   void withoutAHelloNobodyIsReplaced() {
     RoleView quiet = ViewBuilder.in(Given.primary()).build();
     assertThat(refused(quiet, gone())).isEqualTo(Kind.UNFIT);
@@ -62,7 +62,7 @@ class L7VoterChangeTest {
   }
 
   @Test
-  @DisplayName("L6: a hello of long ago, or of the leader's own former life, replaces nobody")
+  @DisplayName("L6: a stale hello, or one from the leader's former incarnation, replaces no voter")
   void anOldHelloReplacesNobody() {
     RoleView old =
         ViewBuilder.in(Given.primary())

@@ -23,13 +23,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("M12: the mode and the confirmations of a running database")
+@DisplayName("M12: changing the replication mode and the number of synchronous standbys")
 class M12ModeTest {
   private static final Revision ORDERED = Given.revision(3, 15);
   private static final Revision BEFORE = Given.revision(3, 14);
 
   @Test
-  @DisplayName("M12: an order keeps what it does not name")
+  @DisplayName("M12: a mode change keeps the values that it does not name")
   void aModeChangeKeepsTheValuesThatItDoesNotName() {
     ViewBuilder three = serving().dataNodes(Given.A, Given.B, Given.C);
     assertThat(accepted(three.build(), mode(ProtectionMode.PERFORMANCE)))
@@ -39,7 +39,7 @@ class M12ModeTest {
   }
 
   @Test
-  @DisplayName("M12: what cannot be kept, is so already or comes at the wrong time is refused")
+  @DisplayName("M12: an impossible, redundant or untimely mode change is refused")
   void anImpossibleRedundantOrUntimelyModeChangeIsRefused() {
     assertThat(refused(serving().build(), confirmations(2))).isEqualTo(Kind.INVALID);
     assertThat(refused(serving().build(), confirmations(0))).isEqualTo(Kind.INVALID);
@@ -57,7 +57,8 @@ class M12ModeTest {
   }
 
   @Test
-  @DisplayName("M12: the promise ends once PostgreSQL waits for nobody, at the position read then")
+  @DisplayName(
+      "M12: performance mode begins at the LSN at which commits stopped waiting for a standby")
   void performanceModeBeginsOnceCommitsWaitForNoStandby() {
     SyncRule one = new SyncRule(1, List.of(Given.B));
     assertThat(relaxing(new NodeReport.Sync(BEFORE, SyncRule.NONE, Given.lsn(450))))
@@ -69,7 +70,7 @@ class M12ModeTest {
   }
 
   @Test
-  @DisplayName("M12: in performance nobody takes over who lacks what was promised before")
+  @DisplayName("M12: a candidate needs every commit from before performance mode began")
   void aCandidateNeedsEveryCommitFromBeforePerformanceMode() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("M8: nodes and voters that come and go")
+@DisplayName("M8: adding and removing nodes and voters")
 class M8MembersTest {
   private static final Member A = Given.member(Given.A);
   private static final Member B = Given.member(Given.B);
@@ -42,7 +42,7 @@ class M8MembersTest {
           List.of(Given.voter(Given.A), Given.voter(Given.B), NEW, Given.voter(Given.W)));
 
   @Test
-  @DisplayName("M8: the ledger names the members before they change for the first time")
+  @DisplayName("M8: the ledger records the members before their first change")
   void theMembersAreRecordedFirst() {
     Command add = new Command.AddNode(Given.C, false, "ann");
     ViewBuilder greeted = serving().hello(Given.C, hello(NEW));
@@ -55,7 +55,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M8, M9: what would harm, or cannot be, is refused")
+  @DisplayName("M8, M9: a harmful or impossible membership change is refused")
   void aHarmfulOrImpossibleMembershipChangeIsRefused() {
     ViewBuilder view = serving().members(A, B, W);
     assertThat(refused(view.build(), new Command.AddNode(Given.C, false, "ann")))
@@ -88,7 +88,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M8: seven voters are the most")
+  @DisplayName("M8: there are at most seven voters")
   void anEighthVoterIsRefused() {
     Member[] seven =
         Stream.concat(
@@ -103,7 +103,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M8: eight data nodes are the most")
+  @DisplayName("M8: there are at most eight data nodes")
   void aNinthDataNodeIsRefused() {
     Command add = new Command.AddNode(Given.C, false, "ann");
     assertThat(accepted(withMoreStandbys(5), add)).isInstanceOf(LedgerEvent.NodeAdded.class);
@@ -124,7 +124,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M9: in protection enough standbys stay for the confirmations")
+  @DisplayName("M9: protection mode keeps the required number of synchronous standbys")
   void protectionKeepsItsStandbys() {
     ViewBuilder view =
         serving()
@@ -139,7 +139,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M3: only who stored the newest entry joins the voters, in the life that said hello")
+  @DisplayName("M3: a node joins the voters once the incarnation in its hello has the newest entry")
   void aNodeJoinsTheVotersOnceItHasTheNewestEntry() {
     ViewBuilder view = serving().members(A, B, C, W).hello(Given.C, hello(NEW));
     assertThat(upkeep(view)).isEmpty();
@@ -154,7 +154,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M2: the former voters decide no more once the newest gives leases as they do")
+  @DisplayName("M2: the former voter set stops deciding once the new voter grants leases")
   void aChangeIsSettledByTheNewcomersVote() {
     VoterSet open =
         new VoterSet(
@@ -173,7 +173,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M9: a node is removed when neither promise, rule nor vote is left with it")
+  @DisplayName("M9: a node is removed only when no promise, rule or vote depends on it")
   void aNodeIsRemovedOnlyWhenNothingDependsOnIt() {
     Member leaving = B.voting(false).leaving(true);
     ViewBuilder view =
@@ -194,7 +194,7 @@ class M8MembersTest {
   }
 
   @Test
-  @DisplayName("M9: nobody counts on a standby that leaves, also if it is the last one")
+  @DisplayName("M9: a departing standby leaves the synchronous set, even if it is the last one")
   void aDepartingStandbyLeavesTheSynchronousSet() {
     Member leaving = B.voting(false).leaving(true);
     ViewBuilder view =

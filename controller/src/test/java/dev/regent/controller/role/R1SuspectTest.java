@@ -11,26 +11,26 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R1: only a majority's silence, or the holder's own word, makes it suspect")
+@DisplayName("R1: the primary is suspected only by a majority, or on its own report")
 class R1SuspectTest {
   private static final long SUSPECT = Given.LEASE.suspectTime().toMillis();
 
   @Test
-  @DisplayName("R1: a majority of voters that saw no renewal for the suspect time revokes")
+  @DisplayName("R1: the primary is revoked if a majority saw no renewal for the suspect time")
   void aSilentMajorityRevokes() {
     ViewBuilder view = silentAt(ViewBuilder.in(Given.primary()), SUSPECT);
     assertRevoked(view.decide(), RevokeReason.SILENT);
   }
 
   @Test
-  @DisplayName("R1: silence shorter than the suspect time is none")
+  @DisplayName("R1: silence shorter than the suspect time is ignored")
   void silenceBelowTheSuspectTimeIsIgnored() {
     assertThat(silentAt(ViewBuilder.in(Given.primary()), SUSPECT - 1).decide())
         .isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("R1: a minority's silence revokes nobody (trace 17: one lagging witness)")
+  @DisplayName("R1: silence at a minority, such as one lagging witness, revokes nothing (trace 17)")
   void aMinorityIsNotEnough() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -41,7 +41,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: that the leader hears nothing of the primary is not enough")
+  @DisplayName("R1: silence at the leader alone does not revoke the primary")
   void silenceAtTheLeaderAloneIsNotEnough() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -52,7 +52,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1, V3: a voter without an opinion does not count (trace 14: boot-wait skipped)")
+  @DisplayName("R1, V3: a voter that has just started has no opinion and does not count (trace 14)")
   void aFreshlyBootedVoterHasNoOpinion() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -62,7 +62,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: silence about another token says nothing of this one")
+  @DisplayName("R1: silence under another token is ignored")
   void silenceIsAboutOneToken() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -72,7 +72,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: an opinion that was told long ago is none")
+  @DisplayName("R1: a stale opinion is ignored")
   void aStaleOpinionIsIgnored() {
     Duration old = Given.TIMEOUT.plusMillis(1);
     ViewBuilder view =
@@ -83,7 +83,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: an opinion from before the newest entry is none (a resumed holder's wait)")
+  @DisplayName("R1: an opinion from before the newest entry is ignored, as after a resume")
   void anOpinionFromBeforeTheNewestEntryIsIgnored() {
     SlotReport silent = ViewBuilder.silent(Given.T1, SUSPECT, true);
     ViewBuilder view =
@@ -95,7 +95,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: the primary's own agent says that PostgreSQL hangs")
+  @DisplayName("R1: the primary is revoked when its own agent reports that PostgreSQL hangs")
   void thePrimarysOwnReportOfAHangCounts() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -105,7 +105,7 @@ class R1SuspectTest {
   }
 
   @Test
-  @DisplayName("R1: a grantee and a stopping primary fall silent like any holder")
+  @DisplayName("R1: a node that is promoting or stopping is suspected like any other holder")
   void everyHolderIsWatched() {
     assertRevoked(
         ViewBuilder.in(Given.granted())

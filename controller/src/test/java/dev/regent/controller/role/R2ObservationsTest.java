@@ -11,14 +11,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName(
-    "R2: what a voter was told last: the newest word counts, whatever the order of arrival")
+@DisplayName("R2: a voter keeps the newest report, whatever the order of arrival")
 class R2ObservationsTest {
   private static final Observations KNOWN =
       Observations.EMPTY.with(at(500).in(Given.next(Given.ON_A)).sequence(5).build(), Given.NOW);
 
   @Test
-  @DisplayName("R2: a report that was overtaken, or came twice, changes nothing")
+  @DisplayName("R2: an older or repeated report changes nothing")
   void anOlderReportIsDropped() {
     assertThat(KNOWN.with(at(900).in(Given.next(Given.ON_A)).sequence(4).build(), Given.NOW))
         .isSameAs(KNOWN);
@@ -28,7 +27,7 @@ class R2ObservationsTest {
   }
 
   @Test
-  @DisplayName("H3: a later session counts from its first report, an earlier one no more")
+  @DisplayName("H3: the first report of a later session replaces those of an earlier session")
   void aLaterSessionWins() {
     assertThat(KNOWN.with(at(900).sequence(99).build(), Given.NOW)).isSameAs(KNOWN);
     Observations later =
@@ -55,7 +54,7 @@ class R2ObservationsTest {
   }
 
   @Test
-  @DisplayName("H3: a report of another session is none of the one that is asked for")
+  @DisplayName("H3: a report counts only for its own session")
   void aReportCountsOnlyForItsOwnSession() {
     RoleView view = ViewBuilder.in(Given.primary()).report(ReportBuilder.standby(Given.B)).build();
     assertThat(view.fresh(Given.ON_B)).isPresent();
@@ -63,7 +62,7 @@ class R2ObservationsTest {
   }
 
   @Test
-  @DisplayName("R2: a new leader forgets slots and nothing else")
+  @DisplayName("R2: a new leader forgets only the reported lease grants")
   void aNewLeaderForgetsOnlyTheLeaseGrants() {
     Message.Hello hello =
         new Message.Hello(

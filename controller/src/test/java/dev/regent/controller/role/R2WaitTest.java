@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R2: whoever takes over waits from what its own voters report")
+@DisplayName("R2: a leader waits for the old lease according to the reports of its voters")
 class R2WaitTest {
 
   @Test
-  @DisplayName("R2: the wait ends when a majority reported a free slot")
+  @DisplayName("R2: the wait ends when a majority has reported a free grant")
   void aMajorityOfFreeSlotsEndsTheWait() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -28,7 +28,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("R2: one free slot is no majority")
+  @DisplayName("R2: one free grant is not a majority")
   void oneFreeSlotIsNotEnough() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -38,7 +38,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("R2: slots told before the newest commit do not count")
+  @DisplayName("R2: grants that were reported before the newest commit do not count")
   void slotsOfBeforeTheTakeOverDoNotCount() {
     LeaderMemory tookOverJustNow = LeaderMemory.since(Given.NOW);
     ViewBuilder view =
@@ -50,7 +50,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("V2, V4: a slot is not free yet while its voter may still renew the old token")
+  @DisplayName("V2, V4: a grant is not free while its voter may still renew the old token")
   void aLaggingVotersFreeSlotDoesNotCount() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -62,7 +62,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("V2, V4: a higher entry of another term is no proof that the revocation is known")
+  @DisplayName("V2, V4: a higher entry of another term does not prove that the revocation is known")
   void anotherTermsEntryIsNoProof() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -72,8 +72,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName(
-      "V3: the slot of a lost journal's successor is not the slot of the voter it replaces")
+  @DisplayName("V3: the grant of a learner does not count for the voter that it replaces")
   void aLearnersSlotDoesNotCount() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -83,7 +82,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("R2: a new leader forgets the slots that were told to it before")
+  @DisplayName("R2: a new leader forgets the grants that were reported to it before")
   void aNewLeaderForgetsSlots() {
     Observations observations =
         Observations.EMPTY.with(
@@ -93,7 +92,8 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("R2: any commit ends the round of reports, so it is asked anew under its revision")
+  @DisplayName(
+      "R2: any commit ends the round of reports, so that it is repeated for the new revision")
   void aCommitEndsTheRoundOfReports() {
     LeaderMemory asked =
         LeaderMemory.since(MonotonicTime.ZERO)
@@ -111,7 +111,7 @@ class R2WaitTest {
   }
 
   @Test
-  @DisplayName("V1: confirmed STONITH needs no wait for slots")
+  @DisplayName("V1: the leader does not wait for the lease of a node that is confirmed as fenced")
   void aFencedHolderIsNotWaitedFor() {
     assertThat(ViewBuilder.in(Given.fenced()).decide()).isEqualTo(new RoleDecision.AskReports());
   }

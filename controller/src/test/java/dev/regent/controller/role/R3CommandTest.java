@@ -24,13 +24,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R3, S3, H6: what a person's command becomes, by the state it meets")
+@DisplayName("R3, S3, H6: the outcome of an operator's command in each state")
 class R3CommandTest {
   private static final Command ANYBODY = new Command.Switchover(Optional.empty(), true, "ann");
   private static final Command FAILOVER = new Command.Failover(Optional.empty(), false, "ann");
 
   @Test
-  @DisplayName("R3: without a target the switchover goes to the fit member that is furthest ahead")
+  @DisplayName("R3: a switchover without a target chooses the most advanced eligible standby")
   void withoutATargetTheMostAdvancedStandbyIsChosen() {
     ViewBuilder view =
         three().report(standby(Given.B, 500)).report(standby(Given.C, 501)).confirming(Given.B);
@@ -42,7 +42,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: a standby whose promotion would fail is no target of a switchover")
+  @DisplayName("R3: a standby whose promotion would fail is not a target of a switchover")
   void aStandbyThatCannotBePromotedIsNoTarget() {
     Command toC = new Command.Switchover(Optional.of(Given.C), false, "ann");
     for (WarningCode code : List.of(WarningCode.VOLUME_FULL, WarningCode.NO_WATCHDOG)) {
@@ -60,14 +60,14 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: without a target and with nobody fit it is refused")
+  @DisplayName("R3: a switchover without a target is refused if no standby is eligible")
   void aSwitchoverWithoutAFitStandbyIsRefused() {
     assertThat(refused(three().build(), ANYBODY)).isEqualTo(Kind.UNFIT);
   }
 
   @Test
   @DisplayName(
-      "S2: a switchover whose target would be no candidate, for want of answers, is refused")
+      "S2: a switchover is refused if too few members answer for its target to be a candidate")
   void aSilentMemberForbidsTheSwitchover() {
     ViewBuilder view = three().report(standby(Given.B, 500));
     Command toB = new Command.Switchover(Optional.of(Given.B), false, "ann");
@@ -88,7 +88,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: a target exactly at the lag that is allowed is taken")
+  @DisplayName("R3: a target exactly at the allowed lag is accepted")
   void aTargetExactlyAtTheAllowedLagIsAccepted() {
     long far = 500 + SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES;
     RoleView view =
@@ -114,7 +114,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: what the agent could not do for an older Instruction aborts nothing")
+  @DisplayName("R3: a problem under an older Instruction does not abort the switchover")
   void anOlderProblemAbortsNothing() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
@@ -124,7 +124,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: the abort says what the agent could not do, or that it took too long")
+  @DisplayName("R3: the abort names the agent's problem or the timeout")
   void theAbortSaysWhy() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
@@ -134,7 +134,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3: a target that has the last WAL and is not fit does not take over")
+  @DisplayName("R3: an ineligible target is not promoted, even if it has the last WAL")
   void anUnfitTargetDoesNotTakeOver() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
@@ -147,7 +147,8 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R3, V7: a switching primary whose token is dead is revoked, and its target kept")
+  @DisplayName(
+      "R3, V7: a primary whose token dies in a switchover is revoked, and the target is kept")
   void aLostPrimaryKeepsItsTarget() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching()).report(ReportBuilder.primary(Given.A).dead(Given.T1));
@@ -158,7 +159,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("V7: an older dead token says nothing of the one that is held")
+  @DisplayName("V7: an older dead token does not revoke the current one")
   void anOlderDeadTokenDoesNotRevokeTheCurrentOne() {
     Phase primary = new Phase.Primary(Given.T2, Given.ON_A, Given.TL2);
     ViewBuilder view =
@@ -170,7 +171,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("S3: a failover that is surely safe needs no acceptance")
+  @DisplayName("S3: a failover that is known to be safe needs no acceptance of data loss")
   void aSafeFailoverNeedsNoAcceptance() {
     RoleView view = serving().report(standby(Given.B, 500)).build();
     assertThat(accepted(view, FAILOVER))
@@ -181,7 +182,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("S3: while revoked, a failover names another target under the revoked token")
+  @DisplayName("S3: a failover after a revocation changes the target, under the revoked token")
   void aFailoverAfterARevocationChangesTheTarget() {
     Command toB = new Command.Failover(Optional.of(Given.B), false, "ann");
     assertThat(accepted(ViewBuilder.in(Given.revoked()).build(), toB))
@@ -191,7 +192,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("R4: without a primary there is nothing to fail over from")
+  @DisplayName("R4: a failover is refused if there is no primary")
   void aFailoverWithoutAPrimaryIsRefused() {
     for (Phase phase :
         List.of(
@@ -203,14 +204,14 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("S3: a failover to a node that holds no copy is refused")
+  @DisplayName("S3: a failover to a node without data is refused")
   void aFailoverToANodeWithoutDataIsRefused() {
     Command toWitness = new Command.Failover(Optional.of(Given.W), true, "ann");
     assertThat(refused(serving().build(), toWitness)).isEqualTo(Kind.UNKNOWN);
   }
 
   @Test
-  @DisplayName("V1: only the revoked or resuming node itself is confirmed as off")
+  @DisplayName("V1: only the revoked or resuming node can be confirmed as off")
   void onlyTheAwaitedNodeIsConfirmed() {
     Command off = new Command.ConfirmFenced(Given.A, "ann");
     for (Phase phase : Given.phases()) {
@@ -225,7 +226,7 @@ class R3CommandTest {
   }
 
   @Test
-  @DisplayName("H6: only what is paused is resumed")
+  @DisplayName("H6: a resume is refused unless the cluster is paused")
   void onlyWhatIsPausedIsResumed() {
     RoleView view = serving().report(standby(Given.B, 500)).build();
     assertThat(refused(view, new Command.Resume("ann"))).isEqualTo(Kind.CONFLICT);

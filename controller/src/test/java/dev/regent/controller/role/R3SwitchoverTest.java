@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("R3: SwitchoverStarted authorises the stop; an abort is an event")
+@DisplayName("R3: SwitchoverStarted authorizes the stop, and an abort is an event")
 class R3SwitchoverTest {
   private static final long FAR = 500 + SwitchoverRules.MAX_SWITCHOVER_LAG_BYTES + 1;
 
@@ -51,7 +51,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: one byte missing at the target keeps the old primary")
+  @DisplayName("R3: the switchover waits while the target lacks even one byte of WAL")
   void theSwitchoverWaitsWhileTheTargetLacksWal() {
     ViewBuilder view =
         stopped(600).report(ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 599)));
@@ -59,7 +59,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: a stop under another token is not this switchover's")
+  @DisplayName("R3: a stop under another token is ignored")
   void aStopOfAnEarlierTokenIsIgnored() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
@@ -69,7 +69,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: what the agent could not do aborts the switchover")
+  @DisplayName("R3: a problem that the agent reports aborts the switchover")
   void aProblemOfTheAgentAbortsTheSwitchover() {
     ViewBuilder view =
         ViewBuilder.in(Given.switching())
@@ -78,7 +78,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: twice the stop timeout aborts the switchover")
+  @DisplayName("R3: the switchover is aborted after twice the stop timeout")
   void aTimeoutAbortsTheSwitchover() {
     Duration bound =
         Given.settings(Given.state(Given.switching()).mode(), Given.A)
@@ -93,7 +93,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: a target that fell silent aborts the switchover: nobody serves meanwhile")
+  @DisplayName("R3: a silent target aborts the switchover, because no node is serving")
   void aSilentTargetAbortsTheSwitchover() {
     assertThat(switching().decide()).isEqualTo(hold(Reason.SWITCHING_OVER));
     assertThat(proposed(ViewBuilder.in(Given.switching()).decide()))
@@ -158,14 +158,14 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: a command names a fit member of S that is close behind")
+  @DisplayName("R3: an eligible member of S with little lag is accepted as the target")
   void aFitTargetIsAccepted() {
     assertThat(accepted(serving().report(ReportBuilder.standby(Given.B)).build(), to(Given.B)))
         .isEqualTo(new LedgerEvent.SwitchoverStarted(Given.B, false, "ann"));
   }
 
   @Test
-  @DisplayName("R3: a target that is silent, unfit, not in S, stuck or far behind is refused")
+  @DisplayName("R3: a target that is silent, ineligible, not in S, stuck or far behind is refused")
   void anUnfitTargetIsRefused() {
     assertThat(refused(serving().build(), to(Given.B))).isEqualTo(Kind.UNFIT);
     assertThat(
@@ -192,7 +192,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: how far a target is behind is told by the primary too, whose word may be newer")
+  @DisplayName("R3: the target's lag is also taken from the primary's report, which may be newer")
   void aTargetsOwnReportMayBeOlder() {
     assertThat(accepted(behind(farAhead().sender(Given.B, FAR - 1)).build(), to(Given.B)))
         .isInstanceOf(LedgerEvent.SwitchoverStarted.class);
@@ -210,7 +210,7 @@ class R3SwitchoverTest {
   }
 
   @Test
-  @DisplayName("R3: the primary itself, and a node that holds no copy, are refused")
+  @DisplayName("R3: the primary itself and a node without data are refused as targets")
   void aTargetThatMakesNoSenseIsRefused() {
     assertThat(refused(serving().build(), to(Given.A))).isEqualTo(Kind.CONFLICT);
     assertThat(refused(serving().build(), to(Given.W))).isEqualTo(Kind.UNKNOWN);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R5: PostgreSQL died under a living daemon")
+@DisplayName("R5: PostgreSQL dies while its daemon is running")
 class R5RestartTest {
   private static final Duration FIRST = Duration.ofSeconds(10);
   private static final List<PostgresStatus> DOWN =
@@ -36,7 +36,8 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5, S5: with none it is restarted in place, onto a timeline reserved for it")
+  @DisplayName(
+      "R5, S5: without an eligible standby the primary restarts in place, on a reserved timeline")
   void withoutAnEligibleStandbyThePrimaryRestartsInPlace() {
     for (PostgresStatus status : DOWN) {
       assertThat(proposed(down(status).decide()))
@@ -63,7 +64,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5, S2: fewer members than |S| - k + 1 make nobody eligible")
+  @DisplayName("R5, S2: no standby is eligible with fewer than |S| - k + 1 members")
   void tooFewMembersAreNotEligible() {
     ViewBuilder view =
         down(PostgresStatus.STOPPED)
@@ -75,7 +76,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5: a setting prefers the restart of a PostgreSQL that died, not of one that hangs")
+  @DisplayName("R5: a setting prefers the restart of a server that died, but not of one that hangs")
   void aSettingPrefersTheRestart() {
     ViewBuilder stopped = down(PostgresStatus.STOPPED).restartFirst(FIRST);
     assertThat(proposed(stopped.report(ReportBuilder.standby(Given.B)).decide()))
@@ -86,7 +87,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5: whose WAL does not reach its disk is replaced, but waits when nobody is fit")
+  @DisplayName("R5: a primary that cannot flush WAL is replaced only if a standby is eligible")
   void aStalledPrimaryIsReplacedOrWaits() {
     ViewBuilder stalled = down(PostgresStatus.STALLED).restartFirst(FIRST);
     assertThat(stalled.decide()).as("a restart would wait too").isEqualTo(hold(Reason.STEADY));
@@ -95,7 +96,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5: with a deadline, after which a standby that is fit takes over")
+  @DisplayName("R5: an eligible standby takes over at the deadline of the preferred restart")
   void thePreferredRestartHasADeadline() {
     assertRevoked(
         restarting(FIRST.plusNanos(1)).report(ReportBuilder.standby(Given.B)).decide(),
@@ -122,14 +123,14 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("R5: starting is not down")
+  @DisplayName("R5: a server that is starting does not count as down")
   void aStartingServerDoesNotCountAsDown() {
     assertThat(down(PostgresStatus.STARTING).report(ReportBuilder.standby(Given.B)).decide())
         .isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("R5: in performance mode a standby within max-lag is eligible, one behind it is not")
+  @DisplayName("R5: in performance mode only a standby within max-lag is eligible")
   void performanceModeLooksAtTheLag() {
     ViewBuilder near = performance(401);
     assertRevoked(near.decide(), RevokeReason.POSTGRES_DOWN);
@@ -138,7 +139,7 @@ class R5RestartTest {
 
   @Test
   @DisplayName(
-      "R5: exactly at max-lag a standby is eligible; the holder itself, or a broken one, not")
+      "R5: a standby exactly at max-lag is eligible, but the holder or a broken one is not")
   void theHolderItselfIsNotEligible() {
     assertRevoked(performance(400).decide(), RevokeReason.POSTGRES_DOWN);
     ViewBuilder own =
@@ -156,7 +157,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("V7: a holder whose token is dead is revoked as such")
+  @DisplayName("V7: a holder whose token is dead is revoked for that reason")
   void aDeadTokenIsRevoked() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary()).report(ReportBuilder.primary(Given.A).dead(Given.T1));
@@ -164,7 +165,7 @@ class R5RestartTest {
   }
 
   @Test
-  @DisplayName("H3: a later session of the holder's node ends the right of the earlier one")
+  @DisplayName("H3: a later session of the holder's node revokes the earlier one")
   void aLaterSessionRevokes() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())

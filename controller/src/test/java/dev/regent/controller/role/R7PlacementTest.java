@@ -13,18 +13,18 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R7: a leader out of touch with the primary hands over to a voter that is in touch")
+@DisplayName("R7: a leader without contact to the primary transfers the leadership")
 class R7PlacementTest {
   private static final long SUSPECT = Given.LEASE.suspectTime().toMillis();
 
   @Test
-  @DisplayName("R7: no beats both ways for the suspect time: hand over (trace 15)")
+  @DisplayName("R7: the leadership moves after the suspect time without two-way contact (trace 15)")
   void aLeaderWithoutContactToThePrimaryHandsOver() {
     assertThat(placed(partial())).contains(new RoleDecision.HandOver(Given.B));
   }
 
   @Test
-  @DisplayName("R7: one way is not both ways: the primary must say that it hears this leader")
+  @DisplayName("R7: the leadership moves if the primary does not report that it hears the leader")
   void aLeaderThatThePrimaryDoesNotHearHandsOver() {
     ViewBuilder deaf =
         partial().report(ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), SUSPECT));
@@ -35,13 +35,13 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: in touch both ways the leader stays")
+  @DisplayName("R7: a leader that has contact with the primary in both directions stays")
   void aLeaderInContactWithThePrimaryStays() {
     assertThat(placed(partial().report(ReportBuilder.primary(Given.A)))).isEmpty();
   }
 
   @Test
-  @DisplayName("R7: a new daemon that has heard nobody yet is in touch as long as the last one was")
+  @DisplayName("R7: a new daemon that has heard no leader yet inherits the last daemon's contact")
   void aNewDaemonMayBeDeafForTheSuspectTime() {
     ViewBuilder restarted = partial().report(ReportBuilder.primary(Given.A).deaf());
     LeaderMemory leaderMemory = restarted.build().leaderMemory();
@@ -54,7 +54,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: a leader of less than the suspect time stays")
+  @DisplayName("R7: a leader that has led for less than the suspect time stays")
   void aYoungLeaderStays() {
     Duration young = Given.LEASE.suspectTime().minusMillis(1);
     assertThat(placed(partial().leaderMemory(LeaderMemory.since(ViewBuilder.ago(young)))))
@@ -62,14 +62,13 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: with nobody that the leader reaches it stays and decides")
+  @DisplayName("R7: a leader that reaches no other voter stays and decides")
   void aLeaderThatReachesNoOtherVoterStays() {
     assertThat(placed(partial().contacts())).isEmpty();
   }
 
   @Test
-  @DisplayName(
-      "R7: not to a voter that sees no renewal, so not to the dead primary's node (trace 27)")
+  @DisplayName("R7: the leadership moves only to a voter that sees renewals (trace 27)")
   void theLeadGoesOnlyToAVoterThatSeesRenewals() {
     ViewBuilder nobody =
         partial()
@@ -82,7 +81,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: not to a voter that misses more than one renewal: R1 is about to hold")
+  @DisplayName("R7: the leadership does not move to a voter that missed several renewals (R1)")
   void theLeadStaysWhileThePrimaryMayBeDead() {
     Duration lost = Given.LEASE.renewInterval().multipliedBy(2).plus(Given.LEASE.fenceBudget());
     ViewBuilder view = partial();
@@ -93,7 +92,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: what a voter said of its silence grows with the age of its word")
+  @DisplayName("R7: the age of a voter's report adds to the silence that it reported")
   void theAgeOfAVotersReportAddsToItsSilence() {
     Duration age = Given.TIMEOUT;
     Duration lost = Given.LEASE.renewInterval().multipliedBy(2).plus(Given.LEASE.fenceBudget());
@@ -106,8 +105,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName(
-      "R7: not to a voter whose acks the primary does not hear, though it hears the primary")
+  @DisplayName("R7: the leadership does not move to a voter that the primary cannot hear")
   void theLeadDoesNotGoToAVoterThatThePrimaryCannotHear() {
     ReportBuilder deaf = ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), SUSPECT);
     assertThat(placed(partial().report(deaf.answeredBy(Given.A)))).isEmpty();
@@ -118,7 +116,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: the witness does not get the lead back while the primary cannot hear it")
+  @DisplayName("R7: the leadership does not return to a witness that the primary cannot hear")
   void theLeadDoesNotReturnToAWitnessThatThePrimaryCannotHear() {
     ViewBuilder onB =
         calmUnderB()
@@ -127,7 +125,8 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: while R1 holds the leader revokes and keeps the lead")
+  @DisplayName(
+      "R7: a leader revokes a suspected primary (R1) instead of transferring the leadership")
   void aLeaderRevokesASilentPrimaryInsteadOfHandingOver() {
     ViewBuilder silent =
         partial()
@@ -137,7 +136,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: the lead goes back to a witness that is in touch, once all is calm")
+  @DisplayName("R7: the leadership returns to a witness in contact once the cluster is steady")
   void theWitnessLeadsWhenCalm() {
     ViewBuilder onB = calmUnderB();
     assertThat(placed(onB)).contains(new RoleDecision.HandOver(Given.W));
@@ -145,7 +144,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: a witness that handed over is not asked before its rest is surely over")
+  @DisplayName("R7: a witness that transferred the leadership is not asked until its rest is over")
   void aRestingWitnessIsNotAsked() {
     ViewBuilder onB = calmUnderB();
     Duration rest = Given.TIMEOUT.multipliedBy(3);
@@ -153,7 +152,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: the lead does not leave a node that is no witness's, or while all is not calm")
+  @DisplayName("R7: the leadership returns only to a witness, and only while the cluster is steady")
   void onlyAWitnessIsPreferred() {
     List<NodeId> dataFirst = List.of(Given.A, Given.B, Given.W);
     assertThat(LeaderPlacement.decide(calmUnderB().build(), dataFirst)).isEmpty();
@@ -179,7 +178,8 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: a leader hands over from the suspect time on, and not while nobody is leased")
+  @DisplayName(
+      "R7: the leadership moves from the suspect time on, and only while a lease is granted")
   void aLeaderHandsOverFromTheSuspectTimeOn() {
     Duration suspect = Given.LEASE.suspectTime();
     assertThat(placed(partial().leaderMemory(LeaderMemory.since(ViewBuilder.ago(suspect)))))
@@ -191,7 +191,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: with the primary's node as the only contact the lead goes there")
+  @DisplayName("R7: the leadership moves to the primary's node if that is the only contact")
   void theLeadGoesToThePrimarysNodeIfItIsTheOnlyContact() {
     ViewBuilder onlyA = partial().contacts(Given.A).slot(Given.A, ViewBuilder.renewed(Given.T1));
     assertThat(placed(onlyA)).contains(new RoleDecision.HandOver(Given.A));
@@ -200,7 +200,7 @@ class R7PlacementTest {
   }
 
   @Test
-  @DisplayName("R7: when the primary last heard this leader, by a report that came just now")
+  @DisplayName("R7: the leader's last contact is taken from the primary's latest report")
   void theLastContactComesFromThePrimarysLatestReport() {
     ViewBuilder view = ViewBuilder.in(Given.primary());
     NodeReport hearing = ReportBuilder.primary(Given.A).hearing(Given.REVISION.term(), 250).build();

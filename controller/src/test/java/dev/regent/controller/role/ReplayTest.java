@@ -19,21 +19,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("What a standby has left to replay: its promotion takes as long")
+@DisplayName("A standby's replay backlog delays its promotion")
 class ReplayTest {
   private static final long GB = 1L << 30;
   private static final long MB = 1L << 20;
   private static final long END = 100 * GB;
 
   @Test
-  @DisplayName("S2: of two with the same WAL the one that has replayed it")
+  @DisplayName("S2: of two standbys with the same WAL, the one that has replayed it wins")
   void theShorterBacklogWins() {
     assertThat(granted(at(Given.B, END).replaying(GB, MB), at(Given.C, END))).isEqualTo(Given.C);
     assertThat(granted(at(Given.B, END), at(Given.C, END).replaying(GB, MB))).isEqualTo(Given.B);
   }
 
   @Test
-  @DisplayName("S2: a little more to replay does not outweigh priority")
+  @DisplayName("S2: a short replay backlog does not outweigh priority")
   void aShortBacklogDoesNotCount() {
     assertThat(granted(at(Given.B, END).replaying(GB, MB), at(Given.C, END).replaying(GB - MB, MB)))
         .isEqualTo(Given.B);
@@ -59,7 +59,7 @@ class ReplayTest {
   }
 
   @Test
-  @DisplayName("R5: a restart in place comes before a standby that had to replay for longer")
+  @DisplayName("R5: a restart in place is preferred to a standby with a long replay backlog")
   void theRestartComesBeforeALongReplay() {
     Duration deadline = restartDeadline();
     assertRevoked(
@@ -82,7 +82,7 @@ class ReplayTest {
   }
 
   @Test
-  @DisplayName("the last promoted is back with all its WAL: the grant of one that replays ends")
+  @DisplayName("a former primary that returns with all its WAL replaces a replaying candidate")
   void aReturningPrimaryOvertakesALongReplay() {
     ReportBuilder replaying = at(Given.B, END).replaying(GB, MB);
     ReportBuilder back = at(Given.A, END).notStreaming();
@@ -104,7 +104,8 @@ class ReplayTest {
   }
 
   @Test
-  @DisplayName("R3: a target with a long backlog is refused before the primary stops, and told why")
+  @DisplayName(
+      "R3: a target with a long backlog is refused, with the reason, before the primary stops")
   void aLongBacklogRefusesASwitchover() {
     Duration bound =
         ViewBuilder.in(Given.primary()).build().settings().timings().switchoverStopTimeout();
@@ -119,7 +120,7 @@ class ReplayTest {
   }
 
   @Test
-  @DisplayName("R3: a target whose replay is held up is refused, however quick it was before")
+  @DisplayName("R3: a target whose replay is blocked is refused, however fast it was before")
   void aHeldUpReplayRefusesASwitchover() {
     assertThat(message(switchover(stuck(17 * MB, Duration.ofSeconds(5)))))
         .contains("17 MB of WAL to replay, and has replayed nothing for 5 s")
@@ -150,7 +151,7 @@ class ReplayTest {
   }
 
   @Test
-  @DisplayName("R3: while the primary serves, its checkpoint may take as long as it does")
+  @DisplayName("R3: a long checkpoint does not abort a switchover while the primary serves")
   void aLongCheckpointAbortsNoSwitchover() {
     Duration bound =
         ViewBuilder.in(Given.primary())
@@ -183,7 +184,7 @@ class ReplayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"pre-promote", "not-promoted"})
-  @DisplayName("a gate or server that refuses is asked again only until the last promoted is back")
+  @DisplayName("a refused promotion is retried only until the last promoted node returns")
   void theLastPromotedGoesOnWhereAGateRefuses(String code) {
     ReportBuilder refused = at(Given.B, END).failingWith(code);
 

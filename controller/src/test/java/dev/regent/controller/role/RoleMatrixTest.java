@@ -85,8 +85,7 @@ class RoleMatrixTest {
   }
 
   @Test
-  @DisplayName(
-      "R4: every command in every state is answered by an event that can follow, or refused")
+  @DisplayName("R4: every command in every state results in a valid event or a refusal")
   void everyCommandIsAnswered() {
     walk(view -> {
       for (Command command : COMMANDS) {

@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S1, S2: nobody counts on a standby that follows another one, or that applies late")
+@DisplayName("S1, S2: no commit relies on a cascading or a delayed standby")
 class S1CascadeTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Member A = Given.member(Given.A);
@@ -35,7 +35,7 @@ class S1CascadeTest {
   private static final Member W = Given.member(Given.W);
 
   @Test
-  @DisplayName("S1: it leaves the synchronous set before it leaves the primary")
+  @DisplayName("S1: a standby leaves the synchronous set before it cascades")
   void aStandbyLeavesTheSynchronousSetBeforeItCascades() {
     for (NodeTags tags : List.of(following(Given.C), late())) {
       ViewBuilder view = serving(A, B.with(tags), C, W).sync(Given.sync(1, Given.B));
@@ -50,7 +50,8 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("it streams from the primary while the other is that, is gone, leaves or rests")
+  @DisplayName(
+      "a standby streams from the primary if its upstream is absent, leaving or in maintenance")
   void aStandbyStreamsFromThePrimaryWhileItsUpstreamIsUnusable() {
     Member c = C.with(following(Given.B));
     assertThat(through(serving(A, B, c, W), Given.C)).contains(Given.B);
@@ -61,7 +62,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("standbys that follow each other in a circle stream from the primary")
+  @DisplayName("standbys whose upstreams form a cycle stream from the primary")
   void aCircleIsNotFollowed() {
     ViewBuilder circle =
         serving(A, B.with(following(Given.C)), C.with(following(Given.B)), W).sync(SyncSet.ALONE);
@@ -70,7 +71,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("an order that would close a circle is refused, and one that opens it taken")
+  @DisplayName("a command that would create a cycle is refused, and one that breaks it is accepted")
   void aCircleIsRefused() {
     RoleView view = serving(A, B, C.with(following(Given.B)), W).build();
     assertThat(refused(view, Given.follows(Given.B, Given.C))).isEqualTo(Kind.CONFLICT);
@@ -81,7 +82,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("a circle may be long, and go through the primary, which may change")
+  @DisplayName("a cycle is refused even if it is long or passes through the current primary")
   void aLongCircleIsRefused() {
     Member a = A.with(following(Given.B));
     RoleView view = serving(a, B.with(following(Given.C)), C, W).build();
@@ -89,7 +90,8 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("S2: a delayed standby is no candidate in any mode, one that follows is by its lag")
+  @DisplayName(
+      "S2: a delayed standby is never a candidate, and a cascading one is judged by its lag")
   void aDelayedStandbyIsNoCandidate() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -105,7 +107,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("R3: no switchover to a standby that hears of the last writes by another one")
+  @DisplayName("R3: a switchover to a cascading standby is refused")
   void aSwitchoverToACascadingStandbyIsRefused() {
     Command order = new Command.Switchover(Optional.of(Given.C), false, "ann");
     ViewBuilder view =
@@ -121,7 +123,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("the primary applies nothing late, and no delay outlives a promotion")
+  @DisplayName("the primary cannot be delayed, and a promotion removes the delay")
   void thePrimaryIsNotDelayed() {
     RoleView view = serving(A, B, C, W).build();
     assertThat(refused(view, Given.delay(Given.A, HOUR))).isEqualTo(Kind.CONFLICT);
@@ -143,7 +145,7 @@ class S1CascadeTest {
   }
 
   @Test
-  @DisplayName("in protection no such order takes the standby away that commits need")
+  @DisplayName("protection mode refuses to delay or cascade a standby that commits need")
   void protectionKeepsItsStandby() {
     RoleView view =
         serving(A, B, W).dataNodes(Given.A, Given.B).mode(ProtectionMode.PROTECTION).build();

@@ -13,21 +13,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S1: a standby confirms while it streams and its flush position moves")
+@DisplayName("S1: a standby is healthy while it streams and its flush position advances")
 class S1HealthTest {
   private static final Duration GRACE = Duration.ofSeconds(5);
   private static final Duration STALL = Duration.ofSeconds(4);
   private static final MonotonicTime LONG_AGO = MonotonicTime.ZERO;
 
   @Test
-  @DisplayName("S1: of whom nothing is known, it is missing from now on")
+  @DisplayName("S1: an unknown standby counts as missing from now on")
   void anUnknownStandbyCountsAsMissing() {
     assertThat(unknown().isConfirming()).isFalse();
     assertThat(unknown().missingSince()).contains(Given.NOW);
   }
 
   @Test
-  @DisplayName("S1: without a walsender it is missing since the first look that showed none")
+  @DisplayName("S1: a standby is missing since the first probe that showed no WAL sender")
   void aMissingStandbyKeepsTheTimeWhenItWentMissing() {
     StandbyHealth missing = seen(unknown(), 500, 1_000);
     assertThat(missing.missingSince()).contains(Given.NOW);
@@ -38,7 +38,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1: another standby's walsender, or one that does not stream, says nothing for it")
+  @DisplayName("S1: another standby's WAL sender, or one that does not stream, does not count")
   void onlyItsOwnStreamCounts() {
     PostgresView.WalSender other =
         new PostgresView.WalSender(Given.C, "streaming", new Lsn(500), new Lsn(500));
@@ -51,7 +51,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1: it streams again: it is missing no more")
+  @DisplayName("S1: a standby that streams again is no longer missing")
   void aStandbyThatStreamsAgainIsNoLongerMissing() {
     StandbyHealth back = streaming(unknown(), 400, 500, 1_000);
     assertThat(back.isConfirming()).isTrue();
@@ -61,7 +61,7 @@ class S1HealthTest {
 
   @Test
   @DisplayName(
-      "S1: a position that stands still behind the primary's is stuck since the look before")
+      "S1: a standby that stays behind without advancing is stuck since the previous probe")
   void standingStillBehindIsStuck() {
     StandbyHealth moving = streaming(unknown(), 400, 500, 500);
     StandbyHealth stuck = streaming(moving, 400, 600, 1_000);
@@ -73,8 +73,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName(
-      "S1: what was seen of another primary before says nothing of how long it stands still")
+  @DisplayName("S1: a new primary restarts the stall timer")
   void aNewPrimaryRestartsTheStallTimer() {
     StandbyHealth before = streaming(unknown(), 400, 500, 0);
     StandbyHealth after = before.seen(primary(600, sender(400)), Given.B, at(5_000), at(5_500));
@@ -82,14 +81,14 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1: it streams again from where it broke off: not stuck for longer than that")
+  @DisplayName("S1: the time without a WAL sender does not count as a stall once streaming resumes")
   void theTimeWithoutAWalsenderIsNotStandingStill() {
     StandbyHealth missing = seen(streaming(unknown(), 400, 500, 0), 500, 3_000);
     assertThat(streaming(missing, 400, 600, 3_500).stuckSince()).contains(at(3_000));
   }
 
   @Test
-  @DisplayName("S1: stuck, and then without a walsender too: stuck for all that time")
+  @DisplayName("S1: a stuck standby that loses its WAL sender keeps its stall timer")
   void aWalsenderThatGivesUpDoesNotRestartTheTimer() {
     StandbyHealth stuck = streaming(streaming(unknown(), 400, 500, 0), 400, 600, 1_000);
     StandbyHealth missing = seen(stuck, 600, 3_900);
@@ -99,7 +98,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1: it moved, or it has all that it had to reach: it is not stuck")
+  @DisplayName("S1: a standby that advances, or has caught up, is not stuck")
   void movingOrIdleIsNotStuck() {
     StandbyHealth stuck = streaming(streaming(unknown(), 400, 500, 0), 400, 600, 1_000);
     StandbyHealth moved = streaming(stuck, 401, 700, 2_000);
@@ -110,7 +109,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1: lost at the end of the grace without a walsender, and of the stall when stuck")
+  @DisplayName("S1: a standby is lost at the end of the grace period or of the stall timeout")
   void aStandbyIsLostAtTheEndOfTheGracePeriod() {
     StandbyHealth missing = seen(unknown(), 500, 1_000);
     assertThat(missing.isLost(GRACE, STALL, at(4_999))).isFalse();
@@ -121,7 +120,7 @@ class S1HealthTest {
   }
 
   @Test
-  @DisplayName("S1, R1: what the last look at a primary showed does not grow old by itself")
+  @DisplayName("S1, R1: no standby becomes lost merely because the primary's last probe ages")
   void aPrimaryThatDiedLosesNoStandby() {
     StandbyHealth stuck = streaming(streaming(unknown(), 400, 500, 0), 400, 600, 3_999);
     assertThat(stuck.isLost(GRACE, STALL, at(60_000))).isFalse();

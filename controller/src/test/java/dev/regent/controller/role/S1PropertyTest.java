@@ -24,7 +24,7 @@ class S1PropertyTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
   @Test
-  @DisplayName("S1: whatever rule PostgreSQL may still run, the ledger promises no more")
+  @DisplayName("S1: the ledger promises no more than any rule that PostgreSQL may still enforce")
   void theLedgerNeverPromisesMoreThanPostgresKeeps() {
     for (int run = 0; run < 3000; run++) {
       new Run(new Random(SEED + run), "seed " + SEED + " run " + run).steps(25);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S1, S2: nobody counts on a standby that a person set aside, or that is to restart")
+@DisplayName("S1, S2: no commit relies on a standby that is in maintenance or about to restart")
 class S1SetAsideTest {
   private static final NodeTags NEVER_PRIMARY =
       new NodeTags(true, false, false, false, Optional.empty(), Optional.empty(), Optional.empty());
@@ -39,8 +39,7 @@ class S1SetAsideTest {
   private static final Member W = Given.member(Given.W);
 
   @Test
-  @DisplayName(
-      "S1: before its PostgreSQL stops, the ledger counts on it no more, so no write waits")
+  @DisplayName("S1: a standby leaves the synchronous set before it stops, so that no write waits")
   void aStandbyLeavesTheSynchronousSetBeforeItStops() {
     Member restarting = B.with(Optional.of(RESTART));
     ViewBuilder view = confirmed().members(A, restarting, W);
@@ -58,7 +57,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("I8: in protection a restart does not wait for a standby that is to stop too")
+  @DisplayName("I8: in protection mode a restart does not wait for a standby that is also to stop")
   void twoRestartsDoNotWaitForEachOther() {
     Member c = Given.member(Given.C);
     Member restarting = B.with(Optional.of(RESTART));
@@ -70,7 +69,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("M9: in protection the last standby that may confirm is not removed")
+  @DisplayName("M9: in protection mode the last standby that can be synchronous is not removed")
   void aStandbyThatIsSetAsideIsNoReplacement() {
     Member c = Given.member(Given.C);
     Command remove = new Command.RemoveNode(Given.B, "ann");
@@ -88,7 +87,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("S1: it comes back into the synchronous set when its task is done, not before")
+  @DisplayName("S1: a standby rejoins the synchronous set only when its task is done")
   void aStandbyRejoinsTheSynchronousSetAfterItsTask() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())
@@ -103,7 +102,6 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("the task ends when the node's agent says that it did this one")
   void aTaskEndsWhenTheAgentReportsThatVeryTask() {
     ViewBuilder view = confirmed().members(A, B.with(Optional.of(RESTART)), W);
     view.report(ReportBuilder.standby(Given.B).sequence(2).taskDone(Given.revision(1, 1)));
@@ -114,7 +112,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("in performance a node that is never to be the primary is no candidate")
+  @DisplayName("in performance mode a node that must never be the primary is not a candidate")
   void aNodeThatIsNeverToBePrimaryIsNoCandidate() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -130,7 +128,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("in maintenance nothing is done to a standby, once no promise names it")
+  @DisplayName("a standby in maintenance is left alone once it has left the synchronous set")
   void aStandbyInMaintenanceIsLeftAlone() {
     ViewBuilder view = confirmed().members(A, B.with(MAINTENANCE), W);
     assertThat(Instructions.desired(view.build().state(), Given.ON_B, Given.REVISION))
@@ -144,7 +142,8 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("the primary is neither set aside, copied, nor restarted while somebody is fit")
+  @DisplayName(
+      "the primary refuses maintenance, a new copy, and a restart while a standby is eligible")
   void maintenanceCopyAndRestartAreRefusedForThePrimary() {
     ViewBuilder view = confirmed().members(A, B, W);
     assertThat(refused(view.build(), Given.maintenance(Given.A))).isEqualTo(Kind.CONFLICT);
@@ -158,7 +157,7 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("in protection no order takes the standby away that commits need")
+  @DisplayName("protection mode refuses to take away a standby that commits need")
   void protectionKeepsItsStandby() {
     ViewBuilder view = confirmed().mode(ProtectionMode.PROTECTION).members(A, B, W);
     assertThat(refused(view.build(), Given.maintenance(Given.B))).isEqualTo(Kind.UNFIT);
@@ -174,7 +173,6 @@ class S1SetAsideTest {
   }
 
   @Test
-  @DisplayName("who is promoted all the same serves: no task and no maintenance outlives that")
   void aPromotionEndsTheNodesTaskAndMaintenance() {
     Member aside = B.with(MAINTENANCE).with(Optional.of(RESTART));
     DatabaseState granted = ViewBuilder.in(Given.granted()).members(A, aside, W).build().state();

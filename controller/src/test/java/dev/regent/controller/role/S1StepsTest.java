@@ -26,21 +26,21 @@ class S1StepsTest {
   private static final SyncSet TWO = Given.sync(2, Given.B, Given.C);
 
   @Test
-  @DisplayName("S1: with k = 2 and one of both lost, the one that lives has everything")
+  @DisplayName("S1: with k = 2, the loss of one of two standbys shrinks S at once")
   void losingOneOfTwoRequiredStandbysShrinksTheSetAtOnce() {
     assertThat(proposed(three().wanting(2).sync(TWO).missing(Given.B, GRACE).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(Given.sync(1, Given.C), SyncReason.STANDBY_LOST));
   }
 
   @Test
-  @DisplayName("S1: one of S = {b, c}, k = 1 lost: the other confirms, so k stays")
+  @DisplayName("S1: with S = {b, c} and k = 1, the loss of one standby leaves k unchanged")
   void losingOneOfTwoAlternativeStandbysKeepsK() {
     LedgerEvent next = proposed(three().sync(BOTH).missing(Given.B, GRACE).decide());
     assertThat(next).isInstanceOf(LedgerEvent.SyncPlanned.class);
   }
 
   @Test
-  @DisplayName("S1: a member whose directory is gone is lost as soon as its walsender is")
+  @DisplayName("S1: a member without a data directory is lost as soon as its WAL sender is gone")
   void aMemberWithoutItsDirectoryIsLost() {
     ViewBuilder gone =
         serving().missing(Given.B, Duration.ZERO).report(ReportBuilder.standby(Given.B).damaged());
@@ -49,7 +49,7 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: a member that says that it is down still counts while it streams")
+  @DisplayName("S1: a member that reports itself down still counts while it streams")
   void aStreamingMemberIsNotLost() {
     ViewBuilder streaming =
         serving()
@@ -66,7 +66,7 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: all as it is wanted is steady")
+  @DisplayName("S1: a synchronous set that matches the settings does not change")
   void aSetThatIsAsWantedDoesNotChange() {
     assertThat(three().sync(BOTH).confirming(Given.B).decide()).isEqualTo(hold(Reason.STEADY));
     assertThat(three().wanting(2).sync(TWO).confirming(Given.B).decide())
@@ -74,20 +74,20 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: more confirmations than standbys are not wanted before there are as many")
+  @DisplayName("S1: k is not raised above the number of standbys")
   void kWaitsForStandbys() {
     ViewBuilder one = serving().wanting(2).report(ReportBuilder.standby(Given.B));
     assertThat(one.confirming(Given.B).decide()).isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("S1: two members, k = 1 is wanted and k = 2 stands: k is not lowered by itself")
+  @DisplayName("S1: with two members, k is not lowered from 2 to the wanted 1 automatically")
   void kIsNotLoweredByItself() {
     assertThat(three().sync(TWO).confirming(Given.B).decide()).isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("S1: k = 2 with one member lost and nobody to join: nothing to tighten")
+  @DisplayName("S1: protection mode keeps S and k = 2 if a member is lost and no standby can join")
   void protectionModeKeepsTheSetIfNoStandbyCanJoin() {
     ViewBuilder protection =
         three().mode(ProtectionMode.PROTECTION).wanting(2).sync(TWO).missing(Given.B, GRACE);
@@ -95,21 +95,21 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: a joiner and a raise of k come in one plan where k + |P \\ S| <= j holds")
+  @DisplayName("S1: one plan adds a standby and raises k if k + |P \\ S| <= j holds")
   void onePlanCanAddAStandbyAndRaiseK() {
     ViewBuilder view = three().wanting(2).confirming(Given.B);
     assertThat(proposed(view.decide())).isEqualTo(new LedgerEvent.SyncPlanned(TWO.rule(), TWO));
   }
 
   @Test
-  @DisplayName("S1: the primary itself never joins")
+  @DisplayName("S1: the primary never joins the synchronous set")
   void thePrimaryNeverJoins() {
     ViewBuilder view = serving().confirming(Given.A).confirming(Given.B);
     assertThat(view.decide()).isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("S1: a plan is complete on a report that obeyed it or something newer")
+  @DisplayName("S1: a report under the plan's revision or a newer one completes the plan")
   void theReportMayBeNewerThanThePlan() {
     assertThat(proposed(joining(PLANNED, 500).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(Given.sync(1, Given.B), SyncReason.JOINED));
@@ -118,7 +118,7 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: a raise to k = 2 needs both members past x; members need flush, not replay")
+  @DisplayName("S1: raising k to 2 requires both members to have flushed past x")
   void aRaiseNeedsBothPastX() {
     assertThat(raising(500, 499).decide()).isEqualTo(hold(Reason.STEADY));
     assertThat(proposed(raising(500, 500).decide()))
@@ -141,14 +141,14 @@ class S1StepsTest {
   }
 
   @Test
-  @DisplayName("S1: a member that does not stream this timeline is not past x")
+  @DisplayName("S1: a member that does not stream this timeline does not count as past x")
   void onlyAStreamingMemberCountsAsPastX() {
     ViewBuilder view = raising(500, 500).report(at(Given.C, 500).notStreaming().sequence(3));
     assertThat(view.decide()).isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("S1: who does not keep up is not fit: an inconsistent one does not join")
+  @DisplayName("S1: a standby that is not consistent does not join")
   void anInconsistentStandbyDoesNotJoin() {
     ViewBuilder view =
         serving()

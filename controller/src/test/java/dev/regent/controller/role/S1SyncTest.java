@@ -16,7 +16,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S1: the ledger relaxes before PostgreSQL and tightens after it")
+@DisplayName("S1: the ledger relaxes the rule before PostgreSQL does, and tightens it afterward")
 class S1SyncTest {
   private static final Duration GRACE =
       Given.settings(ProtectionMode.AVAILABILITY, Given.A).timings().standbyGrace();
@@ -31,14 +31,14 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: within the grace nobody is lost")
+  @DisplayName("S1: no standby is lost within the grace period")
   void noStandbyIsLostWithinTheGracePeriod() {
     assertThat(serving().missing(Given.B, GRACE.minusMillis(1)).decide())
         .isEqualTo(hold(Reason.STEADY));
   }
 
   @Test
-  @DisplayName("S1: a flush that stands still is given as long as a primary's silence (R1)")
+  @DisplayName("S1: a stalled flush position is tolerated for the suspect time (R1)")
   void aStallIsGivenTheSuspectTime() {
     Duration suspect = Given.LEASE.suspectTime();
     assertThat(serving().stuck(Given.B, suspect.minusMillis(1)).decide())
@@ -48,7 +48,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: a standby that says itself that it is down is not waited for")
+  @DisplayName("S1: a standby that reports itself down gets no grace period")
   void aStandbyThatReportsItselfDownGetsNoGracePeriod() {
     ViewBuilder view =
         serving()
@@ -59,7 +59,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: in protection mode writes go on waiting")
+  @DisplayName("S1: in protection mode writes keep waiting")
   void protectionNeverRelaxes() {
     assertThat(serving().mode(ProtectionMode.PROTECTION).missing(Given.B, GRACE).decide())
         .isEqualTo(hold(Reason.STEADY));
@@ -74,7 +74,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: a standby that does not stream this timeline, or does not confirm, joins not")
+  @DisplayName("S1: a standby that does not stream this timeline, or is stuck, does not join")
   void onlyAStandbyThatKeepsUpJoins() {
     ViewBuilder alone = serving().sync(SyncSet.ALONE);
     assertThat(
@@ -100,7 +100,8 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: the plan is complete when its rule is in force and the joiner replayed x")
+  @DisplayName(
+      "S1: the plan is complete when its rule is in force and the new member has replayed x")
   void aJoinIsCompleteOnReplay() {
     assertThat(proposed(joining(PLANNED, 500).report(ReportBuilder.standby(Given.B)).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(B1, SyncReason.JOINED));
@@ -143,7 +144,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: a plan whose target is lost is given up")
+  @DisplayName("S1: a plan is abandoned if its new member is lost")
   void aPlanWithoutItsTargetIsGivenUp() {
     assertThat(proposed(joining(PLANNED, 500).missing(Given.B, GRACE).decide()))
         .isEqualTo(new LedgerEvent.SyncSetChanged(SyncSet.ALONE, SyncReason.STANDBY_LOST));
@@ -158,7 +159,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: alone, two standbys that keep up at once join one after the other")
+  @DisplayName("S1: with k = 0, two standbys that catch up together join one after the other")
   void twoJoinersAreNoDeadlock() {
     ViewBuilder view = three().sync(SyncSet.ALONE).confirming(Given.B);
     assertThat(proposed(view.decide())).isEqualTo(new LedgerEvent.SyncPlanned(B1.rule(), B1));
@@ -177,8 +178,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName(
-      "S1: one member lost and another there to join: it joins the ledger before the other leaves")
+  @DisplayName("S1: a new member joins the ledger before a lost member leaves")
   void growingComesBeforeShrinking() {
     ViewBuilder view =
         three()
@@ -206,7 +206,7 @@ class S1SyncTest {
   }
 
   @Test
-  @DisplayName("S1: k = 2 is raised one step at a time with as many standbys as wanted")
+  @DisplayName("S1: k is raised to 2 step by step, once two standbys are members")
   void kIsRaisedToTwoOnceTwoStandbysAreMembers() {
     SyncSet two = Given.sync(2, Given.B, Given.C);
     ViewBuilder view = three().wanting(2).sync(Given.sync(1, Given.B, Given.C)).confirming(Given.B);

@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S2: who is a candidate, and who is the best")
+@DisplayName("S2: which nodes are candidates, and which candidate wins")
 class S2CandidatesTest {
   private static final Duration LATE = Duration.ofSeconds(2);
 
   @Test
-  @DisplayName("S2: a member of S is granted when |S| - k + 1 answered")
+  @DisplayName("S2: a member of S is promoted once |S| - k + 1 members have answered")
   void theAnswerOfTheOnlySynchronousStandbyIsEnough() {
     var grant = granted(revoked().report(ReportBuilder.answer(Given.B)).decide());
     assertThat(grant.holder()).isEqualTo(Given.ON_B);
@@ -28,7 +28,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: one answer of S = {b, c}, k = 1 is not enough: the other may have more")
+  @DisplayName("S2: with S = {b, c} and k = 1, one answer is not enough")
   void tooFewAnswersAreNotEnough() {
     ViewBuilder view = three().report(ReportBuilder.answer(Given.B));
     assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
@@ -41,7 +41,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: with S = {b, c}, k = 2 any one of them has it all")
+  @DisplayName("S2: with S = {b, c} and k = 2, either standby has every commit")
   void withTwoConfirmationsOneAnswerIsEnough() {
     ViewBuilder view =
         three().sync(Given.sync(2, Given.B, Given.C)).report(ReportBuilder.answer(Given.B));
@@ -49,21 +49,21 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: whoever is not in S is no candidate (trace 1)")
+  @DisplayName("S2: a standby outside S is not a candidate (trace 1)")
   void aStandbyOutsideTheSynchronousSetIsNoCandidate() {
     ViewBuilder view = three().sync(Given.sync(1, Given.B)).report(ReportBuilder.answer(Given.C));
     assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
   }
 
   @Test
-  @DisplayName("S1: alone is k = 0, and then no standby is promotable")
+  @DisplayName("S1: no standby can be promoted while k = 0")
   void noStandbyIsPromotableWhileKIsZero() {
     assertThat(revoked().sync(SyncSet.ALONE).report(ReportBuilder.answer(Given.B)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
   }
 
   @Test
-  @DisplayName("S2: the last promoted needs no other answer (trace 13)")
+  @DisplayName("S2: the last promoted node needs no other answer (trace 13)")
   void theLastPromotedNeedsNoOtherAnswer() {
     var grant =
         granted(revoked().sync(SyncSet.ALONE).report(ReportBuilder.answer(Given.A)).decide());
@@ -73,7 +73,7 @@ class S2CandidatesTest {
 
   @Test
   @DisplayName(
-      "S2: the last promoted is none after a rewind, on an earlier timeline or before its start")
+      "S2: the last promoted node is no candidate if it was rewound or is before its promotion")
   void theLastPromotedWithoutItsWalIsNoCandidate() {
     ViewBuilder alone = revoked().sync(SyncSet.ALONE);
     assertThat(alone.report(ReportBuilder.answer(Given.A).damaged()).decide())
@@ -93,7 +93,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: the last promoted is none while behind any report of its own timeline")
+  @DisplayName("S2: the last promoted node is no candidate while a report on its timeline is ahead")
   void theLastPromotedBehindAReportIsNoCandidate() {
     ViewBuilder view =
         revoked()
@@ -105,7 +105,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: only a fit directory answers: in recovery, consistent, intact")
+  @DisplayName("S2: an answer counts only from a consistent, intact standby in recovery")
   void onlyAConsistentIntactStandbysAnswerCounts() {
     assertThat(revoked().report(ReportBuilder.answer(Given.B).inconsistent()).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
@@ -117,7 +117,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: a report that does not answer this round is no promise (fresh reports off)")
+  @DisplayName("S2: a report that does not answer the current round is not a promise")
   void onlyAnAnswerToThisRoundIsAPromise() {
     assertThat(revoked().report(ReportBuilder.standby(Given.B)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
@@ -135,7 +135,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: reports are asked for only after the wait ended")
+  @DisplayName("S2: reports are requested only after the wait has ended")
   void reportsAreAskedForAfterTheWait() {
     ViewBuilder view = ViewBuilder.in(Given.revoked()).report(ReportBuilder.answer(Given.B));
     assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_SLOTS));
@@ -143,7 +143,8 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: the timeline of the last record counts before the position, then priority")
+  @DisplayName(
+      "S2: candidates are ranked by the last record's timeline, then position, then priority")
   void theHighestTimelineWins() {
     ViewBuilder view =
         three()
@@ -153,7 +154,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: max(flushed, replayed) counts")
+  @DisplayName("S2: the higher of the flushed and the replayed position counts")
   void theHigherOfTheFlushedAndReplayedPositionsCounts() {
     ViewBuilder view =
         three()
@@ -163,7 +164,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: a known member that may be better is waited for, but not for ever")
+  @DisplayName("S2: the leader waits a limited time for a member that may be further ahead")
   void aBetterOneIsWaitedForAWhile() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -177,7 +178,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("S2: the preferred one is granted only if nobody is ahead of it")
+  @DisplayName("S2: the preferred node is promoted only if no other node is ahead of it")
   void thePreferredOneMustNotBeBehind() {
     Phase preferC =
         new Phase.Revoked(
@@ -193,7 +194,7 @@ class S2CandidatesTest {
   }
 
   @Test
-  @DisplayName("D2: a foreign database is no candidate, however far ahead")
+  @DisplayName("D2: a node with another system identifier is no candidate, however far ahead")
   void aForeignDatabaseIsNoCandidate() {
     assertThat(
             revoked()

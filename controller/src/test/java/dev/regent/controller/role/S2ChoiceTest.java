@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@DisplayName("S2: the choice among equal candidates, and what the grant says of it")
+@DisplayName("S2: the choice among equal candidates, and what the grant records")
 class S2ChoiceTest {
   private static final Duration LATE = Duration.ofSeconds(2);
   private static final Duration WAIT =
@@ -40,7 +40,7 @@ class S2ChoiceTest {
           RevokeReason.SWITCHOVER);
 
   @Test
-  @DisplayName("S2: equally far ahead, the higher priority wins, then the first by name")
+  @DisplayName("S2: at equal LSN the higher priority wins, and then the first name")
   void aTieIsDecidedByPriorityAndThenByName() {
     ViewBuilder equal =
         three(Given.revoked())
@@ -51,7 +51,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("L6: of empty directories the one with the higher priority is filled first")
+  @DisplayName("L6: of nodes with empty directories, the one with the higher priority bootstraps")
   void priorityDecidesWhichNodeCreatesTheDatabase() {
     ViewBuilder empty =
         ViewBuilder.vacant()
@@ -63,7 +63,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: who just failed is taken only for want of another, whoever is further ahead")
+  @DisplayName("S2: a node that has just failed is chosen last, even if it is further ahead")
   void aNodeThatJustFailedIsChosenLast() {
     for (RevokeReason reason : RevokeReason.values()) {
       ViewBuilder view =
@@ -79,7 +79,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: a failed grantee that may alone have everything is not passed over")
+  @DisplayName("S2: a failed candidate is chosen again if it alone may have every commit")
   void aFailedGranteeThatMayAloneHaveEveryCommitIsChosen() {
     for (RevokeReason reason : RevokeReason.values()) {
       ViewBuilder ahead =
@@ -101,7 +101,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: with enough answers besides it, a failed grantee is not needed")
+  @DisplayName("S2: a failed candidate is skipped if enough other members have answered")
   void aFailedGranteeIsSkippedIfEnoughOthersAnswered() {
     ViewBuilder view =
         ViewBuilder.in(neverPromoted(RevokeReason.PROMOTION_FAILED, Optional.empty()))
@@ -114,7 +114,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("L6: nor is the first grantee of all, while another directory lies behind its own")
+  @DisplayName("L6: the first node ever granted is chosen again while it is ahead of the others")
   void theFirstGranteeIsNotPassedOver() {
     ViewBuilder view =
         ViewBuilder.vacant()
@@ -126,8 +126,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName(
-      "S2, S3: the preferred one is no candidate by being preferred, unless loss was accepted")
+  @DisplayName("S2, S3: the preferred node must be a candidate, unless data loss was accepted")
   void thePreferredOneMustBeACandidate() {
     ViewBuilder view =
         three(preferring(Given.C, false))
@@ -143,7 +142,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S3: in the synchronous modes a grant announces no loss: there is none")
+  @DisplayName("S3: a grant in the synchronous modes reports no data loss")
   void nothingIsLostInTheSynchronousModes() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -155,7 +154,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: the grant lists who answered, and who of them was a candidate")
+  @DisplayName("S2: the grant lists the nodes that answered, and which of them were candidates")
   void theGrantListsTheAnswers() {
     ViewBuilder view =
         three(Given.revoked())
@@ -169,7 +168,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: a known member is waited for exactly as long as the settings say")
+  @DisplayName("S2: the wait for a known member ends after the configured time")
   void theWaitForAKnownMemberEndsAfterTheConfiguredTime() {
     assertThat(waiting(WAIT.minusMillis(1)).decide())
         .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
@@ -177,7 +176,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: who was chosen is waited for until it would count as lost, while in touch")
+  @DisplayName("S2: the leader waits for a reachable chosen node until it would count as lost")
   void theChosenOneIsWaitedForLonger() {
     RoleView view = chosen(WAIT, Duration.ZERO).build();
     Duration suspect = view.lease().suspectTime();
@@ -204,7 +203,8 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: who is not in S is not waited for, but in performance mode everybody is")
+  @DisplayName(
+      "S2: the leader waits only for members of S, or for all standbys in performance mode")
   void onlyMembersAreWaitedFor() {
     ViewBuilder outside = waiting(Duration.ZERO).sync(Given.sync(1, Given.B));
     assertThat(granted(outside.decide()).holder()).isEqualTo(Given.ON_B);
@@ -214,7 +214,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: the last promoted that is in S as well is one candidate, not two")
+  @DisplayName("S2: a last promoted node that is also in S counts as one candidate")
   void theLastPromotedInSCountsOnce() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -228,7 +228,8 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("L6: a first grant that was never promoted: its holder, or all directories answered")
+  @DisplayName(
+      "L6: a first grant without a promotion needs an answer from its holder or from all nodes")
   void neverPromotedNeedsItsHolderOrEverybody() {
     assertThat(granted(first().report(ReportBuilder.answer(Given.A)).decide()).holder())
         .isEqualTo(Given.ON_A);
@@ -246,7 +247,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S3: a standby on an older timeline has what lies before the fork, and no more")
+  @DisplayName("S3: the lag of a standby on an older timeline counts from the fork")
   void theLagCountsFromTheFork() {
     assertThat(performance(new TimelineId(1), 250)).as("before the fork").isEqualTo(130);
     assertThat(performance(new TimelineId(1), 900)).as("past the fork").isEqualTo(80);
@@ -263,7 +264,8 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: the last promoted may be on a later timeline, of a promotion not committed")
+  @DisplayName(
+      "S2: the last promoted node may be on the later timeline of an uncommitted promotion")
   void theLastPromotedMayBeOnALaterTimeline() {
     ViewBuilder view =
         ViewBuilder.in(Given.revoked())
@@ -280,7 +282,8 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S2: a foreign server, or another timeline's, does not put the last promoted behind")
+  @DisplayName(
+      "S2: a report of another system or timeline does not disqualify the last promoted node")
   void onlyItsOwnTimelineCounts() {
     assertThat(granted(lonely(ReportBuilder.standby(Given.B).system(Given.FOREIGN))).holder())
         .isEqualTo(Given.ON_A);
@@ -290,7 +293,7 @@ class S2ChoiceTest {
   }
 
   @Test
-  @DisplayName("S3: a position on another timeline than the last promoted's tells no lag")
+  @DisplayName("S3: a position on another timeline than the last promoted one gives no lag")
   void aPositionOfAnotherTimelineTellsNoLag() {
     RoleView view =
         ViewBuilder.in(Given.revoked())

@@ -29,7 +29,7 @@ class S3DataLossTest {
           Given.T1, Given.ON_A, RevokeReason.OPERATOR, Optional.of(Given.B), false, true);
 
   @Test
-  @DisplayName("S3: a failover that is not surely safe is refused unless the loss is accepted")
+  @DisplayName("S3: a failover that may lose data is refused unless the loss is accepted")
   void anUnsafeFailoverNeedsAcceptance() {
     RoleView view =
         ViewBuilder.in(Given.primary())
@@ -44,7 +44,7 @@ class S3DataLossTest {
   }
 
   @Test
-  @DisplayName("S3: with the loss accepted, the named node is granted, and the event says so")
+  @DisplayName("S3: if the loss is accepted, the named node is promoted and the event records that")
   void anAcceptedLossIsInTheEvent() {
     var grant =
         granted(
@@ -62,7 +62,7 @@ class S3DataLossTest {
   }
 
   @Test
-  @DisplayName("S3: performance mode fails over within max-lag and announces the bytes")
+  @DisplayName("S3: performance mode fails over within max-lag and reports the lost bytes")
   void performanceModeAnnouncesTheLoss() {
     var grant = granted(performance(900, 800).decide());
     assertThat(grant.reason()).isEqualTo(GrantReason.WITHIN_LAG);
@@ -70,13 +70,13 @@ class S3DataLossTest {
   }
 
   @Test
-  @DisplayName("S3: beyond max-lag nobody is granted")
+  @DisplayName("S3: no standby beyond max-lag is promoted")
   void performanceModeHoldsBeyondTheLag() {
     assertThat(performance(900, 799).decide()).isEqualTo(hold(Reason.CANDIDATES_LAG));
   }
 
   @Test
-  @DisplayName("S3: a lag that nobody knows is not within max-lag")
+  @DisplayName("S3: an unknown lag counts as beyond max-lag")
   void anUnknownLagIsTooMuch() {
     assertThat(performance().report(ReportBuilder.answer(Given.B)).decide())
         .isEqualTo(hold(Reason.CANDIDATES_LAG));

@@ -26,7 +26,7 @@ class S4PromotedTest {
 
   @Test
   @DisplayName(
-      "S4: in the synchronous modes the grantee promotes under a rule that nobody can meet")
+      "S4: in the synchronous modes a node is promoted under a rule that blocks all commits")
   void theGranteePromotesUnderABlockingRule() {
     assertThat(ruleWhilePromoting(ProtectionMode.AVAILABILITY)).isEqualTo(SyncRule.BLOCK);
     assertThat(ruleWhilePromoting(ProtectionMode.PROTECTION)).isEqualTo(SyncRule.BLOCK);
@@ -51,7 +51,7 @@ class S4PromotedTest {
   }
 
   @Test
-  @DisplayName("S4: k = 0 where nobody is there to confirm, but never in protection mode")
+  @DisplayName("S4: k becomes 0 if no standby is available, but never in protection mode")
   void aNewPrimaryRunsWithoutAStandbyOnlyIfTheModeAllows() {
     assertThat(syncOf(three().sync(Given.sync(1, Given.C)))).isEqualTo(SyncSet.ALONE);
     assertThat(syncOf(three().mode(ProtectionMode.PROTECTION).sync(Given.sync(1, Given.C))))
@@ -67,7 +67,7 @@ class S4PromotedTest {
   }
 
   @Test
-  @DisplayName("S4: a promotion under another token is not this grant's")
+  @DisplayName("S4: a promotion under another token is ignored")
   void aPromotionUnderAnotherTokenIsIgnored() {
     assertThat(granted(promoted(Given.T1, Given.TL3)).decide()).isEqualTo(hold(Reason.PROMOTING));
   }
@@ -80,7 +80,7 @@ class S4PromotedTest {
   }
 
   @Test
-  @DisplayName("S4: a grantee that cannot promote is revoked; one that retries is not")
+  @DisplayName("S4: a node whose promotion has failed is revoked, but not while it retries")
   void aFailedPromotionIsRevoked() {
     assertRevoked(
         granted(fit(Given.B).problem(Given.REVISION, false)).decide(),
@@ -92,7 +92,7 @@ class S4PromotedTest {
   }
 
   @Test
-  @DisplayName("S4: after a restart in place the promotion of before it does not count")
+  @DisplayName("S4: a promotion from before a restart in place does not count")
   void inPlaceTheFormerPromotionDoesNotCount() {
     Phase restarting = Given.restarting();
     ViewBuilder old =

@@ -11,17 +11,17 @@ import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S5: a grant and a restart reserve a timeline above all reserved or reported")
+@DisplayName("S5: a grant and a restart reserve a timeline above every reserved or reported one")
 class S5TimelineTest {
 
   @Test
-  @DisplayName("S5: above all reserved, used or not")
+  @DisplayName("S5: a new timeline is above every reserved one, used or not")
   void aNewTimelineIsAboveEveryReservedOne() {
     assertThat(grantAfter(revoked().highest(new TimelineId(7)))).isEqualTo(new TimelineId(8));
   }
 
   @Test
-  @DisplayName("S5: above all reported, however long ago")
+  @DisplayName("S5: a new timeline is above every one that was ever reported")
   void aNewTimelineIsAboveEveryReportedOne() {
     ViewBuilder view =
         revoked()
@@ -32,7 +32,7 @@ class S5TimelineTest {
   }
 
   @Test
-  @DisplayName("S5: a restart in place reserves too")
+  @DisplayName("S5: a restart in place reserves a timeline too")
   void aRestartInPlaceReservesATimeline() {
     ViewBuilder view =
         ViewBuilder.in(Given.primary())

@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("V1: a machine is turned off only when nobody needs it, and the word is for one token")
+@DisplayName(
+    "V1: a machine is fenced only when it is not needed, and the confirmation is for one token")
 class V1FenceTest {
   private static final Token TOKEN = new Token(new Revision(new Term(1), 3));
   private static final Phase.Revoked SILENT = revoked(RevokeReason.SILENT);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("X2: which node a site takes over with")
+@DisplayName("X2: which node becomes the primary when a site takes over")
 class X2TakeOverTest {
   private static final Phase STANDBY = new Phase.Standby(Optional.empty(), Optional.empty());
   private static final WalPosition END = Given.at(new TimelineId(4), 500);
@@ -94,7 +94,7 @@ class X2TakeOverTest {
   }
 
   @Test
-  @DisplayName("X3: a failover names the loss, and takes an epoch only with consent")
+  @DisplayName("X3: a forced takeover reports the data loss, and takes an epoch only with consent")
   void forceNeedsConsent() {
     RoleView view = ViewBuilder.in(STANDBY).site(FOLLOWING).report(at(Given.A, 4, 500)).build();
     assertThat(CommandRules.decide(view, new Command.Failover(Optional.empty(), false, "ann")))
@@ -108,7 +108,7 @@ class X2TakeOverTest {
   }
 
   @Test
-  @DisplayName("X3: no line in a file gives a cell an epoch above that of another")
+  @DisplayName("X3: a configuration file cannot give a cluster a higher epoch than another one's")
   void aServingClusterCanBeginOnlyAsSiteOne() {
     assertThat(site(begin(ViewBuilder.in(Given.primary()), 1)).epoch()).isEqualTo(1);
     assertThat(site(begin(ViewBuilder.vacant(), 2)).epoch()).isZero();

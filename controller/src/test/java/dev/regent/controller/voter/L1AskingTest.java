@@ -22,13 +22,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L1, L4, L8: which answers count for whoever asks, stands or leads")
+@DisplayName("L1, L4, L8: which answers count in a pre-vote, in an election and for a leader")
 class L1AskingTest {
   private static final Term HIGHER = new Term(40);
   private static final Duration BEAT = Given.ELECTION.beatInterval();
 
   @Test
-  @DisplayName("L8: only a yes to the term that is asked for counts")
+  @DisplayName("L8: only a pre-vote for the requested term counts")
   void onlyAYesToThisTermCounts() {
     VoterCluster cluster = asking();
     Term term = ((Leadership.Asking) cluster.of(Given.A).leadership()).term();
@@ -43,7 +43,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: asked for a term that is not above its promise, a voter says no")
+  @DisplayName("L8: a voter refuses a pre-vote for a term that is not above its promise")
   void aTermNotAboveThePromiseIsNotGranted() {
     VoterCluster cluster = asking();
     Term promised = cluster.of(Given.A).replica().promised();
@@ -60,7 +60,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L1: a candidate gives way to a higher promise, not to a shielded refusal (L8)")
+  @DisplayName("L1: a candidate yields to a higher promise, but not to a refusal under L8")
   void aCandidateGivesWayToAHigherPromise() {
     VoterCluster cluster = standing();
     Term term = ((Leadership.Candidate) cluster.of(Given.A).leadership()).term();
@@ -74,7 +74,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L1: one voter's promise counts once, and only for the term that is stood for")
+  @DisplayName("L1: a voter's promise counts once, and only for the candidate's term")
   void aPromiseCountsOnce() {
     VoterCluster cluster = standing();
     Leadership.Candidate candidate = (Leadership.Candidate) cluster.of(Given.A).leadership();
@@ -93,7 +93,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: in vain, it asks again after a pause by its place in the order")
+  @DisplayName("L8: a failed pre-vote is repeated after a pause that depends on the voter's rank")
   void aFailedPreVoteIsRepeatedAfterAStaggeredPause() {
     VoterCluster cluster = asking();
     MonotonicTime until = endInVain(cluster);
@@ -102,7 +102,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: in vain, a candidate asks again after the same pause")
+  @DisplayName("L8: a failed candidacy is repeated after the same pause")
   void aCandidateAsksAgain() {
     VoterCluster cluster = standing();
     MonotonicTime until = endInVain(cluster);
@@ -125,7 +125,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L2, L4: an old leader's Accept and beat are answered by what was promised since")
+  @DisplayName("L2, L4: an old leader's Accept and heartbeat are refused with the higher promise")
   void anOldLeaderIsToldOfTheHigherPromise() {
     VoterCluster cluster = VoterCluster.formed();
     Entry entry = cluster.of(Given.A).replica().accepted().orElseThrow();
@@ -156,7 +156,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L4: a refusal of no higher term ends no lead")
+  @DisplayName("L4: a refusal without a higher term does not end the leadership")
   void anEqualTermEndsNoLead() {
     VoterCluster cluster = VoterCluster.formed();
     Term term = cluster.leading(Given.W).term();
@@ -166,7 +166,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L6: a leader beats in its interval, and sends nothing again that all have acked")
+  @DisplayName("L6: a leader sends heartbeats at its interval, and resends no acknowledged entry")
   void aLeaderSendsHeartbeatsAtItsInterval() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.run(BEAT);
@@ -180,7 +180,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: only answers to beats of its own term keep a leader in touch")
+  @DisplayName("L8: a leader counts only answers to heartbeats of its own term")
   void onlyAnswersOfItsTermCount() {
     VoterCluster cluster = VoterCluster.formed();
     var contacts = cluster.leading(Given.W).contacts();
@@ -206,7 +206,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L8: a slow disk of a follower ends nothing")
+  @DisplayName("L8: a follower with a slow disk keeps its leader")
   void aFollowersSlowDiskDoesNotChangeItsLeader() {
     VoterCluster cluster = VoterCluster.formed();
     VoterStep step = cluster.give(Given.A, new VoterInput.PersistTook(Duration.ofHours(1)));
@@ -215,7 +215,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L6: a message of another formation is refused and told to people")
+  @DisplayName("L6: a message of another formation is refused and reported")
   void anotherFormationIsRefused() {
     VoterCluster cluster = VoterCluster.formed();
     Envelope own = cluster.envelope(Given.B, Given.A, new Message.Prepare(HIGHER, true));
@@ -235,7 +235,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L5: an agent's message that comes to a voter does nothing but a note")
+  @DisplayName("L5: a voter only logs a message that is meant for an agent")
   void anAgentsMessageIsNoted() {
     VoterCluster cluster = VoterCluster.formed();
     Round round = new Round(1);
@@ -273,7 +273,7 @@ class L1AskingTest {
   }
 
   @Test
-  @DisplayName("L6: committed is what a leader knows; nobody else knows any")
+  @DisplayName("L6: only a leader knows which entry is committed")
   void onlyALeaderKnowsWhatIsCommitted() {
     VoterCluster cluster = VoterCluster.formed();
     assertThat(VoterRules.committed(cluster.of(Given.W)))

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 class L1CandidacyTest {
 
   @Test
-  @DisplayName(
-      "L1: the term is persisted at home in the step that sends the first Prepare, not early")
+  @DisplayName("L1: the term is persisted in the step that sends the first Prepare, and no earlier")
   void theTermIsDurableBeforeTheFirstPrepare() {
     VoterCluster cluster = VoterCluster.formed();
     long candidacies = 0;
@@ -50,7 +49,7 @@ class L1CandidacyTest {
 
   @Test
   @DisplayName(
-      "L1: a term is never resumed: whoever restarts follows, and stands with a new one (trace 8)")
+      "L1: a restarted voter follows, and uses a new term for its next candidacy (trace 8)")
   void aTermIsNeverResumed() {
     VoterCluster cluster = VoterCluster.formed();
     Term before = cluster.leading(Given.W).term();
@@ -62,7 +61,7 @@ class L1CandidacyTest {
   }
 
   @Test
-  @DisplayName("L3: the adopted state is first re-proposed under the own term")
+  @DisplayName("L3: a new leader first proposes the adopted state again, under its own term")
   void aNewLeaderReproposesTheState() {
     VoterCluster cluster = VoterCluster.formed();
     var before = cluster.of(Given.A).replica().accepted().orElseThrow();
@@ -75,7 +74,7 @@ class L1CandidacyTest {
   }
 
   @Test
-  @DisplayName("L3: a lone promise elects nobody")
+  @DisplayName("L3: a single promise elects no leader")
   void withoutAMajorityNobodyLeads() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);

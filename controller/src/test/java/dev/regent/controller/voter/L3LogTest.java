@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @DisplayName("L3, L4, L6, L8: the log says what a voter did, and why")
 class L3LogTest {
   @Test
-  @DisplayName("L3, L6: that it formed, leads, and what was committed")
+  @DisplayName("L3, L6: the log shows the formation, the new leader and each commit")
   void logsTheFormationTheLeadAndEachCommit() {
     VoterCluster cluster = VoterCluster.formed();
     String formation = cluster.of(Given.A).replica().state().orElseThrow().formation().toString();
@@ -34,7 +34,7 @@ class L3LogTest {
   }
 
   @Test
-  @DisplayName("L4: that it stopped leading because of a higher term")
+  @DisplayName("L4: the log shows that a higher term ended the leadership")
   void logsThatAHigherTermEndedTheLead() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, new Term(40)));
@@ -42,7 +42,8 @@ class L3LogTest {
   }
 
   @Test
-  @DisplayName("L8: that it stopped leading without acks, and which entry waited for them")
+  @DisplayName(
+      "L8: the log shows that missing acknowledgments ended the leadership, and for which entry")
   void logsThatMissingAcknowledgmentsEndedTheLead() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -60,7 +61,7 @@ class L3LogTest {
   }
 
   @Test
-  @DisplayName("L6: that a new journal was admitted, and at which entry")
+  @DisplayName("L6: the log shows that a new journal was admitted, and at which entry")
   void logsTheAdmissionOfANewJournal() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
@@ -70,7 +71,7 @@ class L3LogTest {
   }
 
   @Test
-  @DisplayName("L6: that a genesis was refused, both formations named")
+  @DisplayName("L6: the log shows a refused genesis with both formations")
   void logsARefusedGenesisWithBothFormations() {
     VoterCluster cluster = VoterCluster.blank();
     cluster.cut(envelope -> true);

@@ -16,13 +16,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L4: a leader that meets a higher term stops at once and drops what it had not sent")
+@DisplayName("L4: a leader that meets a higher term stops at once and drops its unsent messages")
 class L4HigherTermTest {
   private static final Term HIGHER = new Term(40);
   private static final Command PAUSE = new Command.Pause("ann");
 
   @Test
-  @DisplayName("L4: an Accept refused for a higher term ends the lead")
+  @DisplayName("L4: an Accept that is refused for a higher term ends the leadership")
   void aRefusedAcceptEndsTheLead() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.tell(Given.A, Given.W, new Message.AcceptRefused(Revision.NONE, HIGHER));
@@ -33,7 +33,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName("L4, L8: a Prepare that L8 refuses is not meeting a higher term (trace 16)")
+  @DisplayName("L4, L8: a Prepare that is refused under L8 does not end the leadership (trace 16)")
   void aShieldedPrepareEndsNothing() {
     VoterCluster cluster = VoterCluster.formed();
     VoterStep step = cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, false));
@@ -45,7 +45,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName("L4: nothing is proposed in the old term after a hand-over's Prepare was promised")
+  @DisplayName("L4: a leader proposes nothing in its old term after it has promised its successor")
   void aPromisedPrepareEndsTheLead() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
@@ -55,7 +55,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName("L4: a command under way is not taken for done by the next term's first commit")
+  @DisplayName("L4: the first commit of the next term does not confirm a dropped command")
   void aDroppedCommandIsNotConfirmedLater() {
     VoterCluster cluster = commanded();
     VoterStep step = cluster.tell(Given.B, Given.W, new Message.Prepare(HIGHER, true));
@@ -65,7 +65,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName("L4: a living leader of a higher term ends the lead as well")
+  @DisplayName("L4: a heartbeat of a higher term ends the leadership")
   void aHigherLeadersBeatEndsTheLead() {
     VoterCluster cluster = commanded();
     VoterStep step =
@@ -78,7 +78,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName("L3: two leaders of one term are a bug, and it is said")
+  @DisplayName("L3: two leaders in one term are reported as a bug")
   void twoLeadersOfOneTermAreABug() {
     VoterCluster cluster = VoterCluster.formed();
     Message beat =
@@ -89,8 +89,7 @@ class L4HigherTermTest {
   }
 
   @Test
-  @DisplayName(
-      "L4: an old leader's repeated Accept is acked, but its term is not followed any more")
+  @DisplayName("L4: an old leader's repeated Accept is acknowledged, but its term is not followed")
   void anOldLeadersAcceptIsNoSignOfLife() {
     VoterCluster cluster = VoterCluster.formed();
     var entry = cluster.of(Given.A).replica().accepted().orElseThrow();

@@ -19,12 +19,12 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L5: nothing is done before the event that authorises it is committed")
+@DisplayName("L5: nothing is done before the event that authorizes it is committed")
 class L5CommitTest {
   private static final Duration BEAT = Given.ELECTION.beatInterval();
 
   @Test
-  @DisplayName("L5: a proposed grant is in no Instruction; the committed one is in the next")
+  @DisplayName("L5: a grant appears in an Instruction only after it is committed")
   void onlyACommittedGrantIsInstructed() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);
@@ -44,7 +44,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L5: a leader whose own term has no commit yet instructs nobody")
+  @DisplayName("L5: a leader sends no Instruction before the first commit of its term")
   void aNewLeaderInstructsNobodyBeforeItsFirstCommit() {
     VoterCluster cluster = VoterCluster.formed();
     report(cluster);
@@ -62,7 +62,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L3: one event at a time: nothing is proposed while a proposal is on its way")
+  @DisplayName("L3: nothing is proposed while another proposal is pending")
   void onlyOneEventIsProposedAtATime() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);
@@ -74,7 +74,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L6: the last Accept is sent again until every voter acked")
+  @DisplayName("L6: the last Accept is resent until every voter has acknowledged it")
   void theLastAcceptIsSentAgain() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> envelope.to().equals(Given.B));
@@ -88,7 +88,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L6: a voter that answers beats but lacks the last entry is sent it with each beat")
+  @DisplayName("L6: a voter that lacks the last entry is sent it with each heartbeat")
   void aLaggingVoterIsSentTheLastEntryAgain() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.run(BEAT);
@@ -104,7 +104,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L6: a proposal on its way is not sent again to a voter that acked it")
+  @DisplayName("L6: a pending proposal is not resent to a voter that has acknowledged it")
   void aProposalIsNotResentToAVoterThatAcknowledgedIt() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -139,7 +139,7 @@ class L5CommitTest {
   }
 
   @Test
-  @DisplayName("L5: what is committed is instructed at once, to everybody who reported")
+  @DisplayName("L5: a commit is sent at once, as an Instruction, to every node that has reported")
   void aCommitIsInstructedAtOnce() {
     VoterCluster cluster = VoterCluster.formed();
     report(cluster);

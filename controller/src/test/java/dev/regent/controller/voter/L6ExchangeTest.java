@@ -20,7 +20,7 @@ class L6ExchangeTest {
   private static final Duration PATIENCE = Given.TIMEOUT.multipliedBy(2);
 
   @Test
-  @DisplayName("L6: the first in order starts an exchange once it heard everybody lately")
+  @DisplayName("L6: the first voter starts an exchange once it has a recent hello from all")
   void theFirstVoterStartsAnExchangeOnceItHasHeardAll() {
     VoterCluster cluster = silent();
     assertThat(asked(hello(cluster, Given.W, Given.A, 0))).isEmpty();
@@ -31,7 +31,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: an exchange under way is not started again before its time is over")
+  @DisplayName("L6: an exchange is not restarted before its timeout")
   void anExchangeIsNotStartedTwice() {
     VoterCluster cluster = silent();
     hello(cluster, Given.W, Given.A, 0);
@@ -43,7 +43,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: a hello of long ago is none")
+  @DisplayName("L6: a stale hello is ignored")
   void aStaleHelloIsIgnored() {
     VoterCluster cluster = silent();
     hello(cluster, Given.W, Given.A, 0);
@@ -53,7 +53,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: nobody but the first in order starts an exchange")
+  @DisplayName("L6: only the first voter starts an exchange")
   void onlyTheFirstVoterStartsAnExchange() {
     VoterCluster cluster = silent();
     hello(cluster, Given.A, Given.W, 0);
@@ -61,7 +61,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: other shared settings are told to people, and are no hello")
+  @DisplayName("L6: a hello with different shared settings is refused and reported")
   void otherSettingsAreRefused() {
     VoterCluster cluster = silent();
     hello(cluster, Given.W, Given.A, 0);
@@ -85,7 +85,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: each voter of the vector counts once, and nobody else")
+  @DisplayName("L6: each voter of the vector counts once, and no other node counts")
   void eachVoterCountsOnce() {
     VoterCluster cluster = silent();
     hello(cluster, Given.W, Given.A, 0);
@@ -100,7 +100,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: the genesis goes to all others when the last voter confirmed")
+  @DisplayName("L6: the genesis is sent to all other voters when the last one has confirmed")
   void theGenesisGoesToAll() {
     VoterCluster cluster = silent();
     hello(cluster, Given.W, Given.A, 0);
@@ -125,7 +125,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: whoever does not vote says hello again with each half election timeout")
+  @DisplayName("L6: a node that does not vote repeats its hello every half election timeout")
   void helloIsRepeated() {
     VoterCluster cluster = silent();
     cluster.now = VoterRules.nextWake(cluster.of(Given.B));
@@ -137,7 +137,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: a voter says no hello")
+  @DisplayName("L6: a voter sends no hello")
   void aVoterSaysNoHello() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.steps.clear();
@@ -176,7 +176,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: a formed voter sends no entry but the genesis to who says hello")
+  @DisplayName("L6: a formed voter answers a hello with no entry other than the genesis")
   void onlyTheGenesisIsSent() {
     VoterCluster cluster = VoterCluster.formed();
     assertThat(cluster.of(Given.W).replica().acceptedRevision()).isNotEqualTo(Genesis.REVISION);
@@ -185,7 +185,7 @@ class L6ExchangeTest {
   }
 
   @Test
-  @DisplayName("L6: a learner whose hellos were lost says hello with each beat, a voter does not")
+  @DisplayName("L6: a learner answers each heartbeat with a hello, and a voter does not")
   void aLearnerSaysHelloAtABeat() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);

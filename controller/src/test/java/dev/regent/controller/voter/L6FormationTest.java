@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L6: formation, and how a lost journal votes again")
+@DisplayName("L6: the formation, and how a voter that has lost its journal votes again")
 class L6FormationTest {
   private static final List<Voter> VECTOR =
       List.of(Given.voter(Given.W), Given.voter(Given.A), Given.voter(Given.B));
@@ -30,7 +30,7 @@ class L6FormationTest {
       List.of(Given.voter(Given.W), Given.voter(Given.A), Given.successor(Given.B));
 
   @Test
-  @DisplayName("L6: all three form the same formation")
+  @DisplayName("L6: all three voters agree on one formation")
   void allVotersAgreeOnOneFormation() {
     VoterCluster cluster = VoterCluster.formed();
     assertThat(
@@ -87,7 +87,7 @@ class L6FormationTest {
   }
 
   @Test
-  @DisplayName("L6: a genesis of another vector than the confirmed one is refused")
+  @DisplayName("L6: a genesis that differs from the confirmed vector is refused")
   void anotherGenesisIsRefused() {
     VoterCluster cluster = VoterCluster.blank();
     confirmed(cluster, 5, VECTOR);
@@ -105,7 +105,7 @@ class L6FormationTest {
 
   @Test
   @DisplayName(
-      "L6, V3: a lost journal learns, is replaced by event, then votes with its slot taken")
+      "L6, V3: a voter without its journal learns, is replaced, and votes with its grant taken")
   void aLostJournalLearnsAndIsReplaced() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
@@ -134,7 +134,7 @@ class L6FormationTest {
   }
 
   @Test
-  @DisplayName("L6: a learner acks nothing, promises nothing and gives no lease")
+  @DisplayName("L6: a learner acknowledges nothing, promises nothing and grants no lease")
   void aLearnerOnlyStores() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
@@ -153,7 +153,8 @@ class L6FormationTest {
   }
 
   @Test
-  @DisplayName("L6: replacing a voter takes both others: the newcomer is not counted (trace 9)")
+  @DisplayName(
+      "L6: replacing a voter requires both other voters, and the new one is not counted (trace 9)")
   void theOldVoterSetDecidesAReplacement() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.start(Given.B, Replica.blank(Given.B), Given.successor(Given.B).incarnation());
@@ -176,7 +177,7 @@ class L6FormationTest {
   }
 
   @Test
-  @DisplayName("L6: a leader that committed nothing yet calls nothing committed (trace 9)")
+  @DisplayName("L6: a leader reports nothing as committed before its own first commit (trace 9)")
   void anAdoptedEntryIsNotCalledCommitted() {
     VoterCluster cluster = VoterCluster.formed();
     List<Revision> said = new ArrayList<>();

@@ -20,12 +20,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L6: a voter whose journal went back in time")
+@DisplayName("L6: a voter whose journal was rolled back")
 class L6WentBackTest {
   private static final Incarnation FRESH = new Incarnation(77);
 
   @Test
-  @DisplayName("L6: below its mark it begins anew, is replaced by event, and votes again")
+  @DisplayName(
+      "L6: a voter behind its high-water mark becomes a learner, is replaced, and votes again")
   void aVoterBehindItsMarkBecomesALearner() {
     VoterCluster cluster = VoterCluster.formed();
     Replica old = cluster.of(Given.B).replica();
@@ -46,7 +47,8 @@ class L6WentBackTest {
   }
 
   @Test
-  @DisplayName("L6: a journal that is as far as its mark, or has none or another's, is as it was")
+  @DisplayName(
+      "L6: a journal is accepted if it reaches its mark, or the mark is absent or another's")
   void aJournalThatReachesItsMarkIsAccepted() {
     VoterCluster cluster = VoterCluster.formed();
     Replica old = cluster.of(Given.B).replica();
@@ -62,7 +64,7 @@ class L6WentBackTest {
   }
 
   @Test
-  @DisplayName("L6: a promise alone is remembered too")
+  @DisplayName("L6: a lost promise alone counts as a rollback")
   void aLostPromiseAloneCountsAsARollback() {
     VoterCluster cluster = VoterCluster.formed();
     Replica old = cluster.of(Given.B).replica();
@@ -73,7 +75,7 @@ class L6WentBackTest {
   }
 
   @Test
-  @DisplayName("L6: its leader sees a state directory that went back as a whole")
+  @DisplayName("L6: the leader detects a rollback of a voter's whole state directory")
   void theLeaderDetectsARollbackOfTheWholeStateDirectory() {
     VoterCluster cluster = VoterCluster.formed();
     Replica old = cluster.of(Given.B).replica();
@@ -89,7 +91,7 @@ class L6WentBackTest {
   }
 
   @Test
-  @DisplayName("I4: who comes back with a committed entry that the others have lost says so")
+  @DisplayName("I4: a returning voter reports a committed entry that the others have lost")
   void aCommittedEntryThatTheOthersLostIsReported() {
     VoterCluster cluster = VoterCluster.formed();
     Entry common = cluster.of(Given.W).replica().accepted().orElseThrow();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 @DisplayName(
-    "L8, R7: a living leader is shielded, a leader without a majority stops, a hand-over wins")
+    "L8, R7: voters support a live leader, unless it lacks a majority or transfers the leadership")
 class L8ShieldTest {
   private static final Term HIGHER = new Term(40);
   private static final Duration REST = Given.TIMEOUT.multipliedBy(3);
@@ -34,7 +34,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: after the election timeout without its leader it promises")
+  @DisplayName("L8: a voter promises after an election timeout without its leader")
   void aVoterPromisesAfterTheElectionTimeout() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);
@@ -44,7 +44,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a candidate first asks, persisting nothing; a cut-off voter raises no term")
+  @DisplayName("L8: a pre-vote persists nothing, so an isolated voter does not raise the term")
   void aCutOffVoterRaisesNoTerm() {
     VoterCluster cluster = VoterCluster.formed();
     Term before = cluster.of(Given.B).replica().promised();
@@ -57,7 +57,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: asked whether it would promise, a shielded voter says no and persists nothing")
+  @DisplayName("L8: a voter that hears from its leader refuses a pre-vote and persists nothing")
   void aShieldedVoterWouldNotPromise() {
     VoterCluster cluster = VoterCluster.formed();
     VoterStep step =
@@ -70,9 +70,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName(
-      "L8: a leader without a majority for one election timeout stops leading and beating (trace"
-          + " 28)")
+  @DisplayName("L8: a leader without a majority for one election timeout steps down (trace 28)")
   void aLeaderWithoutAMajorityStops() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.isolate(Given.W);
@@ -81,7 +79,8 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a leader blocked in its own persist for an election timeout stops (trace 28)")
+  @DisplayName(
+      "L8: a leader that is blocked on its own disk for an election timeout steps down (trace 28)")
   void aBlockedLeaderStops() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.give(Given.W, new VoterInput.PersistTook(Given.TIMEOUT.minusMillis(1)));
@@ -91,7 +90,8 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a leader whose Accepts are lost stops though its beats are answered (trace 28)")
+  @DisplayName(
+      "L8: a leader whose Accepts are lost steps down, though heartbeats are answered (trace 28)")
   void aLeaderThatCannotCommitStops() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -105,7 +105,8 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a leader whose followers cannot persist stops and shields nobody (trace 28)")
+  @DisplayName(
+      "L8: a leader whose followers cannot persist steps down and blocks no election (trace 28)")
   void aLeaderWithoutAcksStops() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -121,7 +122,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a leader shields itself up to one election timeout without a majority's acks")
+  @DisplayName("L8: a leader refuses pre-votes for one election timeout without a majority's acks")
   void aStuckLeaderShieldsItselfNoMore() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -136,7 +137,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: a follower shields its leader up to one election timeout after it heard it")
+  @DisplayName("L8: a follower supports its leader for one election timeout after it last heard it")
   void theShieldEndsWithTheTimeout() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.now = heardAt(cluster).plus(Given.TIMEOUT.minusNanos(1));
@@ -146,7 +147,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: an Accept is a sign of life, the first time and repeated")
+  @DisplayName("L8: an Accept counts as contact with the leader, even if it is repeated")
   void anAcceptIsASignOfLife() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.run(Duration.ofSeconds(1));
@@ -171,7 +172,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("L8: acks that come within the election timeout keep the lead: disks may be slow")
+  @DisplayName("L8: a leader stays while slow disks acknowledge within the election timeout")
   void slowDisksKeepTheLead() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope ->
@@ -208,7 +209,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("R7: who is asked by its leader stands at once, and its Prepare overrides L8")
+  @DisplayName("R7: the chosen successor becomes a candidate at once, and its Prepare overrides L8")
   void aHandOverOverridesTheShield() {
     VoterCluster cluster = VoterCluster.formed();
     Term led = cluster.leading(Given.W).term();
@@ -219,7 +220,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("R7: a hand-over that is not from its leader's term is ignored")
+  @DisplayName("R7: a leadership transfer from another term is ignored")
   void aStaleHandOverIsIgnored() {
     VoterCluster cluster = VoterCluster.formed();
     VoterStep asked = cluster.tell(Given.W, Given.A, new Message.HandOver(HIGHER));
@@ -227,7 +228,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("R7: who hands over stops first, and does not stand for three election timeouts")
+  @DisplayName("R7: a leader steps down before a transfer, and rests for three election timeouts")
   void aLeaderStopsBeforeItHandsOver() {
     VoterCluster cluster = handedOver();
     cluster.cut(envelope -> true);
@@ -236,7 +237,8 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("R7: neither the new leader's Prepare nor its beats shorten the rest")
+  @DisplayName(
+      "R7: neither the new leader's Prepare nor its heartbeats shorten the old leader's rest")
   void theNewLeaderDoesNotEndTheRest() {
     VoterCluster cluster = handedOver();
     cluster.run(Duration.ofMillis(500));
@@ -248,7 +250,7 @@ class L8ShieldTest {
   }
 
   @Test
-  @DisplayName("R7: during the rest the lead is not handed back (trace 27)")
+  @DisplayName("R7: the leadership is not transferred back during the old leader's rest (trace 27)")
   void theLeadIsNotHandedBack() {
     VoterCluster cluster = handedOver();
     cluster.run(Duration.ofMillis(500));

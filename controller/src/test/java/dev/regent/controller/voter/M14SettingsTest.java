@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("M14: settings come into the ledger when every data node would take them")
+@DisplayName("M14: settings enter the ledger only if every data node would accept them")
 class M14SettingsTest {
   private static final Command SET = set("work_mem", "8MB");
 
@@ -46,7 +46,7 @@ class M14SettingsTest {
   }
 
   @Test
-  @DisplayName("M14: each data node that reports is asked, and the last good answer decides")
+  @DisplayName("M14: each reporting data node validates a change, and the last approval commits it")
   void everyDataNodeIsAskedBeforeAChange() {
     List<Message.TrySettings> asked = ask(SET);
     assertThat(asked)
@@ -71,7 +71,7 @@ class M14SettingsTest {
   }
 
   @Test
-  @DisplayName("M14: what one of them would refuse changes nothing, and its reason is told")
+  @DisplayName("M14: a change that one node refuses is rejected with that node's reason")
   void oneRefusalIsEnough() {
     List<Message.TrySettings> asked = ask(SET);
     tried(Given.A, asked.getFirst());
@@ -82,7 +82,7 @@ class M14SettingsTest {
   }
 
   @Test
-  @DisplayName("M14: an answer to another question does not count, and who is silent is named")
+  @DisplayName("M14: an answer to another request does not count, and a silent node is named")
   void anOldAnswerDoesNotCount() {
     List<Message.TrySettings> asked = ask(SET);
     tried(Given.A, asked.getFirst());
@@ -97,7 +97,7 @@ class M14SettingsTest {
   }
 
   @Test
-  @DisplayName("M14: what breaks a promise is refused without asking anybody")
+  @DisplayName("M14: an unsafe or invalid setting is refused without asking any node")
   void anUnsafeOrInvalidSettingIsRefusedAtOnce() {
     for (Command command :
         List.of(
@@ -119,7 +119,7 @@ class M14SettingsTest {
   }
 
   @Test
-  @DisplayName("a command that is only tried is answered with its event, and nothing is proposed")
+  @DisplayName("a dry run is answered with its event, and nothing is proposed")
   void aTrialChangesNothing() {
     List<Message.TrySettings> asked = ask(new Command.Try(SET));
     tried(Given.A, asked.getFirst());

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("What a leader tells of a change of the primary")
+@DisplayName("The milestones that a leader logs when the primary changes")
 class MilestoneTest {
   private static final Duration TTL = Given.LEASE.ttl();
 

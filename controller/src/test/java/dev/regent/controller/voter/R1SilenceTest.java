@@ -14,13 +14,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R1, V3: what time alone makes a voter tell its leader")
+@DisplayName("R1, V3: what a voter reports to its leader as time passes")
 class R1SilenceTest {
   private static final Duration TTL = Given.LEASE.ttl();
   private static final Duration SUSPECT = Given.LEASE.suspectTime();
 
   @Test
-  @DisplayName("V3: a slot that ran out is empty, and its leader is told at once, and once")
+  @DisplayName("V3: an expired grant is reported to the leader at once, and only once")
   void anExpiredGrantIsReportedToTheLeader() {
     VoterCluster cluster = voting();
     MonotonicTime end = cluster.now.plus(TTL);
@@ -35,7 +35,7 @@ class R1SilenceTest {
   }
 
   @Test
-  @DisplayName("R1: silence is told once, when it passes the suspect time and there is an opinion")
+  @DisplayName("R1: silence is reported once, after the suspect time, if the voter has an opinion")
   void silenceIsReportedOnce() {
     VoterCluster cluster = voting();
     MonotonicTime opinion = cluster.now.plus(TTL).plus(SUSPECT);
@@ -54,7 +54,7 @@ class R1SilenceTest {
   }
 
   @Test
-  @DisplayName("R1: a renewal makes silence news again, one suspect time after it")
+  @DisplayName("R1: silence is reported again one suspect time after a renewal")
   void silenceIsReportedAgainAfterARenewal() {
     VoterCluster cluster = voting();
     cluster.now = cluster.now.plus(TTL).plus(SUSPECT);
@@ -71,7 +71,7 @@ class R1SilenceTest {
   }
 
   @Test
-  @DisplayName("V4: a release is told to the leader at once, and acked")
+  @DisplayName("V4: a release is acknowledged, and reported to the leader at once")
   void aReleaseIsReportedToTheLeader() {
     VoterCluster cluster = voting();
     cluster.now = cluster.now.plus(TTL);

@@ -27,13 +27,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S2, R2, S1: what a leader asks of its nodes, and what it notices in their reports")
+@DisplayName("S2, R2, S1: which reports a leader requests, and what it concludes from them")
 class R2RoundTest {
   private static final Duration BEAT = Given.ELECTION.beatInterval();
   private long sequence = 1;
 
   @Test
-  @DisplayName("S2: the wait over, every known node is asked under the revocation's revision")
+  @DisplayName(
+      "S2: after the wait, every node is asked for a report under the revocation's revision")
   void everyNodeIsAskedForAReportAfterTheWait() {
     VoterCluster cluster = revoked();
     LeaderMemory.ReportRound round = cluster.of(Given.W).leaderMemory().round().orElseThrow();
@@ -45,7 +46,8 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S2: they are asked the moment that the slots are free, not with the next beat")
+  @DisplayName(
+      "S2: reports are requested as soon as the grants are free, not with the next heartbeat")
   void reportsAreRequestedAsSoonAsTheGrantsAreFree() {
     VoterCluster cluster = primary();
     cluster.cut(envelope -> envelope.message() instanceof Message.BeatReply);
@@ -75,7 +77,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S2: with each beat, and only then, whoever has not answered is asked again")
+  @DisplayName("S2: a node that has not answered is asked again with each heartbeat, and only then")
   void aNodeThatHasNotAnsweredIsAskedAgain() {
     VoterCluster cluster = revoked();
     LeaderMemory.ReportRound round = cluster.of(Given.W).leaderMemory().round().orElseThrow();
@@ -94,7 +96,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("L5: whoever obeys an older revision is told again with each beat, others are not")
+  @DisplayName("L5: only a node with an older Instruction gets a new one with each heartbeat")
   void aNodeWithAnOlderInstructionIsInstructedAgain() {
     VoterCluster cluster = primary();
     cluster.toAgents.clear();
@@ -109,8 +111,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName(
-      "R7: whoever obeys is told again four times a suspect time, so as to hear its leader")
+  @DisplayName("R7: an up-to-date node gets its Instruction again four times per suspect time")
   void anUpToDateNodeIsInstructedAgainBeforeItMissesItsLeader() {
     VoterCluster cluster = primary();
     Entry committed = cluster.leading(Given.W).committed();
@@ -144,7 +145,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S1: a server that did not answer, or is another's, says nothing of its standbys")
+  @DisplayName("S1: the report of a silent or different server does not mark a standby as lost")
   void anUnusableReportDoesNotMarkAStandbyAsLost() {
     VoterCluster cluster = primary();
     reportTo(cluster, serving().status(PostgresStatus.STARTING).sequence(++sequence).build());
@@ -156,7 +157,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S1: a report that repeats a look does not judge the standbys a second time")
+  @DisplayName("S1: a report that repeats a probe does not judge the standbys a second time")
   void aRepeatedProbeIsNotJudgedAgain() {
     VoterCluster cluster = primary();
     reportTo(cluster, behind(500).look(1).build());
@@ -168,7 +169,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S1: of a release that does not number its looks, each report counts as one")
+  @DisplayName("S1: each report counts as a probe if its release does not number probes")
   void withoutANumberEachReportCounts() {
     VoterCluster cluster = primary();
     reportTo(cluster, behind(500).build());
@@ -178,7 +179,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("S1, R2: a new leader judges by a report that comes, not by one that it knew")
+  @DisplayName("S1, R2: a new leader judges standbys only by reports that arrive during its term")
   void anOldReportIsNotJudged() {
     VoterCluster cluster = primary();
     NodeReport known = serving().sender(Given.B, 500).sequence(++sequence).build();
@@ -195,7 +196,7 @@ class R2RoundTest {
   }
 
   @Test
-  @DisplayName("R7: who answered no beat for an election timeout is no contact")
+  @DisplayName("R7: a voter that answered no heartbeat for an election timeout is not a contact")
   void aStaleContactDoesNotCount() {
     VoterCluster cluster = primary();
     cluster.run(BEAT);

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R3: a switchover does not wait for the next beat of its target")
+@DisplayName("R3: a switchover does not wait for the target's next heartbeat")
 class R3HurryTest {
   private long sequence = 1;
 
   @Test
-  @DisplayName("R3: when the old primary says that it stopped, its target is asked at once")
+  @DisplayName("R3: the target is asked for a report as soon as the old primary has stopped")
   void theTargetIsAskedAtOnce() {
     VoterCluster cluster = switching();
     Phase.SwitchingOver switching = (Phase.SwitchingOver) phase(cluster);

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R4, L5: any node takes a command, the leader decides it, a minority says so")
+@DisplayName("R4, L5: any node accepts a command, the leader decides it, and a minority refuses it")
 class R4CommandTest {
   private static final Command GONE = new Command.ConfirmVoterGone(Given.B, "ann");
   private static final Command FAILOVER = new Command.Failover(Optional.of(Given.B), true, "ann");
@@ -73,7 +73,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("R4: who knows no living leader refuses and says how many are needed")
+  @DisplayName("R4: a node without a leader refuses a command and says how many voters are needed")
   void aCommandIsRefusedWithoutALeader() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);
@@ -87,7 +87,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("R4: a forwarded command is not forwarded again by one that leads no more")
+  @DisplayName("R4: a former leader does not forward a forwarded command again")
   void aForwardedCommandIsNotForwardedAgain() {
     VoterCluster cluster = VoterCluster.formed();
     VoterStep step =
@@ -100,7 +100,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("R4: while it asks or stands for the lead, a voter refuses commands")
+  @DisplayName("R4: a voter refuses commands during a pre-vote or a candidacy")
   void aCandidateRefuses() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.cut(envelope -> true);
@@ -134,7 +134,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("M17: what a voter may be unable to read is refused until each said that it can")
+  @DisplayName("M17: a record is refused until every voter has reported that it can read it")
   void whatAnOlderReleaseCannotReadIsRefused() {
     Command order =
         new Command.SetMode(Optional.of(ProtectionMode.PROTECTION), Optional.empty(), "ann");
@@ -182,7 +182,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("M17: a release that knows some tags of nodes is asked for no others")
+  @DisplayName("M17: a node tag is refused while a node runs a release that does not know it")
   void tagsThatAnOlderReleaseCannotReadAreRefused() {
     VoterCluster cluster = VoterCluster.formed();
     cluster.run(Given.ELECTION.beatInterval().multipliedBy(2));
@@ -225,7 +225,7 @@ class R4CommandTest {
   }
 
   @Test
-  @DisplayName("R4: the leader's answer reaches the person who asked this node")
+  @DisplayName("R4: the leader's reply reaches the client of the node that forwarded the command")
   void theLeadersReplyReachesTheClient() {
     VoterCluster cluster = VoterCluster.formed();
     CommandResult result = new CommandResult.Accepted(Given.REVISION);

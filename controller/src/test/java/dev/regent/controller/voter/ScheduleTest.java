@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("A command with a key or a time is carried out once, whoever leads")
+@DisplayName("A keyed or scheduled command is carried out once, whichever node leads")
 class ScheduleTest {
   private static final Instant AT = Given.WALL.plus(Duration.ofHours(1));
   private static final Command PAUSE = new Command.Pause("ann");

@@ -25,14 +25,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("V2, V3, V4: a voter's slot over its life")
+@DisplayName("V2, V3, V4: the life cycle of a voter's lease grant")
 class V3OpinionTest {
   private static final Duration TTL = Given.LEASE.ttl();
   private static final Message REQUEST =
       new Message.LeaseRequest(Given.T1, Given.ON_A, new Round(1));
 
   @Test
-  @DisplayName("V3: after a restart the slot is taken for one maximum TTL (trace 14)")
+  @DisplayName("V3: after a restart the grant counts as taken for one maximum TTL (trace 14)")
   void aRestartedVoterGivesNothingForOneTtl() {
     VoterCluster cluster = restarted();
     cluster.now = cluster.now.plus(TTL).minus(Duration.ofNanos(1));
@@ -61,7 +61,8 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V3: for that time plus the suspect time it has no opinion about who is silent")
+  @DisplayName(
+      "V3: a restarted voter has no opinion on silence for that time plus the suspect time")
   void aRestartedVoterHasNoOpinion() {
     VoterCluster cluster = restarted();
     cluster.now = cluster.now.plus(TTL).plus(Given.LEASE.suspectTime()).minus(Duration.ofNanos(1));
@@ -71,7 +72,8 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V1, V3: the formation's maximum TTL counts, whatever this node's file says by now")
+  @DisplayName(
+      "V1, V3: the formation's maximum TTL counts, whatever the node's configuration file says")
   void theFormationsTtlCounts() {
     Duration longer = TTL.multipliedBy(3);
     VoterCluster cluster = restarted(Optional.of(longer));
@@ -130,7 +132,7 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V4: a Release empties the slot and is acked")
+  @DisplayName("V4: a Release frees the grant and is acknowledged")
   void aReleaseEmptiesTheSlot() {
     VoterCluster cluster = restarted();
     cluster.now = cluster.now.plus(TTL);
@@ -140,7 +142,7 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V2: a voter that the accepted state does not name gives nothing")
+  @DisplayName("V2: a voter that the accepted state does not name grants nothing")
   void aVoterThatTheStateDoesNotNameGrantsNothing() {
     VoterCluster cluster = restarted();
     Replica lost =
@@ -158,7 +160,7 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V3: a learner's slot is not free, though the committed state names it already")
+  @DisplayName("V3: a learner's grant is not free, even if the committed state already names it")
   void aLearnersSlotIsNotFree() {
     VoterCluster cluster = restarted();
     Replica named = successorOfB(Given.revoked());
@@ -170,7 +172,8 @@ class V3OpinionTest {
   }
 
   @Test
-  @DisplayName("V2: a leader keeps a voter's word on its slot with what the voter had accepted")
+  @DisplayName(
+      "V2: a leader keeps each reported grant with the revision that its voter had accepted")
   void aReportedGrantIsKeptWithTheVotersAcceptedRevision() {
     VoterCluster cluster = VoterCluster.formed();
     Term term = cluster.leading(Given.W).term();

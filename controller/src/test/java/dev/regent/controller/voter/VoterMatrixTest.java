@@ -37,14 +37,14 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("L5: a voter is total: every input has a defined answer in every state")
+@DisplayName("L5: a voter has a defined answer to every input in every state")
 class VoterMatrixTest {
   private static final SlotReport SLOT =
       new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
   private static final List<Term> TERMS = List.of(new Term(1), new Term(3), new Term(9));
 
   @Test
-  @DisplayName("L5: every kind of message, of an old, the present and a coming term")
+  @DisplayName("L5: every kind of message is answered, from an older, the current and a newer term")
   void everyMessageIsAnswered() {
     TreeSet<String> kinds = new TreeSet<>();
     for (VoterState state : states()) {
@@ -61,7 +61,7 @@ class VoterMatrixTest {
   }
 
   @Test
-  @DisplayName("L5: every other input")
+  @DisplayName("L5: every other input is answered")
   void everyInputIsAnswered() {
     List<VoterInput> inputs =
         List.of(
@@ -84,7 +84,7 @@ class VoterMatrixTest {
   }
 
   @Test
-  @DisplayName("L2: one revision with two contents stops the voter and says so")
+  @DisplayName("L2: one revision with two contents stops the voter with an error")
   void twoContentsStopTheVoter() {
     VoterState state = voter(Given.primary());
     Entry mine = state.replica().accepted().orElseThrow();

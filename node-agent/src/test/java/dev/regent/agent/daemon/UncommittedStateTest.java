@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("process")
-@DisplayName("A node that does not know the committed state does not take it for an empty one")
+@DisplayName("A node that does not know the committed state does not treat it as empty")
 class UncommittedStateTest {
   private static final DatabaseState IDLE =
       Genesis.of(

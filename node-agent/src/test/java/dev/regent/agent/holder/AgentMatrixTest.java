@@ -21,7 +21,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("H1, H2: an agent is total, and never lets PostgreSQL write without a live lease")
+@DisplayName(
+    "H1, H2: an agent answers every input, and PostgreSQL never writes without a live lease")
 class AgentMatrixTest {
   static final List<Desired> DESIRED =
       List.of(
@@ -66,8 +67,7 @@ class AgentMatrixTest {
   }
 
   @Test
-  @DisplayName(
-      "H1, H2: every input x desired state x status x lease x next desired state is answered")
+  @DisplayName("H1, H2: every combination of input, desired state, status and lease is answered")
   void everyInputIsAnswered() {
     int answered = 0;
     List<AgentInput> inputs = inputs();

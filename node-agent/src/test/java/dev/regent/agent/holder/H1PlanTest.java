@@ -26,7 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("H1, R6, S2: the next job, by what is desired and what was seen")
+@DisplayName("H1, R6, S2: the next job follows from the desired and the observed state")
 class H1PlanTest {
   private static final Duration SUSPECT = Node.LEASE.suspectTime();
   private static final Job.Promote PROMOTE =
@@ -44,7 +44,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("H1: not to be primary: in recovery, or nothing; what may write is killed")
+  @DisplayName("H1: a node that is not to be the primary runs only in recovery, and kills a writer")
   void aNodeThatIsNotToBePrimaryRunsOnlyInRecovery() {
     Map<PostgresStatus, Job> jobs = new EnumMap<>(PostgresStatus.class);
     jobs.put(PostgresStatus.STOPPED, new Job.Start());
@@ -70,7 +70,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("H1: a standby follows whatever it is, unless it may write or does not answer")
+  @DisplayName("H1: a standby is told to follow unless it may write or does not answer")
   void aServerFollowsUnlessItIsWritableOrUnresponsive() {
     Map<PostgresStatus, Job> jobs = new EnumMap<>(PostgresStatus.class);
     for (PostgresStatus status : PostgresStatus.values()) {
@@ -97,7 +97,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("H1: under a live lease the grantee promotes, and again until it is promoted")
+  @DisplayName("H1: the granted node repeats the promotion under a live lease until it succeeds")
   void theGranteeRepeatsThePromotionUntilItSucceeds() {
     for (PostgresStatus status : List.of(PostgresStatus.STANDBY, PostgresStatus.PRIMARY)) {
       Node node = new Node().sees(status).told(11, Node.lead(Node.T1)).leased();
@@ -112,7 +112,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("S5: promoted onto another timeline, or under another token, is not promoted")
+  @DisplayName("S5: a promotion onto another timeline or under another token does not count")
   void aPromotionWithAnotherTokenOrTimelineDoesNotCount() {
     for (JobResult other :
         List.of(
@@ -125,7 +125,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("V7: under a dead token nothing is led, served or handed off: it is a standby again")
+  @DisplayName("V7: a node with a dead token becomes a standby, whatever its Instruction says")
   void aDeadTokenMakesAStandby() {
     Desired handOff = new Desired.HandOff(Node.T1, Node.B, false);
     for (Desired desired : List.of(Node.lead(Node.T1), Node.serve(Node.T1), handOff)) {
@@ -139,7 +139,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("H1: a serving primary is touched only while it is one and its lease is live")
+  @DisplayName("H1: jobs for a serving primary run only while it is a primary with a live lease")
   void onlyALivePrimaryIsServed() {
     Node dying = new Node().told(11, Node.serve(Node.T1)).sees(PostgresStatus.DYING);
     assertThat(dying.started()).containsExactly(new Job.Kill());
@@ -151,8 +151,7 @@ class H1PlanTest {
 
   @Test
   @DisplayName(
-      "S1: a planned rule is applied under its own revision though it is in force; a plain"
-          + " one is not applied twice")
+      "S1: a planned rule is applied again under its revision, but an unchanged one is not")
   void aPlannedRuleIsAppliedUnderItsRevision() {
     Node node = Node.serving().told(12, Node.serve(Node.T1));
     assertThat(node.started()).as("the same rule").isEmpty();
@@ -165,7 +164,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("S1: once its rule is being changed, or it left, the former one is not in force")
+  @DisplayName("S1: a rule is not reported as in force while it changes or the server is stopped")
   void aChangingRuleIsNotInForce() {
     Node node = Node.serving();
     assertThat(node.report().sync()).isPresent();
@@ -180,7 +179,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("R6: a member counts once, and who is not in S does not count")
+  @DisplayName("R6: each member of S counts once, and other standbys do not count")
   void eachMemberCountsOnce() {
     SyncSet two = new SyncSet(List.of(Node.B, Node.W), 2);
     Desired serve = new Desired.Serve(Node.T1, Node.TL2, two.rule(), two, Node.END);
@@ -200,7 +199,8 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("R6: after a promotion of this daemon's there is one checkpoint, once it is open")
+  @DisplayName(
+      "R6: a promotion by this daemon is followed by one checkpoint, once clients are admitted")
   void aPromotionIsFollowedByOneCheckpoint() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.ends(new JobResult.Promoted(Node.T1, Node.TL2, Node.END));
@@ -235,7 +235,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("S2: a standby is settled while it streams from the primary that it was told")
+  @DisplayName("S2: a standby that streams from the instructed primary is left alone")
   void aStandbyThatStreamsAsInstructedIsLeftAlone() {
     Node node = settled();
     assertThat(node.started()).isEmpty();
@@ -254,7 +254,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("S2: another primary, or other readers, are followed anew")
+  @DisplayName("S2: a change of the primary or of the readers starts a new Follow job")
   void anotherPrimaryIsFollowedAnew() {
     Promotion later = new Promotion(Node.B, Node.T2, Node.TL2, new Lsn(301));
     assertThat(settled().told(22, follow(later, true, Optional.empty())).started())
@@ -265,7 +265,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("whoever is to stream through another standby is told so, and by whom it is joined")
+  @DisplayName("the Follow job of a cascading standby names both its upstream and the primary")
   void anotherStandbyIsFollowedInPlaceOfThePrimary() {
     Promotion same = new Promotion(Node.B, Node.T2, Node.TL2, Node.END);
     assertThat(settled().told(22, follow(same, true, Optional.of(Node.C))).started())
@@ -279,7 +279,7 @@ class H1PlanTest {
   }
 
   @Test
-  @DisplayName("a delayed standby that applies what it has before it asks for more is left at it")
+  @DisplayName("a delayed standby that replays its WAL before it streams more is left alone")
   void aDelayedStandbyMayReceiveNothing() {
     PostgresView silent = Node.view(PostgresStatus.STANDBY);
     Observation applying =

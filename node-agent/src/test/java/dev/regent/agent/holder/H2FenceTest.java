@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class H2FenceTest {
 
   @Test
-  @DisplayName("H2: the fence ends the job under way, and nothing else is started before its end")
+  @DisplayName("H2: the fence cancels the running job, and no job starts until the fence is done")
   void theFenceEndsTheJob() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     long promotion = node.state.work().running().orElseThrow().number();
@@ -46,7 +46,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("H2: a fence without a job under way ends none")
+  @DisplayName("H2: a fence cancels nothing if no job is running")
   void aFenceCancelsNothingIfNoJobRuns() {
     Node node = Node.serving();
     node.now = node.state.lease().validUntil();
@@ -71,7 +71,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("V7: a fired guard is looked after and reported at once")
+  @DisplayName("V7: a guard that has fired causes a probe and a report at once")
   void aFiredGuardIsReported() {
     Node node = Node.serving().give(new AgentInput.GuardFired());
     assertThat(node.of(AgentEffect.Look.class)).hasSize(1);
@@ -109,7 +109,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("V5: a refusal is noted while nothing is held, if it is of the round under way")
+  @DisplayName("V5: a refusal in the current round is logged while no lease is held")
   void aRefusalIsNoted() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     Round round = node.state.lease().round();
@@ -130,7 +130,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("V4: a release is repeated with every beat, its token marked dead once")
+  @DisplayName("V4: a release is repeated with every heartbeat, and its token is marked dead once")
   void aReleaseIsRepeated() {
     Node node = Node.serving().after(Duration.ofMillis(1)).sees(PostgresStatus.STOPPED);
     node.told(12, new Desired.Yield(Node.T1));
@@ -171,7 +171,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("P1: the kernel's own lifetime only where it outlasts two renewals")
+  @DisplayName("P1: the VIP gets a kernel lifetime only if that outlasts two renewals")
   void theLifetimeOutlastsTwoRenewals() {
     Duration wholeSeconds = Duration.ofSeconds(2);
     assertThat(wholeSeconds).isGreaterThan(Node.LEASE.renewInterval().multipliedBy(2));
@@ -182,7 +182,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("R5: a holder that is to become writable is given the time for it from then on")
+  @DisplayName("R5: the time to become writable counts from the Instruction")
   void theTimeToBecomeWritableCountsFromTheInstruction() {
     List<Desired> writable =
         List.of(
@@ -198,7 +198,7 @@ class H2FenceTest {
   }
 
   @Test
-  @DisplayName("R5: not writable counts from its first look, and ends with a writable one")
+  @DisplayName("R5: the time without writes counts from the first such probe until a writable one")
   void notWritableCountsWithoutABreak() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     MonotonicTime since = node.now;

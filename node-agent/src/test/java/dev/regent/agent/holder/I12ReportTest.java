@@ -27,7 +27,7 @@ class I12ReportTest {
       new PostgresView.WalSender(Node.B, "streaming", new Lsn(400), new Lsn(400));
 
   @Test
-  @DisplayName("R7: at once on a change, else with each renewal interval, in rising order")
+  @DisplayName("R7: a node reports each change at once, and otherwise at each renewal interval")
   void reportsOnEachChangeAndAtEachRenewalInterval() {
     Node node = new Node().wake();
     assertThat(reports(node)).as("nothing is known before a look").isEmpty();
@@ -57,7 +57,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("R7: two reports of one moment have two numbers")
+  @DisplayName("R7: two reports at the same moment have different numbers")
   void eachReportHasItsOwnNumber() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     long first = reports(node).getFirst().sequence();
@@ -66,7 +66,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("S1: reports of one look have its number, another look has a higher one")
+  @DisplayName("S1: reports of one probe share its number, and the next probe has a higher one")
   void eachProbeHasItsOwnNumber() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     long first = looked(node);
@@ -79,7 +79,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("S1: the numbers of a session's looks rise over its daemons")
+  @DisplayName("S1: probe numbers keep rising when a session's daemon restarts")
   void aNewDaemonsProbesHaveHigherNumbers() {
     Node node = new Node().sees(PostgresStatus.STANDBY).after(Duration.ofMillis(1));
     long former = looked(node);
@@ -89,7 +89,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("R7: without a look an agent waits for one and does not wake without end")
+  @DisplayName("R7: an agent that waits for a probe does not spin")
   void theAgentDoesNotSpinWhileItWaitsForAProbe() {
     Node node = new Node().wake();
     assertThat(Agent.nextWake(node.state)).isEqualTo(node.now.plus(Node.LEASE.renewInterval()));
@@ -98,7 +98,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("R7: positions alone wait for the beat; everything else is told at once")
+  @DisplayName("R7: a change of position waits for the next report, and other changes do not")
   void aChangeOfPositionAloneWaitsForTheNextReport() {
     Observation seen = look(Node.view(PostgresStatus.PRIMARY, SENDER));
     Node node = new Node().looks(seen);
@@ -122,7 +122,8 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("I12: a leased primary that does not answer is still called primary for a while")
+  @DisplayName(
+      "I12: a leased primary that does not answer is still reported as primary for a while")
   void aHungPrimaryIsGivenTime() {
     Node node = Node.serving();
     node.looks(look(Node.view(PostgresStatus.UNRESPONSIVE, SENDER)));
@@ -138,7 +139,8 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("I12: without a lease a server that does not answer is called starting for a while")
+  @DisplayName(
+      "I12: a server without a lease that does not answer is reported as starting for a while")
   void aHungStandbyIsGivenTime() {
     Node node = new Node().looks(look(Node.view(PostgresStatus.UNRESPONSIVE, SENDER)));
     PostgresView early = node.report().postgres();
@@ -149,8 +151,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName(
-      "I12: the time without an answer counts from its first look, and ends with an answer")
+  @DisplayName("I12: the time without an answer counts from the first such probe until an answer")
   void hungCountsWithoutABreak() {
     Node node = new Node().sees(PostgresStatus.UNRESPONSIVE);
     node.after(SUSPECT.minusMillis(1)).sees(PostgresStatus.UNRESPONSIVE);
@@ -170,7 +171,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("V5: a lease is told only while it is live")
+  @DisplayName("V5: a lease is reported only while it is live")
   void onlyALiveLeaseIsReported() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     assertThat(node.report().lease()).isEmpty();
@@ -181,7 +182,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("V7: of two dead tokens the newer is told")
+  @DisplayName("V7: the newer of two dead tokens is reported")
   void theNewestDeadTokenIsReported() {
     Node node =
         new Node(new Agent.TakeOver(Node.SESSION, Revision.NONE, false, List.of(Node.T2, Node.T1)))
@@ -190,7 +191,7 @@ class I12ReportTest {
   }
 
   @Test
-  @DisplayName("L5: a message for voters changes nothing and is warned of")
+  @DisplayName("L5: a message for voters changes nothing and causes a warning")
   void aVotersMessageIsWarnedOf() {
     Node node = new Node().hears(new Message.Beat(new Term(3), Revision.NONE, 1, Optional.empty()));
     assertThat(node.of(AgentEffect.Note.class)).singleElement().matches(AgentEffect.Note::warning);

@@ -30,9 +30,7 @@ class L5ObedienceTest {
   }
 
   @Test
-  @DisplayName(
-      "L5: the last obeyed revision lives with the session: a new daemon drops older ones too"
-          + " (trace 4)")
+  @DisplayName("L5: a new daemon of the same session also drops older Instructions (trace 4)")
   void theObeyedRevisionOutlivesTheDaemon() {
     Node node =
         new Node(new Agent.TakeOver(Node.SESSION, Node.revision(11), false, List.of()))
@@ -54,7 +52,8 @@ class L5ObedienceTest {
   }
 
   @Test
-  @DisplayName("L5: not with one of another session or revision, and not while paused (H6)")
+  @DisplayName(
+      "L5: no Instruction of another session or revision is taken over, nor one in a pause (H6)")
   void onlyTheInstructionThatTheGuardKnowsIsTakenOver() {
     Instruction last = Node.serving().state.order().orElseThrow();
     Session another = new Session(Node.A, 5, 55);
@@ -70,7 +69,7 @@ class L5ObedienceTest {
   }
 
   @Test
-  @DisplayName("V7: a new daemon asks nothing for a token that died, whatever the last Instruction")
+  @DisplayName("V7: a new daemon requests no lease for a dead token, whatever the last Instruction")
   void aDeadTokenIsNotAskedForByANewDaemon() {
     Instruction last = Node.serving().state.order().orElseThrow();
     Optional<Token> armed = Optional.of(Node.T1);
@@ -133,7 +132,7 @@ class L5ObedienceTest {
 
   @Test
   @DisplayName(
-      "L5: a newer Instruction replaces the older one whole, so a late Relax loses (trace 5)")
+      "L5: a newer Instruction fully replaces an older one, so a late Relax is ignored (trace 5)")
   void theNewestRuleWins() {
     Node node = Node.serving();
     SyncRule tight = new SyncRule(2, List.of(Node.B, Node.W));
@@ -155,7 +154,7 @@ class L5ObedienceTest {
   }
 
   @Test
-  @DisplayName("H6: a node that is to be taken over stays paused until its formation says more")
+  @DisplayName("H6: a node that awaits adoption stays paused after its first Instruction")
   void theFirstInstructionDoesNotEndThePauseOfAnAdoption() {
     Node node =
         new Node(new Agent.TakeOver(Node.SESSION, Revision.NONE, true, List.of()))

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("What an agent tells of a change of the primary")
+@DisplayName("The milestones that an agent logs when the primary changes")
 class MilestoneTest {
 
   @Test

@@ -19,14 +19,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R5: a recovery has time as long as it gets on")
+@DisplayName("R5: a recovery is waited for as long as it advances")
 class R5ReplayTest {
   private static final long RECEIVED = 10L << 30;
   private static final long LEFT = 1L << 30;
   private static final Duration BEAT = Node.LEASE.renewInterval();
 
   @Test
-  @DisplayName("R5: the lease is kept for as long as replay advances, and then the server promoted")
+  @DisplayName("R5: the lease is kept while replay advances, and then the server is promoted")
   void anAdvancingReplayIsWaitedFor() {
     Node node = told();
     assertThat(node.started()).containsExactly(new Job.Replay());
@@ -74,7 +74,7 @@ class R5ReplayTest {
   }
 
   @Test
-  @DisplayName("R5: crash recovery, which answers nobody, has the same time")
+  @DisplayName("R5: crash recovery, which refuses connections, gets the same time")
   void crashRecoveryIsWaitedFor() {
     Node node = new Node().looks(starting()).told(11, Node.lead(Node.T1)).leased();
     MonotonicTime end = node.now.plus(deadline(node).multipliedBy(2));
@@ -85,7 +85,7 @@ class R5ReplayTest {
   }
 
   @Test
-  @DisplayName("V4, H2: whoever only replays is harmless: a lost lease does not end its replay")
+  @DisplayName("V4, H2: a lost lease does not stop a server that only replays WAL")
   void aLostLeaseLeavesAReplayAlone() {
     Node node = told().leased();
     node.now = node.state.lease().validUntil();
@@ -96,7 +96,7 @@ class R5ReplayTest {
   }
 
   @Test
-  @DisplayName("R5: a replay under another Instruction is ended, and its server kept")
+  @DisplayName("R5: a new Instruction cancels the wait for replay, and keeps the server running")
   void aReplayNoLongerWantedIsEnded() {
     Node node = told().leased().told(12, new Desired.Yield(Node.T1));
     assertThat(node.of(AgentEffect.Cancel.class)).hasSize(1);
@@ -106,7 +106,7 @@ class R5ReplayTest {
   }
 
   @Test
-  @DisplayName("a server that recovers is not hung, though it does not answer")
+  @DisplayName("a server in recovery is not hung, even though it does not answer")
   void recoveryIsNoHang() {
     Node node = new Node().sees(PostgresStatus.UNRESPONSIVE).told(11, new Desired.Stand());
     Observation silent =
@@ -120,7 +120,7 @@ class R5ReplayTest {
   }
 
   @Test
-  @DisplayName("the report says how quick replay is, and for how long it has stood still")
+  @DisplayName("the report has the replay rate, and the time since replay last advanced")
   void theReportHasTheReplayRate() {
     Node node = new Node().looks(replaying(LEFT));
     assertThat(node.report().replayTime()).isEmpty();

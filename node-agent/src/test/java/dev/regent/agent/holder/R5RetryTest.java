@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R5, L5: what the agent does about a job that failed, or that is wanted no more")
+@DisplayName("R5, L5: how the agent handles a job that has failed or is no longer wanted")
 class R5RetryTest {
   private static final JobResult FAILED =
       new JobResult.Failed(ProblemCode.SQL_FAILED, "message", true);
@@ -38,7 +38,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("R5: the agent wakes for the retry, unless a look since the failure is missing")
+  @DisplayName("R5: the agent wakes for a retry only if it has probed since the failure")
   void theAgentWakesForTheRetry() {
     Node node = standing().after(Duration.ofMillis(1)).ends(FAILED);
     assertThat(Agent.nextWake(node.state)).isEqualTo(node.now.plus(Node.LEASE.renewInterval()));
@@ -47,7 +47,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("R5: what a retry cannot mend is tried again after half a minute")
+  @DisplayName("R5: a failure that a retry cannot fix is retried after half a minute")
   void aLastingFailureIsRetriedAfterHalfAMinute() {
     Node node = standing().ends(new JobResult.Failed(ProblemCode.SQL_FAILED, "message", false));
     assertThat(node.state.work().notBefore()).isEqualTo(node.now.plus(Duration.ofSeconds(30)));
@@ -65,7 +65,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: a new desired state begins at once: earlier failures say nothing about it")
+  @DisplayName("L5: a new desired state is acted on at once, despite earlier failures")
   void aNewDesiredStateBeginsAtOnce() {
     Node node = standing().ends(FAILED).after(Duration.ofMillis(1)).sees(PostgresStatus.STOPPED);
     node.told(12, new Desired.Observe());
@@ -78,7 +78,8 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("R3, S4: a failure is one of the newest revision that wants the same")
+  @DisplayName(
+      "R3, S4: a failure is reported under the newest revision with the same desired state")
   void aFailureIsOfTheNewestRevision() {
     Node before = standing().ends(FAILED);
     before.told(12, new Desired.Stand());
@@ -89,7 +90,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: the failure of a job that was told to end is no problem")
+  @DisplayName("L5: the failure of a canceled job is not reported")
   void aCanceledJobsFailureIsIgnored() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(21, Node.follow(Remedy.REWIND));
     node.told(22, Node.follow(Remedy.NONE)).ends(FAILED);
@@ -99,7 +100,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: the end of a job that is not under way is ignored")
+  @DisplayName("L5: the result of a job that is not running is ignored")
   void anotherJobsEndIsIgnored() {
     Node node = standing();
     long number = node.state.work().running().orElseThrow().number();
@@ -109,7 +110,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: after a job ended nothing is planned before a look that began after it")
+  @DisplayName("L5: after a job, nothing is planned until a probe that began after it")
   void nothingIsPlannedBeforeTheNextProbe() {
     Node node = standing();
     var before = node.now;
@@ -121,7 +122,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: a look that began before the last one says nothing any more")
+  @DisplayName("L5: a probe that began before the latest one is dropped")
   void anOvertakenProbeIsDropped() {
     Node node = new Node();
     var early = node.now;
@@ -141,7 +142,7 @@ class R5RetryTest {
   }
 
   @Test
-  @DisplayName("L5: the log has what was started, what failed and why, and what was stopped")
+  @DisplayName("L5: the log shows which jobs were started, failed (and why) or were stopped")
   void theLogHasTheJobs() {
     Node node = standing();
     assertThat(notes(node)).contains("start job=start");

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R5: a primary whose WAL does not reach its disk would commit nothing")
+@DisplayName("R5: a primary that cannot flush WAL would commit nothing")
 class R5StalledDiskTest {
   private static final Duration SUSPECT = Node.LEASE.suspectTime();
   private static final Duration LOOK = Duration.ofMillis(300);
@@ -24,8 +24,7 @@ class R5StalledDiskTest {
   private final Node node = Node.serving();
 
   @Test
-  @DisplayName(
-      "R5: it is stalled when somebody waited for the suspect time and nothing was flushed")
+  @DisplayName("R5: a primary is stalled if a backend waited for the suspect time without a flush")
   void nothingFlushedForTheSuspectTimeIsStalled() {
     looks(500, true);
     node.after(LOOK);
@@ -42,7 +41,7 @@ class R5StalledDiskTest {
   }
 
   @Test
-  @DisplayName("I12: a disk that is slow, but flushes, is none that stalls")
+  @DisplayName("I12: a slow disk that still flushes is not stalled")
   void aSlowDiskThatFlushesIsNotStalled() {
     looks(500, true);
     for (int flushed = 501; flushed < 520; flushed++) {
@@ -53,7 +52,7 @@ class R5StalledDiskTest {
   }
 
   @Test
-  @DisplayName("I12: a primary that nobody writes to waits for nothing")
+  @DisplayName("I12: an idle primary is not stalled")
   void anIdlePrimaryIsNotStalled() {
     looks(500, true);
     node.after(LOOK);
@@ -66,7 +65,7 @@ class R5StalledDiskTest {
   }
 
   @Test
-  @DisplayName("R5: the first flush makes it writable again")
+  @DisplayName("R5: the first flush ends the stall")
   void aFlushEndsTheStall() {
     stall();
     looks(501, false);
@@ -75,7 +74,7 @@ class R5StalledDiskTest {
   }
 
   @Test
-  @DisplayName("H1: who is to stand or to follow ends it, who serves leaves it to its leader")
+  @DisplayName("H1: a stalled primary is killed only when an Instruction ends its role")
   void aStalledServerIsEndedOnlyOnAnInstruction() {
     stall();
     assertThat(node.started()).isEmpty();

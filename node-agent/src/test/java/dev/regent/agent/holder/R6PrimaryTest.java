@@ -43,7 +43,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName(
-      "H1: whoever is not to lead and is writable is killed; a stopped one starts in recovery")
+      "H1: a node that is not to be the primary kills a writer, and starts only in recovery")
   void aWritableServerThatIsNotToBePrimaryIsKilled() {
     for (Desired desired :
         List.of(new Desired.Observe(), new Desired.Stand(), Node.follow(Remedy.REWIND))) {
@@ -56,7 +56,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName(
-      "R6: clients come in when k members of S flushed past the end of recovery (trace 12)")
+      "R6: clients are admitted once k members have flushed past the end of recovery (trace 12)")
   void clientsAreAdmittedOnceKMembersHaveTheEndOfRecovery() {
     assertThat(opened(Node.serving(), 299)).isEmpty();
     assertThat(opened(Node.serving(), 300)).containsExactly(new Job.Open());
@@ -91,7 +91,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("R6: k = 0 committed lets clients in at once")
+  @DisplayName("R6: clients are admitted at once if k = 0 is committed")
   void clientsAreAdmittedAtOnceIfKIsZero() {
     Node node = Node.serving();
     node.told(12, new Desired.Serve(Node.T1, Node.TL2, Node.B1.rule(), SyncSet.ALONE, Node.END));
@@ -101,7 +101,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName(
-      "S1: the rule is put in force before clients come in, and reported with its revision and x")
+      "S1: the rule is applied before clients are admitted, and reported with its revision and x")
   void theSynchronousRuleIsAppliedBeforeClientsAreAdmitted() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
     assertThat(node.started())
@@ -112,7 +112,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName(
-      "P1: the VIP comes after clients are let in, under the lease, with the kernel's lifetime")
+      "P1: the VIP is added after clients are admitted, under the lease, with a kernel lifetime")
   void theVipFollowsTheLease() {
     Node node = Node.serving();
     assertThat(node.of(AgentEffect.HoldVip.class)).isEmpty();
@@ -130,7 +130,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("P1, R3: the VIP stays until the stopped server's lease is given back")
+  @DisplayName("P1, R3: the VIP stays until the stopped server's lease is released")
   void theVipStaysUntilAnotherMayHaveIt() {
     Node node = Node.serving();
     node.looks(new Observation(Node.view(PostgresStatus.PRIMARY), Optional.empty(), true, true));
@@ -158,7 +158,7 @@ class R6PrimaryTest {
 
   @Test
   @DisplayName(
-      "V4, V7: the revoked holder marks its token dead, is harmless, and only then releases")
+      "V4, V7: a revoked holder releases only after its token is dead and its server cannot write")
   void theLeaseIsReleasedOnlyWhenTheServerCannotWrite() {
     Node node = Node.serving().told(12, new Desired.Yield(Node.T1));
     assertThat(node.of(AgentEffect.MarkDead.class)).hasSize(1);
@@ -174,7 +174,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("V4: nothing is released while a promotion may be on its way, even in recovery")
+  @DisplayName("V4: nothing is released while a promotion may be pending, even in recovery")
   void aBegunPromotionIsNotHarmless() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.told(12, new Desired.Yield(Node.T1));
@@ -213,7 +213,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("P1, R6: a VIP that may be here is not refreshed before clients may come in")
+  @DisplayName("P1, R6: a former daemon's VIP is not refreshed before clients are admitted")
   void aFormerDaemonsVipIsNotRefreshed() {
     Node node = new Node(armed()).sees(PostgresStatus.PRIMARY).told(12, Node.serve(Node.T1));
     node.wake().leased();
@@ -222,14 +222,15 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: who stands cuts its receiver at once, without waiting to be asked for a report")
+  @DisplayName("S2: a candidate stops its WAL receiver at once, before it is asked for a report")
   void aCandidateStopsItsReceiverAsSoonAsItIsInstructed() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     assertThat(node.started()).containsExactly(new Job.Cut(Node.revision(12)));
   }
 
   @Test
-  @DisplayName("S2: a report that answers is a promise: the receiver is cut and on disk before it")
+  @DisplayName(
+      "S2: a candidate answers only after its WAL receiver has stopped and its WAL is flushed")
   void aCandidateStopsItsReceiverBeforeItAnswers() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.hears(REQUEST);
@@ -243,7 +244,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: a look that began before the report was asked for does not answer")
+  @DisplayName("S2: a probe that began before the request does not answer it")
   void aProbeFromBeforeTheRequestIsNoAnswer() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.ends(new JobResult.Done()).after(Duration.ofMillis(5));
@@ -258,7 +259,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: a request that is repeated during a slow look is still answered by it")
+  @DisplayName("S2: a request that is repeated during a slow probe is still answered by that probe")
   void aRepeatedRequestDoesNotPutTheAnswerOff() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.ends(new JobResult.Done()).after(Duration.ofMillis(5)).hears(REQUEST);
@@ -269,7 +270,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: a cut for an older revision is repeated when a report is asked for")
+  @DisplayName("S2: a receiver that was stopped for an older revision is stopped again on request")
   void anOlderCutIsRepeatedOnRequest() {
     Node node = new Node().looks(Node.cutLook(true)).told(13, new Desired.Stand());
     assertThat(node.started()).isEmpty();
@@ -278,7 +279,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: an answer is neither inconsistent nor of another revision")
+  @DisplayName("S2: an answer requires a consistent position and the requested revision")
   void noAnswerWithoutAConsistentPosition() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(12, new Desired.Stand());
     node.hears(REQUEST).looks(Node.cutLook(false));
@@ -291,7 +292,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("S2: while it stands or leads nothing follows, so nothing is rewound")
+  @DisplayName("S2: a candidate or a promoting node does not follow, so it is never rewound")
   void aCandidateIsNeverRewound() {
     for (PostgresStatus status : PostgresStatus.values()) {
       Node node = new Node().told(12, new Desired.Stand()).sees(status);
@@ -300,8 +301,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName(
-      "S2: a member of S follows without leave to rewind, and a job with leave is cancelled")
+  @DisplayName("S2: a member of S may not rewind, and a job that may rewind is canceled")
   void aMemberOfTheSynchronousSetMayNotRewind() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(21, Node.follow(Remedy.REWIND));
     assertThat(((Job.Follow) node.started().getFirst()).remedy()).isEqualTo(Remedy.REWIND);
@@ -310,7 +310,7 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("R3: the stop of a switchover is asked for by HandOff only, and keeps the lease")
+  @DisplayName("R3: only HandOff requests the stop of a switchover, and the lease is kept")
   void aHandOffStopsAndKeepsTheLease() {
     Node node = Node.serving().told(12, new Desired.HandOff(Node.T1, Node.B, false));
     assertThat(node.started()).hasSize(1).allMatch(Job.StopForSwitchover.class::isInstance);
@@ -321,7 +321,8 @@ class R6PrimaryTest {
   }
 
   @Test
-  @DisplayName("R3: where a stopped server's end is not known, its control file is asked, once")
+  @DisplayName(
+      "R3: the end of a stopped server's WAL is read once from its control file if unknown")
   void aServerThatStoppedUnseenIsAskedForItsEnd() {
     Node node =
         Node.serving()

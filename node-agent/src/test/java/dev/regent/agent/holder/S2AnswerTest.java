@@ -25,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("S2, L5, H6: promises, orders and jobs that end one another")
+@DisplayName("S2, L5, H6: how promises, Instructions and jobs end one another")
 class S2AnswerTest {
   private static final Message.ReportRequest REQUEST =
       new Message.ReportRequest(Node.SESSION, Node.revision(12), 7);
@@ -33,7 +33,7 @@ class S2AnswerTest {
       new JobResult.Failed(ProblemCode.CANCELLED, "cancelled", true);
 
   @Test
-  @DisplayName("S2: the look that answers is reported at once, and so is the request repeated")
+  @DisplayName("S2: the answering probe is reported at once, and again if the request is repeated")
   void theAnswerIsReportedAtOnce() {
     Node node = standing().hears(REQUEST).after(Duration.ofMillis(5)).looks(Node.cutLook(true));
     assertThat(node.of(AgentEffect.Broadcast.class)).hasSize(1);
@@ -46,7 +46,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("S2: a new round takes the place of the one that waits, the same does not")
+  @DisplayName("S2: a new round replaces the pending one, and a repeated round does not")
   void aNewRoundReplacesThePendingOne() {
     Node node = standing().hears(REQUEST);
     assertThat(node.after(Duration.ofMillis(5)).hears(REQUEST).effects).isEmpty();
@@ -55,7 +55,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("S2: only who stands between primaries promises; another session's is not asked")
+  @DisplayName("S2: only a candidate promises, and only for a request to its own session")
   void onlyACandidatePromises() {
     Node following = new Node().sees(PostgresStatus.STANDBY).told(12, Node.follow(Remedy.NONE));
     assertThat(following.hears(REQUEST).state.request()).isEmpty();
@@ -68,8 +68,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName(
-      "S2: a cut that is there and was asked for is not made again while a look is missing")
+  @DisplayName("S2: the WAL receiver is not stopped again while the agent waits for a probe")
   void theCutIsMadeOnce() {
     Node node = standing().hears(REQUEST).after(Duration.ofMillis(5)).looks(Node.cutLook(false));
     assertThat(node.report().cut()).as("not consistent yet").isEmpty();
@@ -78,7 +77,8 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("S2: leading or following ends a promise, standing on keeps it")
+  @DisplayName(
+      "S2: a promise ends when the node leads or follows, and holds while it is a candidate")
   void leadingOrFollowingEndsThePromise() {
     assertThat(promised().report().cut()).isPresent();
     assertThat(promised().told(13, new Desired.Stand()).report().cut()).isPresent();
@@ -102,7 +102,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("L5: what is obeyed is noted if it changes something, and reported at once")
+  @DisplayName("L5: an Instruction is reported at once, and logged only if it changes something")
   void whatIsObeyedIsReported() {
     Node node = standing();
     node.after(Duration.ofMillis(1)).told(13, new Desired.Stand());
@@ -113,7 +113,8 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("L5: a new daemon's time to be writable counts from its start, if it has an order")
+  @DisplayName(
+      "L5: a new daemon with an Instruction counts the time to become writable from its start")
   void aNewDaemonIsGivenTime() {
     assertThat(new Node().state.facts().notWritableSince()).isEmpty();
     var last = Node.serving().state.order().orElseThrow();
@@ -131,7 +132,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("V4: a look that began before the last job ended does not end a promotion")
+  @DisplayName("V4: a probe that began before the last job ended does not end a promotion")
   void anEarlierProbeEndsNoPromotion() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     var before = node.now;
@@ -143,7 +144,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("V4: while the promotion runs no look ends it")
+  @DisplayName("V4: no probe ends a promotion that is still running")
   void aRunningPromotionIsNotOver() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.after(Duration.ofMillis(5)).sees(PostgresStatus.STOPPED);
@@ -151,7 +152,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("R4: promoted, the node says so at once, before the next look")
+  @DisplayName("R4: a promotion is reported at once, before the next probe")
   void thePromotionIsReportedAtOnce() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.ends(new JobResult.Promoted(Node.T1, Node.TL2, new Lsn(600)));
@@ -165,7 +166,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("L5: a job that the new order does not want is told to end, once")
+  @DisplayName("L5: a job that the new Instruction does not want is canceled once")
   void aJobThatTheNewInstructionDoesNotWantIsCanceled() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1)).leased();
     node.told(12, Node.lead(Node.T1));
@@ -179,7 +180,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("L5: a rule, a stop, a checkpoint or another primary that is not wanted any more")
+  @DisplayName("L5: a job for a rule, a stop, a checkpoint or a primary is canceled when outdated")
   void eachKindOfJobIsCancelled() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
     assertCancelled(node, Node.serve(Node.T1), false);
@@ -209,7 +210,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("L5: jobs that harm nobody are let be: a start, a cut, a kill")
+  @DisplayName("L5: starting, stopping the WAL receiver and killing are never canceled")
   void harmlessJobsAreNotCanceled() {
     Node starting = new Node().told(11, new Desired.Stand()).sees(PostgresStatus.STOPPED);
     assertCancelled(starting, new Desired.Observe(), false);
@@ -223,7 +224,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("S1: what follows a rule in force needs no look first")
+  @DisplayName("S1: the job after a synchronous rule needs no probe first")
   void theJobAfterASynchronousRuleNeedsNoProbe() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).told(11, Node.serve(Node.T1)).leased();
     node.after(Duration.ofMillis(5));
@@ -234,7 +235,7 @@ class S2AnswerTest {
   }
 
   @Test
-  @DisplayName("R5: a state that is reached forgets the failures on the way to it")
+  @DisplayName("R5: reaching the desired state clears the earlier failures")
   void aReachedStateForgetsFailures() {
     Node node = new Node().told(12, new Desired.Stand()).sees(PostgresStatus.STOPPED);
     node.ends(FAILED).after(Duration.ofSeconds(1)).looks(Node.cutLook(true));

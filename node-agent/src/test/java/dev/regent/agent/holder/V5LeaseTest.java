@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class V5LeaseTest {
 
   @Test
-  @DisplayName("H1: without a committed Instruction no lease is asked for")
+  @DisplayName("H1: no lease is requested without a committed Instruction")
   void onlyAnInstructionAsksForTheLease() {
     Node node = new Node().sees(PostgresStatus.PRIMARY).after(Duration.ofSeconds(9)).wake();
     assertThat(node.sent(Message.LeaseRequest.class)).isEmpty();
@@ -33,9 +33,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName(
-      "V5: a majority of the round sent at s makes the lease valid until s + ttl x (1 - rho), less"
-          + " budgets")
+  @DisplayName("V5: a round sent at s gives a lease until s + ttl x (1 - rho), less the budgets")
   void theLeaseCountsFromTheSending() {
     Node node = new Node().sees(PostgresStatus.STANDBY).told(11, Node.lead(Node.T1));
     MonotonicTime sent = node.now;
@@ -48,7 +46,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("V5: no longer than the formation's maximum TTL, and no longer than its own file's")
+  @DisplayName("V5: the lease is no longer than the formation's maximum TTL or the node's own")
   void theLeaseIsNoLongerThanTheFormationsTtl() {
     for (Duration ttl : List.of(Duration.ofSeconds(2), Node.LEASE.ttl().multipliedBy(2))) {
       Node node = new Node();
@@ -95,7 +93,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("V5: a round is the boot clock of its sending, so that none repeats")
+  @DisplayName("V5: a round is numbered by the boot clock, so that no number repeats")
   void aRoundIsNumberedByTheBootClock() {
     assertThat(seeking().state.lease().round().bootTimeNanos()).isEqualTo(new Node().now.nanos());
   }
@@ -131,8 +129,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName(
-      "L7: acks are counted in the newest voter set: not of a newer one, nor of a replaced voter")
+  @DisplayName("L7: acks count only in the newest known voter set, and not from a replaced voter")
   void acksCountInTheNewestVoterSet() {
     Node node = seeking();
     Round round = node.state.lease().round();
@@ -162,7 +159,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("H3: a renewal counts only when the guard acked its feed")
+  @DisplayName("H3: a renewal counts only when the guard has acknowledged it")
   void aRenewalCountsWhenTheGuardAcked() {
     Node node = seeking();
     node.hears(node.ack(Node.A)).hears(node.ack(Node.W));
@@ -172,7 +169,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("H3, V7: a guard that refuses makes the token dead")
+  @DisplayName("H3, V7: a token that the guard refuses is dead")
   void aRefusingGuardKillsTheToken() {
     Node node = seeking();
     node.hears(node.ack(Node.A)).hears(node.ack(Node.W));
@@ -181,8 +178,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName(
-      "H2: not renewed in time, the holder fences before validUntil ends, VIP and PostgreSQL")
+  @DisplayName("H2: without a renewal, the holder fences the VIP and PostgreSQL before validUntil")
   void theHolderFencesBeforeItsLeaseEnds() {
     Node node = Node.serving();
     MonotonicTime valid = node.state.lease().validUntil();
@@ -209,7 +205,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("V7: a dead token is never asked for again, and acks for it are ignored")
+  @DisplayName("V7: a dead token is never requested again, and acks for it are ignored")
   void aDeadTokenStaysDead() {
     Node node = Node.serving();
     Message.LeaseAck late = node.ack(Node.A);
@@ -277,7 +273,7 @@ class V5LeaseTest {
   }
 
   @Test
-  @DisplayName("R5: the holder does not renew for ever over a PostgreSQL that is not writable")
+  @DisplayName("R5: the holder does not renew forever while PostgreSQL is not writable")
   void anUnwritablePrimaryIsNotHeldForEver() {
     Node node = Node.serving();
     MonotonicTime limit = node.now.plus(Node.LEASE.suspectTime().multipliedBy(2));

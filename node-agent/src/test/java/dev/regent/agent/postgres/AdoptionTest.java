@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class AdoptionTest {
   @Test
-  @DisplayName("H6: a primary that runs becomes Regent's and goes back; its clients notice nothing")
+  @DisplayName("H6: a running primary is adopted and handed back without affecting its clients")
   void aRunningPrimaryIsTakenOverAndHandedBack() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);

@@ -25,7 +25,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("M12: when an ordered mode is in force, and what PostgreSQL runs until then")
+@DisplayName(
+    "M12: when a requested mode is in force, and which rule PostgreSQL enforces until then")
 class ModeChangeTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");

@@ -38,7 +38,7 @@ class S1ArithmeticTest {
   }
 
   @Test
-  @DisplayName("S1: whoever leaves takes one confirmation along: what is left is as true")
+  @DisplayName("S1: the promise holds if k drops by one for each member that leaves")
   void thePromiseHoldsWhenAMemberLeavesWithOneConfirmation() {
     for (SyncSet promise : promises()) {
       for (List<NodeId> leaving : subsets()) {
@@ -64,7 +64,7 @@ class S1ArithmeticTest {
   }
 
   @Test
-  @DisplayName("S1: the rule of a promise keeps it")
+  @DisplayName("S1: the rule derived from a promise keeps that promise")
   void theOwnRuleIsAdmitted() {
     assertThat(promises()).allMatch(promise -> promise.admits(promise.rule()));
   }
@@ -87,7 +87,7 @@ class S1ArithmeticTest {
   }
 
   @Test
-  @DisplayName("S1: more confirmations than members are no promise")
+  @DisplayName("S1: k cannot exceed the size of S")
   void kIsAtMostS() {
     assertThatThrownBy(() -> new SyncSet(NODES, 4))
         .isInstanceOf(Invariants.InvariantViolation.class);

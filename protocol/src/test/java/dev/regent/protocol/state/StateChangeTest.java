@@ -27,7 +27,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("R4, S5, V1, L7: which event may follow which state, and what it leaves")
+@DisplayName("R4, S5, V1, L7: which event may follow which state, and the state that results")
 class StateChangeTest {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");
@@ -52,7 +52,7 @@ class StateChangeTest {
           new Phase.Resuming(T1, SESSION));
 
   @Test
-  @DisplayName("R4: nobody is granted while a token is leasable")
+  @DisplayName("R4: no node is granted while a token can still be leased")
   void noNodeIsGrantedWhileATokenIsLeasable() {
     for (Phase phase : PHASES) {
       assertThat(follows(phase, grant(TL3))).isEqualTo(phase.leasable().isEmpty());
@@ -60,7 +60,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("S5: a grant and a restart reserve a timeline above all (trace 22)")
+  @DisplayName("S5: a grant and a restart reserve a timeline above all others (trace 22)")
   void aTimelineIsReservedOnce() {
     assertThat(follows(revoked(false), grant(TL2))).isFalse();
     assertThat(after(revoked(false), grant(TL3)).highestTimeline()).isEqualTo(TL3);
@@ -71,7 +71,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("S5: a promotion is the granted one, its token and its timeline")
+  @DisplayName("S5: a promotion must have the granted token and timeline")
   void onlyTheGrantedPromotionFollows() {
     Phase granted = PHASES.get(2);
     assertThat(follows(granted, promoted(T1, TL2))).isTrue();
@@ -81,7 +81,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("V6: only the current token is revoked, and then none is leasable")
+  @DisplayName("V6: only the current token is revoked, and then no token can be leased")
   void onlyTheCurrentTokenIsRevoked() {
     for (Phase phase : PHASES) {
       assertThat(follows(phase, revoke(T2))).isFalse();
@@ -92,7 +92,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("V1: a fenced token is kept by the next grant, whose slots need no wait")
+  @DisplayName("V1: the next grant records a fenced token, so that its lease is not waited for")
   void theGrantKeepsTheFencedToken() {
     assertThat(fencedBy(revoked(true))).contains(T1);
     assertThat(fencedBy(revoked(false))).isEmpty();
@@ -110,7 +110,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("L7: a replaced voter makes a set of its own revision, of the same nodes")
+  @DisplayName("L7: replacing a voter makes a set of the same nodes with a new revision")
   void aReplacementIsANewSet() {
     Voter next = new Voter(A, new Incarnation(9), "m");
     DatabaseState replaced = after(PHASES.getFirst(), new LedgerEvent.VoterReplaced(next));
@@ -129,7 +129,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("H6: a serving or a resuming primary is paused, nothing else")
+  @DisplayName("H6: only a serving or a resuming primary can be paused")
   void onlyAPrimaryIsPaused() {
     for (Phase phase : PHASES) {
       assertThat(follows(phase, new LedgerEvent.Paused("ann")))
@@ -141,7 +141,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("S1: S changes, and its change is planned, under a serving primary only")
+  @DisplayName("S1: S changes, and a change is planned, only under a serving primary")
   void theSyncSetChangesUnderAPrimary() {
     for (Phase phase : PHASES) {
       boolean serving = phase instanceof Phase.Primary;
@@ -196,7 +196,7 @@ class StateChangeTest {
   }
 
   @Test
-  @DisplayName("R4: genesis follows nothing")
+  @DisplayName("R4: the genesis cannot follow another event")
   void genesisFollowsNothing() {
     LedgerEvent genesis = new LedgerEvent.Genesis(new FormationId("f"), List.of());
     assertThatThrownBy(() -> after(PHASES.getFirst(), genesis))

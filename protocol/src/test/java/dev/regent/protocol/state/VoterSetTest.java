@@ -19,7 +19,7 @@ class VoterSetTest {
       List.of(voter("a"), voter("b"), voter("c"), voter("d"), voter("e"), voter("f"), voter("g"));
 
   @Test
-  @DisplayName("M2: any majority shares a voter with any of the set before, while and after")
+  @DisplayName("M2: majorities of successive voter sets overlap before, during and after a change")
   void majoritiesOfSuccessiveSetsOverlap() {
     for (int size = 3; size < ALL.size(); size++) {
       VoterSet before = new VoterSet(NOW, ALL.subList(0, size));
@@ -35,7 +35,7 @@ class VoterSetTest {
   }
 
   @Test
-  @DisplayName("M4: while one joins, nobody else leaves")
+  @DisplayName("M4: no other voter leaves while one is joining")
   void noOtherVoterLeavesWhileOneJoins() {
     VoterSet open = new VoterSet(NOW, ALL.subList(0, 3)).joinedBy(ALL.get(3), NOW);
     assertThat(open.mayLeave(new NodeId("d"))).isTrue();
@@ -45,7 +45,7 @@ class VoterSetTest {
   }
 
   @Test
-  @DisplayName("M3: whoever left is known by its journal's life")
+  @DisplayName("M3: a removed voter is remembered by its incarnation")
   void aRemovedVoterIsRememberedByItsIncarnation() {
     VoterSet after = new VoterSet(NOW, ALL.subList(0, 4)).leftBy(new NodeId("b"), NOW);
     assertThat(after.hasLeft(voter("b"))).isTrue();

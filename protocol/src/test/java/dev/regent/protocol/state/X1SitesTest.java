@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Explores every order of moves and of late, repeated or lost reports, up to a bound. */
-@DisplayName("X1: one site is active, unless a person forces the other")
+@DisplayName("X1: one site is active, unless an operator forces the other")
 class X1SitesTest {
   private static final int EPOCHS = 6;
   private static final SystemId SYSTEM = new SystemId("7300000000000000001");
@@ -47,7 +47,7 @@ class X1SitesTest {
   }
 
   @Test
-  @DisplayName("X2: planned moves never make two active, and each one ends")
+  @DisplayName("X2: planned moves always finish, and never make two sites active")
   void plannedMovesNeverMakeTwoSitesActive() {
     assertThat(explore(false))
         .hasSizeGreaterThan(EPOCHS)
@@ -56,7 +56,7 @@ class X1SitesTest {
   }
 
   @Test
-  @DisplayName("X3: after forced moves one exchange leaves exactly one active")
+  @DisplayName("X3: after forced moves, one exchange leaves exactly one site active")
   void afterForcedMovesOneExchangeLeavesOneSiteActive() {
     Set<World> worlds = explore(true);
 
@@ -66,7 +66,7 @@ class X1SitesTest {
   }
 
   @Test
-  @DisplayName("X3: a deposed site follows the primary that tells it so")
+  @DisplayName("X3: a deposed site follows the primary that informs it")
   void aDeposedSiteFollowsTheNewPrimary() {
     SiteReport forced = report(SiteState.first(2, true).forced());
     assertThat(SiteState.first(1, false).hearing(forced).upstream())

@@ -32,7 +32,7 @@ class RestartTest {
   }
 
   @Test
-  @DisplayName("R5: a setting prefers the restart: the primary stays where it is")
+  @DisplayName("R5: with a setting that prefers the restart, the primary stays on its node")
   void aPreferredRestartKeepsThePrimary() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(9).with(RESTART_FIRST));
     NodeId primary = cluster.primary();
@@ -46,7 +46,7 @@ class RestartTest {
   }
 
   @Test
-  @DisplayName("R5: a preferred restart that does not come to an end is given up for a standby")
+  @DisplayName("R5: a preferred restart that does not finish is abandoned for a standby")
   void aPreferredRestartHasADeadline() {
     Cluster cluster = Cluster.settled(WorldSettings.usual(10).with(RESTART_FIRST));
     NodeId primary = cluster.primary();

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Checks H4 over many random runs of a machine, with the timings of the shipped profiles. */
-@DisplayName("H4: over random lives of a machine")
+@DisplayName("H4: the watchdog under random sequences of events")
 class H4PropertyTest {
   private static final int LIVES = 300;
 
   @Test
-  @DisplayName("H4: frozen at any moment it is reset before the lease ends; living, never")
+  @DisplayName("H4: a frozen machine is reset before the lease ends, and a live one is never reset")
   void aMachineIsResetIfAndOnlyIfItStandsStill() {
     for (LeaseTimings lease : List.of(Profile.DEFAULT.lease(), Profile.FAST.lease())) {
       long covered = 0;

@@ -22,7 +22,7 @@ class H4WatchdogTest {
   private static final GuardCommand MARK_DEAD = new GuardCommand.MarkDead(token(1));
 
   @Test
-  @DisplayName("H4: one that was never armed never touches the device")
+  @DisplayName("H4: the device is not touched until a token is armed")
   void isLeftAloneUntilATokenIsArmed() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().leavesTheWatchdog();
 
@@ -30,7 +30,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: fed with the first arming, then every 200 ms")
+  @DisplayName("H4: the watchdog is fed when a token is first armed, and then every 200 ms")
   void isFedWhileATokenIsArmed() {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).ask(arm(1, 10)).done().fed();
 
@@ -42,7 +42,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: one feed at a time: a device that hangs is not given another")
+  @DisplayName("H4: the watchdog is not fed while an earlier feed hangs")
   void isNotFedWhileItIsBeingFed() {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).ask(arm(1, 10));
 
@@ -50,7 +50,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: not fed after the lease's end less the timeout")
+  @DisplayName("H4: the watchdog is not fed later than its timeout before the end of the lease")
   void isNotFedPastTheLastMoment() {
     GuardPlay guard = primary(AUTOMATIC).atMillis(8_300).tick().fed();
 
@@ -62,7 +62,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: more often towards the last moment, so that the guard keeps its time to kill")
+  @DisplayName("H4: the last feed is as late as possible, so that the guard has time to kill")
   void isFedLastShortlyBeforeTheLastMoment() {
     GuardPlay guard = primary(AUTOMATIC).atMillis(8_000).tick().fed();
 
@@ -74,7 +74,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: fired: it counts on until nothing is left, then rests")
+  @DisplayName("H4: after the guard has fired, the watchdog stops only when all processes are gone")
   void restsOnceWhatWasKilledIsGone() {
     GuardPlay guard = primary(AUTOMATIC).atMillis(8_250).tick().fed();
 
@@ -86,7 +86,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a postmaster that ended proves nothing: its backends may live")
+  @DisplayName("H4: the watchdog keeps running if only the postmaster has exited")
   void doesNotRestWhenOnlyThePostmasterEnded() {
     GuardPlay guard = primary(AUTOMATIC).atMillis(8_250).tick().fed().at(10).tick().kills();
 
@@ -94,7 +94,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a dead token that is settled before its deadline lets it rest")
+  @DisplayName("H4: the watchdog stops if a dead token's server is gone before the deadline")
   void restsWhenACondemnedTokenIsSettled() {
     GuardPlay guard = primary(AUTOMATIC).at(1).ask(MARK_DEAD).fed();
 
@@ -103,7 +103,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: settled in recovery is harmless too")
+  @DisplayName("H4: the watchdog stops if the server never left recovery")
   void restsWhenTheServerNeverLeftRecovery() {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).started().ask(arm(1, 10)).fed();
 
@@ -111,7 +111,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: killed in place under a live lease it goes on being fed")
+  @DisplayName("H4: the watchdog is fed through a restart in place under a live lease")
   void isFedThroughARestartInPlace() {
     GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Kill(KillMode.AT_ONCE));
 
@@ -120,7 +120,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4, H6: rests through a pause, and is fed again by the resume")
+  @DisplayName("H4, H6: the watchdog stops during a pause, and is fed again at the resume")
   void restsWhenPaused() {
     GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Pause(true)).stored().rested();
 
@@ -129,7 +129,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4, H6: a feed that was on its way when the pause came is undone")
+  @DisplayName("H4, H6: the watchdog is stopped again if a feed completes after the pause began")
   void restsAlsoWhenAFeedCameAfterThePause() {
     GuardPlay guard = primary(AUTOMATIC).at(1).tick();
     GuardEffect.FeedWatchdog late = guard.only(GuardEffect.FeedWatchdog.class);
@@ -140,7 +140,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: required refuses a promotion until it is fed under that token")
+  @DisplayName("H4: required mode refuses a promotion until the watchdog is fed under its token")
   void aRequiredWatchdogMustBeFedBeforeAPromotion() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().ask(arm(1, 10));
     GuardEffect.FeedWatchdog feed = guard.only(GuardEffect.FeedWatchdog.class);
@@ -153,7 +153,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: required counts no feed of an older token")
+  @DisplayName("H4: required mode does not count a feed under an older token")
   void aRequiredWatchdogMustBeFedUnderTheNewToken() {
     GuardPlay guard = primary(REQUIRED).ask(arm(2, 12));
     GuardEffect.FeedWatchdog feed = guard.only(GuardEffect.FeedWatchdog.class);
@@ -164,7 +164,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: required refuses with the device's own reason, and tries again")
+  @DisplayName("H4: required mode refuses with the device's error, and tries again")
   void aRequiredWatchdogThatIsUnavailableGivesTheReason() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().ask(arm(1, 10));
 
@@ -175,7 +175,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: automatic goes on without a device")
+  @DisplayName("H4: automatic mode promotes without a device")
   void automaticModePromotesWithoutAWatchdog() {
     GuardPlay guard = GuardPlay.begin(false, AUTOMATIC).started().ask(arm(1, 10));
 
@@ -184,7 +184,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a feed that failed kills nothing, is tried again, and bars the next promotion")
+  @DisplayName("H4: a failed feed kills nothing, is retried, and blocks the next promotion")
   void aFailedFeedHarmsNoPrimary() {
     GuardPlay guard = primary(REQUIRED).at(1).tick();
 
@@ -195,7 +195,8 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: one that counts and can be fed no more is stopped before it resets")
+  @DisplayName(
+      "H4: a running watchdog that can no longer be fed is stopped before it resets the machine")
   void restsBeforeALivingGuardIsReset() {
     GuardPlay guard = primary(AUTOMATIC).at(1).tick();
 
@@ -204,7 +205,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a renewal too late to feed under is not paid with a reset")
+  @DisplayName("H4: a renewal that comes too late for a feed does not cause a reset")
   void restsWhenItWouldResetBeforeTheDeadline() {
     GuardPlay guard = primary(AUTOMATIC).atMillis(8_250).tick().fed();
     guard.at(9).ask(new GuardCommand.Arm(new Armed(token(1), second(10).plus(millis(110)))));
@@ -216,7 +217,8 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a timeout that no lease has room for is said to be unavailable")
+  @DisplayName(
+      "H4: the watchdog is reported as unavailable if its timeout does not fit in the lease")
   void isUnavailableWhenTheTimeoutDoesNotFit() {
     GuardPlay guard = GuardPlay.begin(false, REQUIRED).started().ask(arm(1, 1)).leavesTheWatchdog();
 
@@ -224,7 +226,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: what cannot be stopped is stopped again")
+  @DisplayName("H4: a failed attempt to stop the watchdog is repeated")
   void aFailedStopIsRepeated() {
     GuardPlay guard = primary(AUTOMATIC).ask(new GuardCommand.Pause(true)).stored();
     guard.only(GuardEffect.RestWatchdog.class);
@@ -235,7 +237,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: terms that cannot be kept, and one that acts without terms, are refused")
+  @DisplayName("H4: an impossible policy is refused, and so is an action without a policy")
   void anImpossiblePolicyIsRefused() {
     assertThatThrownBy(() -> new WatchdogPolicy(true, Duration.ZERO, millis(300)))
         .hasMessageContaining("timeout");
@@ -250,7 +252,7 @@ class H4WatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: the log says the same of one feed and the next")
+  @DisplayName("H4: repeated feeds have the same log text")
   void repeatedFeedsHaveTheSameLogText() {
     assertThat(new WatchdogState.Resting().text()).isEqualTo("resting");
     assertThat(new WatchdogState.Fed(token(1), second(1)).text())

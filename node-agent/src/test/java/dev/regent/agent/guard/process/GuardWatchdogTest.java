@@ -40,7 +40,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a frozen guard: the kernel resets the machine before the lease ends")
+  @DisplayName("H4: if the guard is frozen, the kernel resets the machine before the lease ends")
   void aFrozenGuardIsNotFedPastItsLease() {
     GuardClient guard = primary(Duration.ofSeconds(30));
     Checks.await("fed for a while", () -> feeds().size() > 5);
@@ -57,7 +57,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a living guard: killed at the deadline, and at rest before a reset")
+  @DisplayName("H4: a live guard kills at the deadline, and stops the watchdog before a reset")
   void aLivingGuardIsNeverReset() {
     primary(Duration.ofSeconds(2));
     MonotonicTime leaseEnd = in(Duration.ofSeconds(2)).plus(BUDGET);
@@ -71,7 +71,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4, H6: at rest while paused, with PostgreSQL left writable")
+  @DisplayName("H4, H6: the watchdog stops during a pause, and PostgreSQL stays writable")
   void restsWhilePaused() {
     GuardClient guard = primary(Duration.ofSeconds(30));
 
@@ -84,7 +84,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: ended in order, as at a shutdown: nothing runs, and the machine is not reset")
+  @DisplayName("H4: an orderly shutdown of the guard leaves nothing running and causes no reset")
   void restsWhenItsProcessIsEndedInOrder() {
     primary(Duration.ofSeconds(30));
 
@@ -98,7 +98,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: no watchdog: required promotes nothing, and says why")
+  @DisplayName("H4: without a watchdog, required mode promotes nothing and says why")
   void requiredModePromotesNothingWithoutAWatchdog() {
     try (GuardedNode bare =
         GuardedNode.create(new WatchdogSettings(Path.of("/dev/null"), true, TIMEOUT, BUDGET))) {
@@ -113,7 +113,7 @@ class GuardWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: no watchdog: automatic says so once and promotes")
+  @DisplayName("H4: without a watchdog, automatic mode warns once and promotes")
   void automaticModePromotesWithoutAWatchdog() {
     try (GuardedNode bare =
         GuardedNode.create(new WatchdogSettings(Path.of("/dev/null"), false, TIMEOUT, BUDGET))) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@DisplayName("H4: what is done to a watchdog of Linux")
+@DisplayName("H4: the operations on a Linux watchdog device")
 class LinuxWatchdogTest {
   private static final Path DEVICE = Path.of("/dev/watchdog");
 
@@ -26,7 +26,7 @@ class LinuxWatchdogTest {
   private boolean broken;
 
   @Test
-  @DisplayName("H4: the first feed opens it and sets the timeout, the next ones write")
+  @DisplayName("H4: the first feed opens the device and sets the timeout, and later feeds write")
   void opensWithTheFirstFeed() throws IOException {
     WatchdogDevice watchdog = standIn();
     watchdog.rest();
@@ -39,7 +39,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: V before closing, or the kernel resets the machine nevertheless")
+  @DisplayName("H4: V is written before closing, or the kernel would still reset the machine")
   void stopsItBeforeClosing() throws IOException {
     WatchdogDevice watchdog = standIn();
     watchdog.feed();
@@ -53,7 +53,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: a driver that takes another timeout is stopped and refused")
+  @DisplayName("H4: a device whose driver sets a different timeout is stopped and refused")
   void refusesAnotherTimeout() {
     for (int taken : List.of(1, 60)) {
       calls.clear();
@@ -66,7 +66,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: one that cannot be stopped stays open, to be stopped again")
+  @DisplayName("H4: a device that could not be stopped stays open for another attempt")
   void staysOpenWhenTheStopFailed() throws IOException {
     WatchdogDevice watchdog = standIn();
     watchdog.feed();
@@ -80,7 +80,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: after the guard's last act nothing starts it again")
+  @DisplayName("H4: the device is not started again after the guard has shut down")
   void isNotFedAfterTheEnd() throws IOException {
     WatchdogDevice watchdog = standIn();
     watchdog.feed();
@@ -92,7 +92,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: this kernel: what is no watchdog is refused by name and left unharmed")
+  @DisplayName("H4: a file that is not a watchdog is refused by name and left unchanged")
   void refusesWhatIsNoWatchdog() throws IOException {
     Path file = Files.writeString(directory.resolve("file"), "content");
 
@@ -105,7 +105,7 @@ class LinuxWatchdogTest {
   }
 
   @Test
-  @DisplayName("H4: nowayout: not even opened, since it would count for ever")
+  @DisplayName("H4: a device with nowayout is not opened, because it could never be stopped")
   void knowsOneThatCannotBeStopped() throws IOException {
     Path sys = directory;
     Files.createDirectories(sys.resolve("watchdog0"));

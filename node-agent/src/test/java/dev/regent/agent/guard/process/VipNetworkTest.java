@@ -74,7 +74,7 @@ class VipNetworkTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"198.51.100.77/24", "2001:db8:5::77/64"})
-  @DisplayName("who connects anew while the VIP is just going is told, too")
+  @DisplayName("a client that connects while the VIP is being removed is not left waiting")
   void nobodyWhoConnectsMeanwhileIsLeftWaiting(String vip) throws Exception {
     VirtualAddress address = new VirtualAddress(vip, OURS);
     InetAddress host = InetAddress.getByName(vip.split("/", -1)[0]);

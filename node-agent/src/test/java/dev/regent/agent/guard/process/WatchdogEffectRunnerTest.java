@@ -17,12 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-@DisplayName("H4: right before the device is touched")
+@DisplayName("H4: the last check before the device is touched")
 class WatchdogEffectRunnerTest {
   private final List<String> done = new CopyOnWriteArrayList<>();
 
   @Test
-  @DisplayName("H4: a feed that waited until nothing was armed any more is dropped")
+  @DisplayName("H4: a delayed feed is dropped if no token is armed any more")
   void asksAgainBeforeItFeeds() throws IOException {
     BootClock clock = BootClock.open();
     WatchdogPolicy terms = new WatchdogPolicy(false, Duration.ofSeconds(2), Duration.ofMillis(300));

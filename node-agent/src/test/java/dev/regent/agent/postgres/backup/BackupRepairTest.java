@@ -122,7 +122,8 @@ class BackupRepairTest {
   }
 
   @Test
-  @DisplayName("D1: a standby with commits of its own is not overwritten without an order")
+  @DisplayName(
+      "D1: a standby with commits of its own is not overwritten without an operator's command")
   void aDivergedStandbyIsNotOverwritten() throws Exception {
     // The volume does not even have room for the WAL that a rewind would have to save.
     b.must(new Job.Start());
@@ -135,7 +136,7 @@ class BackupRepairTest {
   }
 
   @Test
-  @DisplayName("D1: a newer backup of an abandoned timeline is passed over")
+  @DisplayName("D1: a newer backup of an abandoned timeline is skipped")
   void aBackupOfAnAbandonedTimelineIsNotUsed() throws Exception {
     Object inode = Files.getAttribute(data.resolve(UNCHANGED), "unix:ino");
     Path primary = pair.a.settings.dataDirectory();

@@ -22,7 +22,7 @@ class WalReceiverStopTest {
       "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'walreceiver'";
 
   @Test
-  @DisplayName("S2: a receiver that waits for its upstream's first answer is cut too")
+  @DisplayName("S2: a WAL receiver that waits for its upstream's first answer is stopped too")
   void aConnectingReceiverIsCut() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 @Tag("restored-copy")
-@DisplayName("B1: a copy does not act on its surroundings")
+@DisplayName("B1: a restored copy has no effect on other systems")
 class B1IsolationTest {
   @RegisterExtension final BackedUpServer server = new BackedUpServer();
 

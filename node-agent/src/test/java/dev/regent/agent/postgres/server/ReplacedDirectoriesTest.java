@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@DisplayName("D1: what was replaced is kept for as long as the settings say")
+@DisplayName("D1: a replaced data directory is kept for the configured time")
 class ReplacedDirectoriesTest {
   private static final Duration WEEK = Duration.ofDays(7);
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -72,7 +72,7 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D3: WAL that was never archived outlasts its directory")
+  @DisplayName("D3: unarchived WAL is kept after its directory is deleted")
   void unarchivedWalIsSetAside() throws IOException {
     String waiting = "000000020000000000000008";
     Path wal = layout.sibling("kept").resolve("pg_wal");
@@ -91,7 +91,7 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D1: it goes after that time, and not before")
+  @DisplayName("D1: a kept directory is deleted after its retention time, and not before")
   void aKeptDirectoryIsDeletedAfterItsRetention() throws IOException {
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK).minus(MINUTE))).isFalse();
     assertThat(layout.sibling("kept")).exists();
@@ -102,7 +102,8 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D1, B4: what a restore replaced goes too, but not before the ledger has decided")
+  @DisplayName(
+      "D1, B4: a directory that a restore replaced is deleted only after the ledger has decided")
   void aRestoresDirectoryGoesOnceItIsKept() throws IOException {
     Files.move(layout.sibling("kept"), layout.sibling("kept_restore_17"));
     Files.createDirectory(layout.sibling("before_restore"));
@@ -114,7 +115,7 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D1: it stays while the directory in place is not whole")
+  @DisplayName("D1: a kept directory stays while the live one is incomplete")
   void aKeptDirectoryStaysWhileTheLiveOneIsIncomplete() throws IOException {
     Files.writeString(layout.notIntactMarker(), "copied\n");
     assertThat(copies.expire(WEEK, Instant.now().plus(WEEK.multipliedBy(2)))).isFalse();
@@ -125,7 +126,7 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D1: the older one of two goes first, each after its own time")
+  @DisplayName("D1: of two kept directories, each is deleted after its own retention time")
   void theOlderOfTwoKeptDirectoriesIsDeletedFirst() throws IOException {
     Files.createDirectories(layout.sibling("kept_before"));
     Instant late = Instant.now().plus(WEEK).plus(MINUTE);
@@ -162,7 +163,7 @@ class ReplacedDirectoriesTest {
   }
 
   @Test
-  @DisplayName("D1: only the replaced version leaves a location that the operator has made")
+  @DisplayName("D1: only the replaced version is deleted from a location that the operator created")
   void anOperatorsLocationLosesOnlyItsOwnVersion() throws IOException {
     Path files = linkTablespace(layout.sibling("kept"), "space");
     Files.createDirectory(files.resolveSibling("PG_16_2"));

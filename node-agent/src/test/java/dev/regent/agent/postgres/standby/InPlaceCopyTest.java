@@ -62,7 +62,7 @@ class InPlaceCopyTest {
   }
 
   @Test
-  @DisplayName("D1: only an order replaces a directory in place, and only once")
+  @DisplayName("D1: only an operator's command replaces a directory in place, and only once")
   void theRefusalNamesTheOrderThatHelps() throws Exception {
     Files.writeString(place.resolve("own.crt"), "certificate");
     volumes.leaveFree(volume, LITTLE);

@@ -43,7 +43,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("D1: what a rewind destroys is kept aside first")
+  @DisplayName("D1: the WAL that a rewind would destroy is saved first")
   void aDivergedPrimaryIsRewoundAndItsLostRowIsKeptAside() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -81,7 +81,8 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("D1: what a rewind broke is rebuilt aside, and kept until the new copy streams")
+  @DisplayName(
+      "D1: an interrupted rewind leads to a new copy, and the old directory stays until it streams")
   void anInterruptedRewindIsRebuiltAndTheOldDirectoryKept() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -100,8 +101,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName(
-      "D1: a directory that was emptied while it was started is no stranger's: it is copied")
+  @DisplayName("D1: a directory that was emptied during a start is filled with a new copy")
   void anEmptiedDirectoryIsFilledAgain() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -117,7 +117,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("somebody made room in pg_wal: PostgreSQL would wait for the first file for ever")
+  @DisplayName("a standby whose pg_wal was emptied is reinitialized, because it would wait forever")
   void aStandbyWhoseWalWasDeletedIsCopied() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -137,7 +137,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("a whole copy that never streamed is compared with the primary as it is now")
+  @DisplayName("a complete copy that never streamed is compared with the current primary")
   void aCopyOfAnEarlierPrimaryIsRewound() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -152,7 +152,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("a rewind whose job was broken off once it streamed is not copied over")
+  @DisplayName("a rewound server that streams is not reinitialized if its job was interrupted")
   void aRewoundServerThatStreamsIsLeftAsItIs() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -167,7 +167,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("a rewind whose job was broken off before its server started goes on")
+  @DisplayName("a rewind that was interrupted before its server started is continued")
   void aRewoundDirectoryIsStarted() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);
@@ -185,7 +185,7 @@ public class RejoinTest {
   }
 
   @Test
-  @DisplayName("a broken directory's server gives up the slot that its copy needs")
+  @DisplayName("the server of a broken directory stops, to free the replication slot for the copy")
   void aServerOfABrokenDirectoryEndsBeforeItsCopy() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);

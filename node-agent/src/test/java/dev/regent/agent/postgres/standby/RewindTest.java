@@ -34,7 +34,8 @@ class RewindTest {
   private static final long SIGINT_BIT = 1L << (Libc.SIGINT - 1);
 
   @Test
-  @DisplayName("S2, D1: a rewind that was broken off before pg_rewind began is no reason to copy")
+  @DisplayName(
+      "S2, D1: a rewind that was interrupted before pg_rewind began is repeated without a copy")
   void aRewindThatWasBrokenOffInItsStopIsBegunAgain() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);

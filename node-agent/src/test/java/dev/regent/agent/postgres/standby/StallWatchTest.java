@@ -63,7 +63,8 @@ class StallWatchTest {
   }
 
   @Test
-  @DisplayName("S2, D1: a standby that never gets consistent is copied once it has left S")
+  @DisplayName(
+      "S2, D1: a standby that never becomes consistent is reinitialized once it has left S")
   void aStandbyThatNeverBecomesConsistentIsRestartedAndThenCopied() throws Exception {
     String first = b.query("SELECT redo_wal_file FROM pg_control_checkpoint()");
     b.must(new Job.Kill());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class StandbySignalTest {
   @Test
-  @DisplayName("H1: every start is in recovery, and a base backup can leave it all the same")
+  @DisplayName("H1: every start is in recovery, but a base backup does not include standby.signal")
   void isThereForTheServerAndNotInABackup() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);

@@ -156,7 +156,8 @@ public class StandbyTest {
   }
 
   @Test
-  @DisplayName("H5: a primary that nothing stopped acknowledges nothing once its standby was cut")
+  @DisplayName(
+      "H5: an old primary that still runs acknowledges nothing once its standby has detached")
   void aForgottenPrimaryAcknowledgesNothing() throws Exception {
     try (TestCluster cluster = new TestCluster("a", "b")) {
       TestNode a = cluster.get(0);

@@ -23,7 +23,7 @@ class CutOffRecordTest {
   private static final Duration QUICK = Duration.ofSeconds(5);
 
   @Test
-  @DisplayName("{a} | {b, c}: b is promoted, and c follows it as it is")
+  @DisplayName("after an incomplete last record, b is promoted and c follows without a rewind")
   void aRecordThatWasCutOffHoldsUpNothing() throws Exception {
     timeToPromoteAfterACutOffRecord();
   }
