@@ -4,15 +4,17 @@ import dev.regent.agent.postgres.backup.Catalog;
 import dev.regent.agent.postgres.backup.PgBackRest;
 import dev.regent.agent.postgres.backup.RepositoryStore;
 import dev.regent.agent.postgres.server.ServerContext;
-import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.controller.http.backup.BackupAccess;
 import dev.regent.controller.http.backup.BackupListView;
 import dev.regent.controller.http.backup.RepositoryCheck;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.WarningCode;
@@ -28,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 /**
  * The backups of one data node. It compares the ledger with what this node does, twice a second.
@@ -36,25 +38,35 @@ import java.util.function.Supplier;
  * <p>It shares no thread, session or lock with the agent's jobs, and the coordinator accepts its
  * entries only while no primary is changing. A backup therefore cannot delay a failover.
  */
-public final class BackupService implements BackupAccess, AutoCloseable {
+public final class BackupService implements Service, BackupAccess {
   private static final Duration PACE = Duration.ofMillis(500);
 
+  private final ServiceContext context;
+  private final BooleanSupplier isShortOfSpace;
   private final ServerContext server;
   private final RepositoryKeeper keeper;
   private final RepositoryChecker checker;
   private final CatalogWatch catalogs;
   private final RestoreTester tester;
   private final Semaphore checking = new Semaphore(1);
-  private volatile Optional<Thread> thread = Optional.empty();
   private volatile Optional<DatabaseState> state = Optional.empty();
-  private volatile Supplier<Optional<DatabaseState>> ledger = Optional::empty;
   private volatile Optional<BackupRun> run = Optional.empty();
   private volatile Optional<String> unusable = Optional.empty();
   private Optional<Tenure> tenure = Optional.empty();
 
-  /** Configures the repository that was last in force, so that PostgreSQL can be started. */
-  public BackupService(ServerContext server, Path stateDirectory) {
+  /**
+   * Configures the repository that was last in force, so that PostgreSQL can be started.
+   *
+   * @param isShortOfSpace whether this node must give up the copy of a restore test (F4)
+   */
+  public BackupService(
+      ServiceContext context,
+      ServerContext server,
+      Path stateDirectory,
+      BooleanSupplier isShortOfSpace) {
     RepositoryStore store = new RepositoryStore(stateDirectory);
+    this.context = context;
+    this.isShortOfSpace = isShortOfSpace;
     this.server = server;
     this.keeper = new RepositoryKeeper(server, store);
     this.checker = new RepositoryChecker(server, store);
@@ -63,18 +75,15 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     keeper.resume();
   }
 
-  public void start(ClusterLink cluster, VoterView voter) {
-    ledger = () -> voter.state().flatMap(known -> known.replica().state());
-    String name = "backups-" + server.settings().database();
-    thread =
-        Optional.of(
-            Periodic.start(
-                name,
-                PACE,
-                () -> {
-                  voter.await(known -> known.backups().isPresent());
-                  step(cluster);
-                }));
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every(
+        "backups-" + context.database(),
+        PACE,
+        () -> {
+          context.voter().await(known -> known.backups().isPresent());
+          step();
+        });
   }
 
   /** Returns the tool for the repository, or nothing until one is in force on this node. */
@@ -82,8 +91,8 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     return keeper.tool();
   }
 
-  private void step(ClusterLink cluster) {
-    Optional<DatabaseState> committed = cluster.committed();
+  private void step() {
+    Optional<DatabaseState> committed = context.committed();
     state = committed.or(() -> state);
     Optional<Backups> backups = state.flatMap(DatabaseState::backups);
     if (backups.isEmpty()) {
@@ -92,7 +101,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
     Optional<PgBackRest> tool = keeper.follow(backups.get().plan());
     unusable = keeper.trouble();
     catalogs.follow(state.orElseThrow());
-    tenure = tenure(state.orElseThrow(), cluster.postgres());
+    tenure = tenure(state.orElseThrow(), context.report().map(NodeReport::postgres));
     tool.ifPresent(it -> catalogs.readIfDue(it, tenure));
     follow(
         backups
@@ -101,9 +110,9 @@ public final class BackupService implements BackupAccess, AutoCloseable {
             .flatMap(order ->
                 tool.flatMap(it -> tenure.map(now -> new BackupRun.Task(order, it, now)))));
     if (committed.isPresent() && tool.isPresent() && tenure.isPresent()) {
-      nextCommand(backups.get(), tenure.get()).ifPresent(cluster::ask);
+      nextCommand(backups.get(), tenure.get()).ifPresent(context::ask);
     }
-    tester.step(state.orElseThrow(), tool, cluster.isShortOfSpace()).ifPresent(cluster::ask);
+    tester.step(state.orElseThrow(), tool, isShortOfSpace.getAsBoolean()).ifPresent(context::ask);
     server
         .warnings()
         .set(
@@ -246,7 +255,7 @@ public final class BackupService implements BackupAccess, AutoCloseable {
 
   @Override
   public CompletionStage<RepositoryCheck.Outcome> check(RepositoryCheck request) {
-    Optional<DatabaseState> now = state.or(ledger);
+    Optional<DatabaseState> now = state.or(context::accepted);
     if (now.isEmpty() || !checking.tryAcquire()) {
       return CompletableFuture.completedFuture(
           new RepositoryCheck.Failed(
@@ -260,7 +269,6 @@ public final class BackupService implements BackupAccess, AutoCloseable {
 
   @Override
   public void close() {
-    thread.ifPresent(Thread::interrupt);
     run.ifPresent(BackupRun::cancel);
     tester.cancel();
     catalogs.close();

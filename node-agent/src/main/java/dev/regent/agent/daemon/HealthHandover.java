@@ -4,18 +4,17 @@ import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.core.HealthNotice;
-import dev.regent.agent.pooler.PoolerService;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.HttpServer;
 import dev.regent.controller.http.patroni.LocalNode;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.pooler.PoolerVerdict;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * or that its pooler serves. It leaves the port to the guard until it does, because two answers of
  * 503 would make a load balancer close all sessions.
  */
-final class HealthHandover implements HttpService.Turns {
+final class HealthHandover implements Service, HttpService.Turns {
   private static final Logger LOG = LoggerFactory.getLogger(HealthHandover.class);
   private static final Duration INTERVAL = Duration.ofMillis(300);
 
@@ -57,29 +56,22 @@ final class HealthHandover implements HttpService.Turns {
   private MonotonicTime ranAt;
   private MonotonicTime caughtUpBy;
 
-  private HealthHandover(DataNode node, DatabaseAccess access, BootClock clock) {
+  HealthHandover(DataNode node, DatabaseAccess access, BootClock clock, boolean hasPooler) {
     this.guard = node.guard();
     this.database = node.database().name();
     this.isPrimary = () -> access.local(database).filter(LocalNode::isPrimary).isPresent();
     this.verdict = () -> access.local(database).flatMap(LocalNode::poolerVerdict);
     this.clock = clock;
     this.wasPrimary = node.wasRunning() && guard.holding().armed().isPresent();
-    this.startedWithPooler = node.pooler().flatMap(PoolerService::report).isPresent();
+    this.startedWithPooler = hasPooler;
     this.hadPooler = startedWithPooler && node.wasRunning();
     this.ranAt = clock.now();
     this.caughtUpBy = ranAt.plus(CATCHING_UP);
   }
 
-  /** Only one guard can have the port: that of the database that the checks mean by default. */
-  static HttpService.Turns start(List<DataNode> nodes, DatabaseAccess access, BootClock clock) {
-    for (DataNode node : nodes) {
-      if (node.database().name().equals(access.databases().getFirst())) {
-        HealthHandover handover = new HealthHandover(node, access, clock);
-        Periodic.start("health-checks", INTERVAL, handover::run);
-        return handover;
-      }
-    }
-    return ALWAYS;
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("health-checks", INTERVAL, this::run);
   }
 
   private synchronized void run() {

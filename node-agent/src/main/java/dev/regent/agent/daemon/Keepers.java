@@ -2,17 +2,19 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.guard.Guard;
+import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.keeper.KeeperSocket;
 import dev.regent.agent.keeper.PermitFile;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.process.Libc;
 import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.agent.service.Service;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.keeper.KeeperLink;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.permit.PermitStore;
@@ -41,7 +43,7 @@ final class Keepers {
   private final Supplier<ClusterSettings> latest;
 
   /** Where a keeper listens, and the memory that it shares with its voter. */
-  record Place(Endpoint endpoint, Path file, PermitStore store) {}
+  private record Place(Endpoint endpoint, Path file, PermitStore store) {}
 
   /**
    * Opens the permits. A node must not start without a file that its guard may still be using,
@@ -78,7 +80,7 @@ final class Keepers {
     places.put(database, new Place(endpoint, file.get(), PermitFile.map(file.get())));
   }
 
-  Optional<Place> place(DatabaseName database) {
+  private Optional<Place> place(DatabaseName database) {
     return Optional.ofNullable(places.get(database));
   }
 
@@ -93,11 +95,25 @@ final class Keepers {
         .orElse(KeeperLink.NONE);
   }
 
-  /** Runs a witness's keeper on a thread that ends with the daemon. */
-  void serve(DatabaseName database, BootClock clock) {
+  /** Has the guard run this node's keeper. Without it, the node works through its daemon alone. */
+  void startIn(GuardClient guard, DatabaseName database) {
     place(database)
-        .ifPresent(place ->
-            Periodic.start("keeper-" + database, Duration.ofSeconds(5), () -> serve(place, clock)));
+        .ifPresent(place -> {
+          if (guard.keep(place.file(), place.endpoint())
+              instanceof Guard.Answer.Refused(String reason)) {
+            LOG.warn(
+                "The guard does not answer lease renewals, so only the daemon does: {}", reason);
+          }
+        });
+  }
+
+  /** Returns the service that runs a witness's keeper. */
+  Service ofWitness(DatabaseName database, BootClock clock) {
+    return tasks ->
+        place(database)
+            .ifPresent(place ->
+                tasks.every(
+                    "keeper-" + database, Duration.ofSeconds(5), () -> serve(place, clock)));
   }
 
   private static void serve(Place place, BootClock clock) {

@@ -10,7 +10,6 @@ import dev.regent.agent.trust.TrustStore;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.trust.TrustFile;
-import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.tls.RefusedKeyLog;
 import dev.regent.protocol.report.WarningCode;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The parts of a daemon that keep its keys, tokens and certificates up to date. */
@@ -69,20 +67,20 @@ final class NodeSecurity {
   }
 
   /** Starts the background work. The node may serve HTTPS once this has returned. */
-  void start(MemberTls tls, NodeAccess access, ClusterSystem cluster, Consumer<String> restart)
-      throws Refused {
+  void start(MemberTls tls, NodeAccess access, NodeParts node) throws Refused {
     CertificateWatch certificates = new CertificateWatch(settings, tls);
-    TrustLink link = new TrustLink(access, cluster, certificates, restart);
+    TrustLink link = new TrustLink(access, certificates, node.exit());
     try {
       TrustService service = new TrustService(store, tls, settings.local(), link);
       access.use(service);
-      link.subscribe(service);
       caughtUp.join();
-      service.start();
+      node.services().start(service);
     } catch (IOException unusable) {
       throw new Refused(Failure.describe(unusable), unusable);
     }
-    files.watch(found -> access.warn(WarningCode.CONFIGURATION, found.or(store::refresh)));
-    certificates.start(found -> access.warn(WarningCode.CERTIFICATE, found));
+    node.services()
+        .start(
+            files.watch(found -> access.warn(WarningCode.CONFIGURATION, found.or(store::refresh))));
+    node.services().start(certificates.watch(found -> access.warn(WarningCode.CERTIFICATE, found)));
   }
 }

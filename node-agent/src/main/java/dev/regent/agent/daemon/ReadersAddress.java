@@ -3,8 +3,9 @@ package dev.regent.agent.daemon;
 import dev.regent.agent.address.DuplicateAddressProbe;
 import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * if no neighbor has it, and the kernel removes it once the daemon has been frozen or down for
  * {@link #LIFETIME}.
  */
-final class ReadersAddress {
+final class ReadersAddress implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(ReadersAddress.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -57,9 +58,9 @@ final class ReadersAddress {
     }
   }
 
-  /** Starts a thread that does so periodically until it is interrupted. */
-  Thread start() {
-    return Periodic.start("readers-address", INTERVAL, this::look);
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("readers-address", INTERVAL, this::look);
   }
 
   private Optional<String> take() {

@@ -1,7 +1,8 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.process.Supervisor;
-import dev.regent.controller.task.Periodic;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -12,12 +13,13 @@ import org.slf4j.LoggerFactory;
  * Sends heartbeats to the supervisor from the voters' threads. A daemon whose threads all hang is
  * therefore restarted, although its process exists.
  */
-record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) {
+record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) implements Service {
 
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorHeartbeat.class);
 
-  /** Reports that the node is ready, and then sends signs of life until the JVM exits. */
-  void start() {
+  /** Reports that the node is ready, and then sends signs of life. */
+  @Override
+  public void start(Tasks tasks) {
     if (!supervisor.ready()) {
       LOG.error(
           "Cannot tell systemd that the daemon is ready, so systemd will restart it."
@@ -26,7 +28,7 @@ record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) {
     }
     supervisor
         .patience()
-        .ifPresent(patience -> Periodic.start("signs-of-life", patience.dividedBy(4), this::one));
+        .ifPresent(patience -> tasks.every("signs-of-life", patience.dividedBy(4), this::one));
   }
 
   private void one() {

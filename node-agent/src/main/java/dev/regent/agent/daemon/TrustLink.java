@@ -1,105 +1,42 @@
 package dev.regent.agent.daemon;
 
 import dev.regent.agent.daemon.security.CertificateWatch;
-import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.trust.TrustService;
 import dev.regent.agent.trust.TrustedNode;
-import dev.regent.controller.actor.ClusterSystem;
-import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
-import dev.regent.protocol.DatabaseName;
-import dev.regent.protocol.Revision;
-import dev.regent.protocol.command.Command;
-import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Connects the {@link TrustService} to the parts of a running daemon. */
 final class TrustLink implements TrustedNode {
   private final NodeAccess access;
-  private final ClusterSystem cluster;
   private final CertificateWatch certificates;
   private final Consumer<String> restart;
   private boolean hasStoppedServers;
 
   /** {@code restart} ends the daemon, so that its supervisor starts another. */
-  TrustLink(
-      NodeAccess access,
-      ClusterSystem cluster,
-      CertificateWatch certificates,
-      Consumer<String> restart) {
+  TrustLink(NodeAccess access, CertificateWatch certificates, Consumer<String> restart) {
     this.access = access;
-    this.cluster = cluster;
     this.certificates = certificates;
     this.restart = restart;
   }
 
-  private record OfDataNode(ServiceLink link, Optional<PostgresEngine> engine)
-      implements TrustedNode.Server {
-    @Override
-    public DatabaseName database() {
-      return link.database();
-    }
-
-    @Override
-    public Optional<DatabaseState> committed() {
-      return link.committed();
-    }
-
-    @Override
-    public Optional<NodeReport> report() {
-      return link.report().get();
-    }
-
-    @Override
-    public List<Command> ordersToSignAgain(String by) {
-      return link.orders().signAgain(by);
-    }
-
-    @Override
-    public boolean isAccepted(Command command) {
-      return link.isAccepted(command);
-    }
-  }
-
-  /** Wakes the service whenever an entry is committed. */
-  void subscribe(TrustService service) {
-    for (DataNode node : access.dataNodes()) {
-      AtomicReference<Revision> seen = new AtomicReference<>(Revision.NONE);
-      var _ =
-          cluster
-              .view(node.database().name())
-              .subscribe(snapshot -> {
-                if (snapshot instanceof VoterView.Snapshot.Up(var voter)) {
-                  Revision committed = voter.observations().upkeep().committed();
-                  if (!committed.equals(seen.getAndSet(committed))) {
-                    service.wake();
-                  }
-                }
-              });
-    }
-  }
-
   @Override
-  public List<TrustedNode.Server> servers() {
-    return access.dataNodes().stream()
-        .<TrustedNode.Server>map(node -> new OfDataNode(node.link(cluster), node.postgres()))
+  public List<ServiceContext> servers() {
+    return access.contexts().stream()
+        .filter(context -> context.dataNode().isPresent())
+        .map(ServiceContext.class::cast)
         .toList();
   }
 
   @Override
   public boolean isAlone() {
-    return access.databases().stream()
-        .flatMap(database -> access.view(database).stream())
-        .allMatch(voter ->
-            voter.freshReports(access.now()).stream()
-                .allMatch(report -> report.session().node().equals(voter.setup().self())));
+    return access.contexts().stream().allMatch(context -> context.otherReports().isEmpty());
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.regent.agent.disaster;
 
-import dev.regent.agent.daemon.Daemon;
+import dev.regent.agent.daemon.startup.MachineIdentity;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.postgres.backup.BackupFailed;
 import dev.regent.agent.postgres.backup.ClusterRecord;
@@ -194,7 +194,7 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
         new Voter(
             settings.local().self(),
             new Incarnation(new SecureRandom().nextLong()),
-            Daemon.machine(settings.local()));
+            MachineIdentity.of(settings.local()));
     return Genesis.of(
         List.of(self),
         settings.settingsHash(),

@@ -9,6 +9,9 @@ import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.agent.sql.Sql;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.config.settings.parameters.SettingValues;
@@ -35,10 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * Runs the watches of one data node, and asks for a switchover where that helps. It has threads of
  * its own, so no role change ever waits for it.
  */
-public final class HealthService implements HealthAccess {
+public final class HealthService implements Service, HealthAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HealthService.class);
   private static final Duration PACE = Duration.ofSeconds(1);
   private static final int DEFAULT_SCAN_RATE = 10;
@@ -60,6 +60,8 @@ public final class HealthService implements HealthAccess {
           ServerParameters.PROTECTIVE_ACTIONS,
           ServerParameters.SCAN_RATE);
 
+  private final ServiceContext context;
+  private final Consumer<HookResult> history;
   private final PostgresEngine engine;
   private final ServerContext server;
   private final KeptFiles kept;
@@ -67,29 +69,17 @@ public final class HealthService implements HealthAccess {
   private final PageWatch pages;
   private final WraparoundCheck wraparound;
   private final SessionProbe sessions;
-  private final CompletableFuture<Link> link = new CompletableFuture<>();
   private volatile Autonomy configured = Autonomy.SUSPENDED;
   private volatile Optional<NodeHealth> report = Optional.empty();
   private boolean wasDamagedAsStandby;
   private final Map<ProtectiveSwitchover.Cause, ProtectiveSwitchover> attempts =
       new EnumMap<>(ProtectiveSwitchover.Cause.class);
 
-  /**
-   * The service's view of the cluster.
-   *
-   * @param accepted the newest state in this node's journal, which may not be committed yet
-   * @param others the recent reports of the other data nodes
-   * @param ask sends a command to the coordinator, and returns whether it was accepted
-   */
-  public record Link(
-      Supplier<Optional<DatabaseState>> committed,
-      Supplier<Optional<DatabaseState>> accepted,
-      Supplier<Optional<NodeReport>> own,
-      Supplier<List<NodeReport>> others,
-      Predicate<Command> ask,
-      Consumer<HookResult> history) {}
-
-  public HealthService(PostgresEngine engine) throws IOException {
+  /** {@code history} receives each protective action, and must not block. */
+  public HealthService(ServiceContext context, PostgresEngine engine, Consumer<HookResult> history)
+      throws IOException {
+    this.context = context;
+    this.history = history;
     this.engine = engine;
     this.server = engine.server();
     this.kept = engine.keptFiles();
@@ -102,24 +92,16 @@ public final class HealthService implements HealthAccess {
     engine.checks().add("the age of transaction IDs", 60, wraparound);
   }
 
-  /** Returns the threads, which end when they are interrupted. */
-  public List<Thread> start(Link cluster) {
-    link.complete(cluster);
+  @Override
+  public void start(Tasks tasks) {
     DatabaseName database = server.settings().database();
-    return List.of(
-        Thread.ofPlatform()
-            .daemon()
-            .name("space-" + database)
-            .start(() -> Periodic.repeat(PACE, this::measure)),
-        Thread.ofPlatform()
-            .daemon()
-            .name("logins-" + database)
-            .start(() -> Periodic.repeat(SessionProbe.PACE, sessions::step)),
-        Periodic.start("health-" + database, PACE, this::step));
+    tasks.run("space-" + database, () -> Periodic.repeat(PACE, this::measure));
+    tasks.run("logins-" + database, () -> Periodic.repeat(SessionProbe.PACE, sessions::step));
+    tasks.every("health-" + database, PACE, this::step);
   }
 
-  /** Never blocks. */
-  public Optional<NodeHealth> report() {
+  /** Returns this service's part of the node's report. Never blocks. */
+  public Optional<NodeHealth> status() {
     return report;
   }
 
@@ -152,15 +134,14 @@ public final class HealthService implements HealthAccess {
   }
 
   private Autonomy autonomy() {
-    boolean paused = link.join().own().get().map(NodeReport::paused).orElse(true);
+    boolean paused = context.report().map(NodeReport::paused).orElse(true);
     return paused && configured == Autonomy.ON ? Autonomy.SUSPENDED : configured;
   }
 
   /** Returns this node's report if its server answers. */
   private Optional<NodeReport> answering() {
-    return link.join()
-        .own()
-        .get()
+    return context
+        .report()
         .filter(one -> one.postgres().status().answers() && one.directoryIntact());
   }
 
@@ -173,7 +154,7 @@ public final class HealthService implements HealthAccess {
     if (own.isEmpty()) {
       return;
     }
-    Optional<DatabaseState> state = link.join().committed().get();
+    Optional<DatabaseState> state = context.committed();
     state
         .flatMap(DatabaseState::backups)
         .flatMap(Backups::last)
@@ -198,7 +179,7 @@ public final class HealthService implements HealthAccess {
 
   private void switchOver(DatabaseState state) {
     List<ProtectiveSwitchover.Standby> standbys =
-        link.join().others().get().stream()
+        context.otherReports().stream()
             .filter(other -> other.impairment().isEmpty())
             .map(this::probed)
             .toList();
@@ -217,7 +198,7 @@ public final class HealthService implements HealthAccess {
     MonotonicTime now = new MonotonicTime(server.waits().now());
     for (Command request :
         attempts.getOrDefault(cause, ProtectiveSwitchover.NONE).requests(found, now)) {
-      if (link.join().ask().test(request)) {
+      if (context.ask(request)) {
         LOG.warn("A {} was started by {}", MessageText.kind(request), request.by());
         attempts.put(cause, ProtectiveSwitchover.accepted(request, now));
         return;
@@ -235,7 +216,7 @@ public final class HealthService implements HealthAccess {
   }
 
   private List<NodeId> othersScanning() {
-    return link.join().others().get().stream()
+    return context.otherReports().stream()
         .filter(other ->
             other
                 .health()
@@ -249,7 +230,7 @@ public final class HealthService implements HealthAccess {
   private void record(String action) {
     NodeId self = server.settings().node();
     LOG.warn("Protective action: {}", action);
-    link.join().history().accept(HookResult.protectiveAction(self, self + " " + action));
+    history.accept(HookResult.protectiveAction(self, self + " " + action));
   }
 
   @Override
@@ -261,7 +242,7 @@ public final class HealthService implements HealthAccess {
   public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException {
     if (delete.isPresent()) {
       // A full disk may keep the journal from catching up, so this does not wait for a commit.
-      Optional<DatabaseState> state = link.join().accepted().get();
+      Optional<DatabaseState> state = context.accepted();
       if (state.isEmpty()) {
         throw new IOException(
             "this node has not read its journal, so it cannot tell whether a restore or an"
@@ -279,6 +260,7 @@ public final class HealthService implements HealthAccess {
     return kept.sizes();
   }
 
+  @Override
   public void close() {
     pages.close();
   }

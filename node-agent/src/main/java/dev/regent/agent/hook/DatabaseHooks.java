@@ -4,16 +4,15 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.voter.VoterView;
-import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.HookResult;
-import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
-import dev.regent.protocol.report.NodeReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,12 +21,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The hooks of one database cluster on this node. Only the configured programs are run. */
-public final class DatabaseHooks {
+public final class DatabaseHooks implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHooks.class);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -37,53 +35,38 @@ public final class DatabaseHooks {
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
   private final LocalSettings local;
-  private final DatabaseName database;
-  private final ClusterSystem cluster;
+  private final ServiceContext context;
   private final HookHistory history = new HookHistory(this::ask);
 
-  private DatabaseHooks(LocalSettings local, DatabaseName database, ClusterSystem cluster) {
-    this.local = local;
-    this.database = database;
-    this.cluster = cluster;
+  public DatabaseHooks(ServiceContext context) {
+    this.local = context.settings().local();
+    this.context = context;
   }
 
-  /**
-   * Starts the hooks that every node has, including a witness. They run until the process exits.
-   */
-  public static DatabaseHooks start(
-      LocalSettings local,
-      DatabaseName database,
-      ClusterSystem cluster,
-      Supplier<MonotonicTime> clock) {
-    DatabaseHooks hooks = new DatabaseHooks(local, database, cluster);
-    Thread.ofVirtual().name("hook-history").start(hooks.history);
-    local.hooks().fence().ifPresent(file -> hooks.fenceBy(file, clock));
-    return hooks;
+  /** Starts the hooks that every node has, including a witness. */
+  @Override
+  public void start(Tasks tasks) {
+    tasks.runVirtual("hook-history", history);
+    local.hooks().fence().ifPresent(file -> fenceBy(file, tasks));
   }
 
-  private void fenceBy(String file, Supplier<MonotonicTime> clock) {
+  private void fenceBy(String file, Tasks tasks) {
     FenceHook hook = new FenceHook(program("fence-program", file, LIMIT), this::ask, history);
-    cluster
-        .view(database)
-        .subscribe(snapshot -> {
+    tasks.subscribe(
+        context.voter(),
+        snapshot -> {
           if (snapshot instanceof VoterView.Snapshot.Up(var voter)) {
-            hook.see(voter, clock.get());
+            hook.see(voter, context.now());
           }
         });
   }
 
-  /**
-   * Starts {@code on-role-change}. The returned consumer accepts the agent's reports, and never
-   * blocks.
-   */
-  public Consumer<NodeReport> onRoleChange(Warnings warnings) {
-    Optional<RoleHook> hook =
-        local
-            .hooks()
-            .onRoleChange()
-            .map(file -> new RoleHook(program("on-role-change", file, LIMIT), warnings, history));
-    hook.ifPresent(RoleHook::start);
-    return report -> hook.ifPresent(one -> one.report(report));
+  /** Returns the service that runs {@code on-role-change}, if that is configured. */
+  public Optional<Service> onRoleChange(Warnings warnings) {
+    return local
+        .hooks()
+        .onRoleChange()
+        .map(file -> new RoleHook(program("on-role-change", file, LIMIT), warnings, history));
   }
 
   /**
@@ -112,7 +95,7 @@ public final class DatabaseHooks {
         .map(file -> program("notify-program", file, GATE_LIMIT))
         .map(program ->
             environment ->
-                Optional.of(program.run(List.of(), environment))
+                Optional.of(program.runToEnd(List.of(), environment))
                     .filter(result -> !result.succeeded())
                     .map(HookResult::outcome));
   }
@@ -123,17 +106,17 @@ public final class DatabaseHooks {
   }
 
   private Optional<Entry> newest() {
-    return cluster.view(database).state().flatMap(voter -> voter.replica().accepted());
+    return context.voter().state().flatMap(voter -> voter.replica().accepted());
   }
 
   private HookProgram program(String hook, String file, Duration limit) {
     return new HookProgram(
-        hook, Path.of(file), local.hooks().user(), limit, local.self(), database);
+        hook, Path.of(file), local.hooks().user(), limit, local.self(), context.database());
   }
 
   private Optional<CommandResult> ask(Command command) {
     try {
-      return Optional.of(cluster.ask(database, command, ANSWER).toCompletableFuture().join());
+      return Optional.of(context.send(command, ANSWER).join());
     } catch (CompletionException noAnswer) {
       LOG.warn("the history may lack an event of this node: {}", Failure.describe(noAnswer));
       return Optional.empty();

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -46,6 +48,21 @@ record HookProgram(
       return result(false, "%s did not start: there is no such file".formatted(words));
     } catch (IOException failed) {
       return result(false, "%s did not start: %s".formatted(words, failed.getMessage()));
+    }
+  }
+
+  /**
+   * Like {@link #run}, but an interrupt ends only the wait. A daemon that stops must not kill the
+   * program that announces the stop.
+   */
+  HookResult runToEnd(List<String> arguments, Map<String, String> environment)
+      throws InterruptedException {
+    FutureTask<HookResult> call = new FutureTask<>(() -> run(arguments, environment));
+    Thread.ofPlatform().daemon().name("hook-call").start(call);
+    try {
+      return call.get();
+    } catch (ExecutionException bug) {
+      throw new IllegalStateException("cannot run the hook " + hook, bug.getCause());
     }
   }
 

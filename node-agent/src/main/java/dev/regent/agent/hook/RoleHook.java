@@ -1,6 +1,8 @@
 package dev.regent.agent.hook;
 
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
@@ -18,7 +20,7 @@ import java.util.function.Consumer;
  * <p><b>Guarantees.</b> Nothing waits for the program, and only one call runs at a time. The latest
  * role is always reported, but a role that ended before its call could begin may be skipped.
  */
-final class RoleHook {
+final class RoleHook implements Service {
 
   private final HookProgram program;
   private final Warnings warnings;
@@ -39,13 +41,13 @@ final class RoleHook {
     this.history = history;
   }
 
-  /** Starts the thread that runs the program. */
-  Thread start() {
-    return Thread.ofPlatform().daemon().name("hook-" + program.database()).start(this::run);
+  @Override
+  public void start(Tasks tasks) {
+    tasks.run("hook-" + program.database(), this::run);
   }
 
-  /** Accepts the agent's latest report. Never blocks. */
-  synchronized void report(NodeReport report) {
+  @Override
+  public synchronized void report(NodeReport report) {
     Optional<Role> now = role(report);
     if (now.isPresent() && !now.equals(seen)) {
       seen = now;
@@ -94,7 +96,7 @@ final class RoleHook {
   private HookResult tell(Role role) throws InterruptedException {
     // Callbacks that were written for Patroni expect the word "replica".
     String word = role == Role.STANDBY ? "replica" : role.name().toLowerCase(Locale.ROOT);
-    return program.run(
+    return program.runToEnd(
         List.of("on_role_change", word, program.database().name()), Map.of("REGENT_ROLE", word));
   }
 }

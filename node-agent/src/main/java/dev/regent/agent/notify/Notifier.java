@@ -3,15 +3,16 @@ package dev.regent.agent.notify;
 import dev.regent.agent.hook.DatabaseHooks;
 import dev.regent.agent.notify.core.Announcer;
 import dev.regent.agent.notify.core.Notification;
-import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
+import dev.regent.config.load.LoadResult;
 import dev.regent.controller.http.health.AlertView;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
-import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
-import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.Entry;
@@ -33,16 +34,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * Sends the notifications of one database cluster. The coordinator speaks for the cluster, and a
  * node without a majority only for itself. No thread runs until there is a receiver.
  */
-public final class Notifier {
+public final class Notifier implements Service {
   private static final Duration PACE = Duration.ofSeconds(1);
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
@@ -52,11 +50,10 @@ public final class Notifier {
   /** Most messages are delivered within this time, so that one record is enough. */
   private static final Duration BEFORE_RECORD = Duration.ofSeconds(2);
 
-  private final ClusterSystem cluster;
+  private final ServiceContext context;
   private final OutgoingMessage.Origin origin;
-  private final Supplier<MonotonicTime> clock;
+  private final boolean hasProgram;
   private final Receivers receivers;
-  private final UnaryOperator<DatabaseState> inForce;
   private final Findings findings = new Findings();
   private final AtomicBoolean running = new AtomicBoolean();
   private Announcer own;
@@ -66,48 +63,53 @@ public final class Notifier {
   private MonotonicTime repeatAt;
   private Optional<String> warned = Optional.empty();
 
-  /** What a node's configuration contributes. */
-  public record Setup(
-      String clusterName,
-      DatabaseName database,
-      NodeId self,
-      Optional<DatabaseHooks.NotifyProgram> program,
-      Predicate<Webhook> isGenuine,
-      UnaryOperator<DatabaseState> inForce,
-      Optional<Path> authorities) {}
-
-  private Notifier(Setup setup, ClusterSystem cluster, Supplier<MonotonicTime> clock) {
-    this.cluster = cluster;
-    this.origin = new OutgoingMessage.Origin(setup.clusterName(), setup.database(), setup.self());
-    this.clock = clock;
-    this.inForce = setup.inForce();
+  public Notifier(ServiceContext context, Optional<DatabaseHooks.NotifyProgram> program) {
+    LoadResult.Loaded settings = context.settings();
+    this.context = context;
+    this.origin =
+        new OutgoingMessage.Origin(settings.cluster().name(), context.database(), context.self());
+    this.hasProgram = program.isPresent();
     this.receivers =
-        new Receivers(setup.program(), setup.isGenuine(), new WebhookTrust(setup.authorities()));
-    this.recordAt = clock.get();
+        new Receivers(
+            program,
+            this::isGenuine,
+            new WebhookTrust(settings.local().webhookCaFile().map(Path::of)));
+    this.recordAt = context.now();
     this.repeatAt = recordAt;
     this.expectsQuorumAt = recordAt.plus(STARTING);
     this.own =
         Announcer.from(
-            setup.database().name(),
+            context.database().name(),
             Announced.nothing(System.currentTimeMillis(), TimelineId.NONE),
             recordAt);
   }
 
-  public static Notifier start(Setup setup, ClusterSystem cluster, Supplier<MonotonicTime> clock) {
-    Notifier notifier = new Notifier(setup, cluster, clock);
-    cluster
-        .view(setup.database())
-        .subscribe(_ -> {
-          boolean isNeeded =
-              setup.program().isPresent() || !notifier.webhooks().orElse(List.of()).isEmpty();
-          if (isNeeded) {
-            notifier.voter().ifPresent(voter -> notifier.findings.observe(voter, clock.get()));
-          }
-          if (isNeeded && !notifier.running.getAndSet(true)) {
-            Periodic.start("notify-" + setup.database(), PACE, notifier::step);
+  @Override
+  public void start(Tasks tasks) {
+    tasks.subscribe(
+        context.voter(),
+        _ -> {
+          if (hasProgram || !webhooks().orElse(List.of()).isEmpty()) {
+            voter().ifPresent(voter -> findings.observe(voter, context.now()));
+            if (!running.getAndSet(true)) {
+              tasks.every("notify-" + context.database(), PACE, this::step);
+            }
           }
         });
-    return notifier;
+  }
+
+  @Override
+  public void close() {
+    receivers.all().forEach(Outbox::close);
+  }
+
+  /** A node without the certificate authority cannot check a webhook's signature. */
+  private boolean isGenuine(Webhook webhook) {
+    return context
+        .engine()
+        .flatMap(PostgresEngine::signedSettings)
+        .map(authority -> authority.hasSigned(webhook))
+        .orElse(true);
   }
 
   /** Sends a test message to each receiver, and returns the error of each. */
@@ -131,20 +133,17 @@ public final class Notifier {
   }
 
   private Optional<VoterState> voter() {
-    return cluster.view(origin.database()).state();
+    return context.voter().state();
   }
 
   private Optional<List<Webhook>> webhooks() {
-    return voter()
-        .flatMap(voter -> voter.replica().state())
-        .map(inForce)
-        .map(DatabaseState::webhooks);
+    return context.accepted().map(context::inForce).map(DatabaseState::webhooks);
   }
 
   private void step() {
     webhooks().ifPresent(receivers::follow);
     Optional<VoterState> voter = voter();
-    MonotonicTime now = clock.get();
+    MonotonicTime now = context.now();
     Quorum quorum =
         voter
             .map(known -> Quorum.of(known, now))
@@ -161,7 +160,7 @@ public final class Notifier {
     repeat(serves, now);
     if (!receivers.warning().equals(warned)) {
       warned = receivers.warning();
-      cluster.tell(origin.database(), WarningCode.NOTIFICATIONS, warned);
+      context.warn(WarningCode.NOTIFICATIONS, warned);
     }
   }
 
@@ -185,7 +184,9 @@ public final class Notifier {
               announcer.promoted(
                   promotion.get(),
                   PromotionNews.of(
-                      promotion.get(), committed.revision(), cluster.history(origin.database()))));
+                      promotion.get(),
+                      committed.revision(),
+                      context.cluster().history(origin.database()))));
     }
     announcer = send(announcer.see(found, now));
     coordinating =
@@ -234,10 +235,9 @@ public final class Notifier {
     recordAt = now.plus(BEFORE_RECORD);
     var command = new Command.Notify(new Notifications.Sent(next), origin.sender().name());
     return !isKnown
-        && cluster
-            .ask(origin.database(), command, Duration.ofSeconds(1))
+        && context
+            .send(command, Duration.ofSeconds(1))
             .handle((result, _) -> result instanceof CommandResult.Accepted)
-            .toCompletableFuture()
             .join();
   }
 

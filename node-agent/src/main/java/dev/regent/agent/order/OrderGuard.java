@@ -2,11 +2,12 @@ package dev.regent.agent.order;
 
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.layout.ServerSecurity;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.transport.SenderProofs;
-import dev.regent.controller.actor.voter.VoterView;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Holds one data node to the orders that it has accepted (W3). In a cluster without a certificate
  * authority it changes nothing. This class is thread-safe.
  */
-public final class OrderGuard {
+public final class OrderGuard implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
 
   /** A handshake does not wake the thread, so it looks at the nodes' releases at this interval. */
@@ -40,11 +41,12 @@ public final class OrderGuard {
   private final DatabaseSettings database;
   private final Optional<PostgresEngine> engine;
   private final Optional<SignedOrders> orders;
-  private volatile Optional<ClusterSystem> cluster = Optional.empty();
+  private final ServiceContext context;
 
-  public OrderGuard(DatabaseSettings database, Optional<PostgresEngine> engine) throws IOException {
-    this.database = database;
-    this.engine = engine;
+  public OrderGuard(ServiceContext context) throws IOException {
+    this.context = context;
+    this.database = context.settings().cluster().database(context.database()).orElseThrow();
+    this.engine = context.engine();
     Optional<ServerSecurity> security = engine.flatMap(it -> it.server().settings().security());
     this.orders =
         security.isPresent()
@@ -53,21 +55,21 @@ public final class OrderGuard {
             : Optional.empty();
   }
 
-  /** Must precede the start of the agent. The thread runs until it is interrupted. */
-  public Optional<Thread> start(ClusterSystem system) {
-    cluster = Optional.of(system);
+  /** Must precede the start of the agent. */
+  @Override
+  public void start(Tasks tasks) {
     limitRelay();
-    VoterView view = system.view(database.name());
-    return orders.map(_ ->
-        Periodic.start(
-            "orders-" + database.name(),
-            Duration.ofMillis(1),
-            () -> {
-              Optional<Revision> seen = view.state().flatMap(OrderGuard::committed);
-              update();
-              view.await(
-                  next -> committed(next).isPresent() && !committed(next).equals(seen), INTERVAL);
-            }));
+    if (orders.isPresent()) {
+      tasks.every("orders-" + database.name(), Duration.ofMillis(1), this::updateAndWait);
+    }
+  }
+
+  private void updateAndWait() {
+    Optional<Revision> seen = voter().flatMap(OrderGuard::committed);
+    update();
+    context
+        .voter()
+        .await(next -> committed(next).isPresent() && !committed(next).equals(seen), INTERVAL);
   }
 
   private static Optional<Revision> committed(VoterState voter) {
@@ -105,7 +107,7 @@ public final class OrderGuard {
 
   /** Which nodes are data nodes is taken from this node's own configuration. */
   private SignedOrders.Releases releases(VoterState voter) {
-    ClusterSystem system = cluster.orElseThrow();
+    ClusterSystem system = context.cluster();
     List<NodeId> members = voter.setup().everybody();
     if (members.stream()
         .filter(node -> database.dataNode(node).isPresent())
@@ -124,15 +126,11 @@ public final class OrderGuard {
   }
 
   private Optional<VoterState> voter() {
-    return cluster.flatMap(system -> system.view(database.name()).state());
-  }
-
-  private Optional<DatabaseState> state() {
-    return voter().flatMap(voter -> voter.replica().state());
+    return context.voter().state();
   }
 
   private Optional<AcceptedOrders> accepted() {
-    return orders.flatMap(own -> own.accepted(state()));
+    return orders.flatMap(own -> own.accepted(context.accepted()));
   }
 
   /** Returns the state with the accepted webhooks, pooler and retention. It never blocks. */
@@ -151,7 +149,7 @@ public final class OrderGuard {
     return !(message instanceof Instruction instruction
             && instruction.desired() instanceof Desired.Serve serve)
         || accepted()
-            .map(own -> own.allows(serve.rule(), state(), database.confirmations()))
+            .map(own -> own.allows(serve.rule(), context.accepted(), database.confirmations()))
             .orElse(true);
   }
 
@@ -162,14 +160,14 @@ public final class OrderGuard {
     }
     update();
     return orders
-        .flatMap(own -> state().map(state -> own.signed(command, state, Instant.now())))
+        .flatMap(own -> context.accepted().map(state -> own.signed(command, state, Instant.now())))
         .orElse(command);
   }
 
   /** Returns the commands that replace the old authority's signatures with the current one's. */
   public List<Command> signAgain(String by) {
     return orders
-        .flatMap(own -> state().map(state -> own.signAgain(state, by, Instant.now())))
+        .flatMap(own -> context.accepted().map(state -> own.signAgain(state, by, Instant.now())))
         .orElse(List.of());
   }
 }

@@ -11,14 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a data node's {@link RouteNotice} current, on a thread of its own. */
-public final class RoutePublisher implements AutoCloseable {
+public final class RoutePublisher {
   private static final Logger LOG = LoggerFactory.getLogger(RoutePublisher.class);
 
   private final Layout layout;
   private final Function<RouteNotice.Offer, Optional<RouteNotice>> next;
   private final Semaphore wakeUps = new Semaphore(0);
-  private final Thread thread =
-      Thread.ofPlatform().daemon().name("pooler-route").unstarted(this::run);
   private volatile Optional<RouteNotice> written = Optional.empty();
   private boolean isFailing;
 
@@ -36,10 +34,6 @@ public final class RoutePublisher implements AutoCloseable {
         : Optional.empty();
   }
 
-  void start() {
-    thread.start();
-  }
-
   /** Never blocks. */
   void wake() {
     wakeUps.release();
@@ -50,9 +44,10 @@ public final class RoutePublisher implements AutoCloseable {
     written = Optional.empty();
   }
 
-  private void run() {
+  /** Writes a notice after each wake-up, until the thread is interrupted. */
+  void run() {
     try {
-      while (!thread.isInterrupted()) {
+      while (!Thread.currentThread().isInterrupted()) {
         wakeUps.acquire();
         wakeUps.drainPermits();
         next.apply(written.map(RouteNotice::offer).orElse(RouteNotice.Offer.NOTHING))
@@ -76,10 +71,5 @@ public final class RoutePublisher implements AutoCloseable {
       }
       isFailing = true;
     }
-  }
-
-  @Override
-  public void close() {
-    thread.interrupt();
   }
 }

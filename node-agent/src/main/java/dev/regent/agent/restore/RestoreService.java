@@ -10,9 +10,9 @@ import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.sql.SqlSession;
 import dev.regent.agent.process.Failure;
-import dev.regent.controller.actor.ClusterSystem;
-import dev.regent.controller.task.Periodic;
-import dev.regent.controller.voter.VoterState;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
@@ -45,14 +45,14 @@ import org.slf4j.LoggerFactory;
  * leader. It decides nothing, and never touches the data directory. A new stage interrupts the work
  * of the previous one, and a new daemon starts the current stage again.
  */
-public final class RestoreService {
+public final class RestoreService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreService.class);
   private static final Duration INTERVAL = Duration.ofMillis(250);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(5);
   private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
 
   private final ServerContext live;
-  private final ClusterSystem cluster;
+  private final ServiceContext context;
   private final Supplier<Optional<PgBackRest>> tool;
   private final RestoreSwap swap;
 
@@ -69,33 +69,27 @@ public final class RestoreService {
   private Optional<RestoredCopy> copy = Optional.empty();
 
   public RestoreService(
-      ServerContext live, ClusterSystem cluster, Supplier<Optional<PgBackRest>> tool) {
+      ServiceContext context, ServerContext live, Supplier<Optional<PgBackRest>> tool) {
     this.live = live;
-    this.cluster = cluster;
+    this.context = context;
     this.tool = tool;
     this.swap = new RestoreSwap(live);
   }
 
-  /** Follows the ledger until the returned thread is interrupted. */
-  public Thread start() {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("restore-watch")
-        .start(() -> {
-          cluster.view(live.settings().database()).await(state -> state.restores().isPresent());
-          Periodic.repeat(
-              INTERVAL,
-              () -> {
-                committed().ifPresent(this::follow);
-                return INTERVAL;
-              });
-          worker.shutdownNow();
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every(
+        "restore-watch",
+        INTERVAL,
+        () -> {
+          context.voter().await(state -> state.restores().isPresent());
+          context.committed().ifPresent(this::follow);
         });
   }
 
-  /** Returns the state only if it is known to be committed (L5). */
-  private Optional<DatabaseState> committed() {
-    return cluster.view(live.settings().database()).state().flatMap(VoterState::committedState);
+  @Override
+  public void close() {
+    worker.shutdownNow();
   }
 
   private void follow(DatabaseState state) {
@@ -280,11 +274,7 @@ public final class RestoreService {
 
   private boolean isCommitted(Command command) throws InterruptedException {
     try {
-      return cluster
-              .ask(live.settings().database(), command, ANSWER_LIMIT)
-              .toCompletableFuture()
-              .get()
-          instanceof CommandResult.Accepted;
+      return context.send(command, ANSWER_LIMIT).get() instanceof CommandResult.Accepted;
     } catch (ExecutionException unanswered) {
       return false;
     }

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.ServerSecrets;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.config.trust.ClientNames;
 import dev.regent.controller.http.security.NodeRequest;
 import dev.regent.protocol.DatabaseName;
@@ -79,7 +80,7 @@ public final class CertificateNames {
         Optional.ofNullable(problems.get(names.database())));
   }
 
-  private static Optional<ServerContext> secured(TrustedNode.Server server) {
+  private static Optional<ServerContext> secured(ServiceContext server) {
     return server
         .engine()
         .map(PostgresEngine::server)
@@ -88,7 +89,7 @@ public final class CertificateNames {
 
   /** Issues the certificates whose names have changed, and returns a problem if there is one. */
   Optional<String> step() {
-    for (TrustedNode.Server one : daemon.servers()) {
+    for (ServiceContext one : daemon.servers()) {
       secured(one)
           .ifPresent(server ->
               one.committed()

@@ -1,5 +1,6 @@
 package dev.regent.agent.trust;
 
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeRequest;
@@ -49,7 +50,7 @@ final class Departures {
   Optional<Set<NodeId>> members() {
     Set<NodeId> members = new TreeSet<>();
     for (DatabaseSettings database : store.get().databases()) {
-      Optional<TrustedNode.Server> server =
+      Optional<ServiceContext> server =
           daemon.servers().stream()
               .filter(one -> one.database().equals(database.name()))
               .findFirst();

@@ -3,6 +3,7 @@ package dev.regent.agent.trust;
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.auth.ExcludedSessions;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.config.trust.TrustOverlay;
 import dev.regent.controller.http.security.NodeAction;
@@ -68,7 +69,7 @@ public final class Exclusions {
     this.keys = keys;
     this.store = keys.store();
     this.nodeKeys = nodeKeys;
-    for (TrustedNode.Server server : daemon.servers()) {
+    for (ServiceContext server : daemon.servers()) {
       server.engine().ifPresent(this::watch);
     }
     this.hasOtherEngine = sessions.size() < daemon.servers().size();

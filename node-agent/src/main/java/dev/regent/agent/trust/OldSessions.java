@@ -2,6 +2,7 @@ package dev.regent.agent.trust;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerSecrets;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.protocol.DatabaseName;
@@ -51,7 +52,7 @@ final class OldSessions {
       return;
     }
     boolean isFinished = true;
-    for (TrustedNode.Server server : daemon.servers()) {
+    for (ServiceContext server : daemon.servers()) {
       isFinished &= end(server);
     }
     hasTried = true;
@@ -61,7 +62,7 @@ final class OldSessions {
     }
   }
 
-  private boolean end(TrustedNode.Server one) throws JobFailed {
+  private boolean end(ServiceContext one) throws JobFailed {
     if (one.report().filter(report -> report.postgres().status().answers()).isEmpty()) {
       return false;
     }

@@ -2,6 +2,7 @@ package dev.regent.agent.trust;
 
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
 import dev.regent.controller.http.security.NodeRequest;
@@ -46,7 +47,7 @@ final class RotationLeader {
         .anyMatch(RotationLeader::isPrimary);
   }
 
-  static boolean isPrimary(TrustedNode.Server server) {
+  static boolean isPrimary(ServiceContext server) {
     return server
         .report()
         .filter(report -> report.isWritable() && report.lease().isPresent())
@@ -91,7 +92,7 @@ final class RotationLeader {
    * A standby that replays the new passwords before its daemon has them could not be promoted.
    * While the witness counts, an absent standby may replay them from there.
    */
-  private static boolean reliesOn(TrustedNode.Server server, NodeId node) {
+  private static boolean reliesOn(ServiceContext server, NodeId node) {
     return server.committed().stream()
             .allMatch(state ->
                 state.countsOn(node)
@@ -153,7 +154,7 @@ final class RotationLeader {
   /** Settings and orders must have the new signature before the old one stops counting. */
   private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {
     boolean isDone = true;
-    for (TrustedNode.Server server : daemon.servers()) {
+    for (ServiceContext server : daemon.servers()) {
       Optional<SignedSettings> signer = server.engine().flatMap(PostgresEngine::signedSettings);
       Optional<DatabaseState> state = server.committed();
       isDone &= state.isPresent();
@@ -163,7 +164,7 @@ final class RotationLeader {
         String by = "regent security rotate";
         List<Command> first = signer.get().signAgain(state.get(), by);
         for (Command command : first.isEmpty() ? server.ordersToSignAgain(by) : first) {
-          if (isPrimary(server) && !server.isAccepted(command)) {
+          if (isPrimary(server) && !server.ask(command)) {
             throw new IOException(
                 "the cluster has not accepted the new signature of its settings or "
                     + "orders yet; see regent status");

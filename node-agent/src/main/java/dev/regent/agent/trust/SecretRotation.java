@@ -4,6 +4,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.layout.Authorities;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.ServerSecrets;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.agent.trust.secrets.SharedSecrets;
 import dev.regent.config.trust.TrustEntry;
@@ -112,7 +113,7 @@ final class SecretRotation {
   }
 
   private void requireSafeFiles() throws IOException {
-    for (TrustedNode.Server one : daemon.servers()) {
+    for (ServiceContext one : daemon.servers()) {
       file.requireClosedTo(one.engine().orElseThrow().server().settings().account());
     }
   }
@@ -144,7 +145,7 @@ final class SecretRotation {
         secrets.authority().isPresent()
             ? Optional.of(file.authorities(Authority.parse(secrets.authority().get())))
             : Optional.empty();
-    for (TrustedNode.Server one : daemon.servers()) {
+    for (ServiceContext one : daemon.servers()) {
       ServerContext server = one.engine().orElseThrow().server();
       server.settings().passwords().use(secrets.passwords(), file.otherPasswords());
       server

@@ -2,15 +2,18 @@ package dev.regent.agent.trust;
 
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.agent.trust.secrets.RotationFile;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.trust.RotationStage;
 import dev.regent.config.trust.TrustEntry;
+import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.security.NodeRequest;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The thread that spreads the trust list and follows it. Every step starts from the list and the
  * files, so a rotation continues after any crash. No role change waits for this thread.
  */
-public final class TrustService {
+public final class TrustService implements Service {
   static final String EXCLUDED =
       "this machine has been excluded, removed or replaced, and the cluster refuses its key; turn "
           + "it off, or see docs/operations/nodes.md to add it again";
@@ -89,18 +93,34 @@ public final class TrustService {
     return new MemberCommands(store, departures::members);
   }
 
-  public Thread start() {
+  @Override
+  public void start(Tasks tasks) {
     store.onChange(() -> {
       keys.tls().closeRevoked();
       changedAt = System.nanoTime();
       wake();
     });
     keys.tls().closeRevoked();
-    return Periodic.start("trust", BETWEEN_STEPS, this::round);
+    daemon.servers().forEach(server -> wakeOnCommit(server.voter(), tasks));
+    tasks.every("trust", BETWEEN_STEPS, this::round);
+  }
+
+  private void wakeOnCommit(VoterView view, Tasks tasks) {
+    AtomicReference<Revision> seen = new AtomicReference<>(Revision.NONE);
+    tasks.subscribe(
+        view,
+        snapshot -> {
+          if (snapshot instanceof VoterView.Snapshot.Up(var voter)) {
+            Revision committed = voter.observations().upkeep().committed();
+            if (!committed.equals(seen.getAndSet(committed))) {
+              wake();
+            }
+          }
+        });
   }
 
   /** Asks for a step soon. It never blocks. */
-  public void wake() {
+  private void wake() {
     wanted.release();
   }
 

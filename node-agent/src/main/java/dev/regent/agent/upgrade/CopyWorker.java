@@ -5,6 +5,7 @@ import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.ServiceContext;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.report.ProblemCode;
@@ -17,7 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The thread that looks after this node's copy during an online upgrade, and tells the ledger. */
-final class CopyWorker {
+final class CopyWorker implements Runnable {
   private static final Duration WHILE_SYNCHRONIZING = Duration.ofMillis(300);
   private static final Duration WHILE_REPLICATING = Duration.ofSeconds(2);
 
@@ -26,36 +27,25 @@ final class CopyWorker {
 
   private final OnlineUpgrade online;
   private final ServerContext server;
-  private final UpgradeService.Link link;
-  private final Thread thread =
-      Thread.ofPlatform().daemon().name("upgrade-copy").unstarted(this::work);
+  private final ServiceContext context;
   private Optional<String> failure = Optional.empty();
   private long healthyAt;
 
-  private CopyWorker(PostgresEngine engine, UpgradeService.Link link) {
+  CopyWorker(ServiceContext context, PostgresEngine engine) {
     this.online = engine.onlineUpgrade();
     this.server = engine.server();
-    this.link = link;
+    this.context = context;
     this.healthyAt = server.waits().now();
   }
 
-  static CopyWorker start(PostgresEngine engine, UpgradeService.Link link) {
-    CopyWorker worker = new CopyWorker(engine, link);
-    worker.thread.start();
-    return worker;
-  }
-
-  /** Cancels the work. The copy's server ends with the thread. */
-  void stop() {
-    thread.interrupt();
-  }
-
-  private void work() {
+  /** Works until the thread is interrupted. The copy's server ends with the thread. */
+  @Override
+  public void run() {
     Periodic.repeat(
         WHILE_REPLICATING,
         () ->
-            link.committed()
-                .get()
+            context
+                .committed()
                 .flatMap(DatabaseState::upgrade)
                 .filter(Upgrade::isReplicating)
                 .map(this::maintain)
@@ -65,9 +55,8 @@ final class CopyWorker {
 
   private Duration maintain(Upgrade upgrade) {
     if (failure.isPresent() || isSynchronized(upgrade)) {
-      link.ask()
-          .accept(
-              new Command.ReportUpgrade(upgrade.since(), failure, server.settings().node().name()));
+      context.ask(
+          new Command.ReportUpgrade(upgrade.since(), failure, server.settings().node().name()));
     }
     return upgrade.stage() == Upgrade.Stage.SYNCHRONIZING ? WHILE_SYNCHRONIZING : WHILE_REPLICATING;
   }
@@ -85,7 +74,7 @@ final class CopyWorker {
           && !known.result().retry()) {
         failure = Optional.of(why);
       }
-      if (server.waits().passed(healthyAt, PATIENCE) && !thread.isInterrupted()) {
+      if (server.waits().passed(healthyAt, PATIENCE) && !Thread.currentThread().isInterrupted()) {
         server.warnings().set(WarningCode.UPGRADE_COPY, Optional.of(why));
       }
       return false;

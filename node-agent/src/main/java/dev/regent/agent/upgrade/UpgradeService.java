@@ -10,16 +10,16 @@ import dev.regent.agent.postgres.upgrade.Aftercare;
 import dev.regent.agent.postgres.upgrade.UpgradeSurvey;
 import dev.regent.agent.postgres.upgrade.online.ReplicationChecks;
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.parameters.RemovedSettings;
-import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.http.upgrade.UpgradeAccess;
 import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.controller.http.upgrade.UpgradeCheck.Answer;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
-import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.DatabaseState;
@@ -36,9 +36,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * The work on an upgrade that is no job of the agent: the checks and the preparation that an
  * administrator asks for, the new primary's last steps, and the clean-up.
  */
-public final class UpgradeService implements UpgradeAccess {
+public final class UpgradeService implements Service, UpgradeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeService.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -57,7 +55,7 @@ public final class UpgradeService implements UpgradeAccess {
   private final PostgresEngine engine;
   private final ServerContext server;
   private volatile boolean wasAsked;
-  private final Link link;
+  private final ServiceContext context;
   private final IntFunction<Optional<Path>> installed;
   private Optional<UpgradeCheck> request = Optional.empty();
   private CompletableFuture<Answer> work = CompletableFuture.completedFuture(Answer.PENDING);
@@ -65,42 +63,32 @@ public final class UpgradeService implements UpgradeAccess {
   /** Belongs to the periodic thread. */
   private Optional<Command.FinishUpgrade> finished = Optional.empty();
 
-  private Optional<CopyWorker> worker = Optional.empty();
+  private Optional<Thread> worker = Optional.empty();
   private boolean hasStarted;
   private String lastFailure = "";
 
   /**
-   * What the service needs from its daemon.
-   *
-   * @param committed the ledger's state, or nothing while an entry is not yet committed
-   * @param ask gives a command to the coordinator, and waits briefly
-   */
-  public record Link(
-      Supplier<Optional<DatabaseState>> committed,
-      Supplier<Optional<NodeReport>> report,
-      Consumer<Command> ask) {}
-
-  /**
    * Creates the service. {@code installed} finds the distribution's binaries of a major version.
    */
-  public UpgradeService(PostgresEngine engine, Link link, IntFunction<Optional<Path>> installed) {
+  public UpgradeService(
+      ServiceContext context, PostgresEngine engine, IntFunction<Optional<Path>> installed) {
     this.engine = engine;
     this.server = engine.server();
-    this.link = link;
+    this.context = context;
     this.installed = installed;
   }
 
-  /** Follows the ledger until the returned thread is interrupted. */
-  public Thread start(VoterView voter) {
-    return Periodic.start(
-        "upgrade-" + server.settings().database(),
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every(
+        "upgrade-" + context.database(),
         INTERVAL,
         () -> {
-          follow();
+          follow(tasks);
           if (lastFailure.isEmpty()
               && !engine.upgrade().isStaged()
               && !engine.onlineUpgrade().isStaged()) {
-            voter.await(state -> wasAsked || state.upgrade().isPresent());
+            context.voter().await(state -> wasAsked || state.upgrade().isPresent());
           }
         });
   }
@@ -160,10 +148,10 @@ public final class UpgradeService implements UpgradeAccess {
   /** A request can arrive before this node has learned that the newest entry is committed. */
   private DatabaseState awaitCommitted() throws JobFailed, IOException {
     long start = server.waits().now();
-    Optional<DatabaseState> state = link.committed().get();
+    Optional<DatabaseState> state = context.committed();
     while (state.isEmpty() && !server.waits().passed(start, COMMIT_LIMIT)) {
       Waits.pause(COMMIT_POLL);
-      state = link.committed().get();
+      state = context.committed();
     }
     return state.orElseThrow(() ->
         new IOException(
@@ -216,16 +204,16 @@ public final class UpgradeService implements UpgradeAccess {
     return findings.stream().limit(MAX_FINDINGS).map(MessageText::forReaders).toList();
   }
 
-  private void follow() {
+  private void follow(Tasks tasks) {
     try {
-      Optional<DatabaseState> state = link.committed().get();
-      state.ifPresent(this::runWorkerIfNeeded);
+      Optional<DatabaseState> state = context.committed();
+      state.ifPresent(known -> runWorkerIfNeeded(known, tasks));
       deleteLeftovers();
       tidy();
       Optional<Upgrade> upgrade = state.flatMap(known -> known.upgradeIn(Upgrade.Stage.FINISHING));
       if (upgrade.isPresent()
-          && link.report()
-              .get()
+          && context
+              .report()
               .filter(own -> own.open() && own.postgres().status() == PostgresStatus.PRIMARY)
               .isPresent()) {
         finish(upgrade.get(), state.orElseThrow());
@@ -239,7 +227,7 @@ public final class UpgradeService implements UpgradeAccess {
     }
   }
 
-  private void runWorkerIfNeeded(DatabaseState state) {
+  private void runWorkerIfNeeded(DatabaseState state, Tasks tasks) {
     boolean isNeeded =
         state
             .upgrade()
@@ -249,8 +237,11 @@ public final class UpgradeService implements UpgradeAccess {
                     && one.stage() != Upgrade.Stage.FINISHING)
             .isPresent();
     if (isNeeded != worker.isPresent()) {
-      worker.ifPresent(CopyWorker::stop);
-      worker = isNeeded ? Optional.of(CopyWorker.start(engine, link)) : Optional.empty();
+      worker.ifPresent(Thread::interrupt);
+      worker =
+          isNeeded
+              ? Optional.of(tasks.run("upgrade-copy", new CopyWorker(context, engine)))
+              : Optional.empty();
     }
   }
 
@@ -264,12 +255,12 @@ public final class UpgradeService implements UpgradeAccess {
   private void tidy() throws JobFailed, IOException {
     Optional<DatabaseState> state =
         engine.upgrade().isStaged() || engine.onlineUpgrade().isStaged()
-            ? link.committed().get()
+            ? context.committed()
             : Optional.empty();
     if (state.isPresent()) {
       boolean serves =
-          link.report()
-              .get()
+          context
+              .report()
               .filter(own ->
                   own.isWritable()
                       || own.postgres()
@@ -302,7 +293,7 @@ public final class UpgradeService implements UpgradeAccess {
           Optional.of(
               new Command.FinishUpgrade(upgrade.id(), text, server.settings().node().name()));
     }
-    link.ask().accept(finished.orElseThrow());
+    context.ask(finished.orElseThrow());
   }
 
   /**
@@ -318,18 +309,17 @@ public final class UpgradeService implements UpgradeAccess {
     successors.keySet().removeAll(settings.parameters().keySet());
     var change = new Command.SetParameters(successors, gone, "the upgrade");
     Optional<SignedSettings> signer = engine.signedSettings();
-    link.ask()
-        .accept(
-            signer.isPresent()
-                ? signer.get().sign(change, settings, Optional.of(Instant.now()))
-                : change);
+    context.ask(
+        signer.isPresent()
+            ? signer.get().sign(change, settings, Optional.of(Instant.now()))
+            : change);
     boolean isDone =
         server
             .waits()
             .until(
                 () ->
-                    link.committed()
-                        .get()
+                    context
+                        .committed()
                         .flatMap(DatabaseState::serverSettings)
                         .filter(now -> gone(now, major).isEmpty())
                         .isPresent(),

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.service.Services;
+import dev.regent.agent.support.Diagnostics;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.SettingsHash;
@@ -22,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +40,7 @@ class NodeAccessTest {
     LoadResult.Loaded settings = settings();
     try (Journal journal = Journal.open(settings.local().journal());
         ClusterSystem cluster = ClusterSystem.start(setup(settings, journal))) {
-      NodeAccess access = new NodeAccess(settings, cluster, List.of(), CLOCK);
+      NodeAccess access = access(settings, cluster);
 
       assertThat(access.databases()).containsExactly(ORDERS, ACCOUNTS);
       assertThat(access.downReason(ACCOUNTS)).contains("no vote").contains("[b, c, w]");
@@ -48,6 +51,23 @@ class NodeAccessTest {
               result instanceof CommandResult.Refused refused
                   && refused.kind() == CommandResult.Kind.NO_QUORUM);
     }
+  }
+
+  private NodeAccess access(LoadResult.Loaded settings, ClusterSystem cluster) throws IOException {
+    var node =
+        new NodeParts(
+            settings,
+            CLOCK,
+            CompletableFuture.completedFuture(cluster),
+            settings::cluster,
+            new Services(),
+            _ -> {});
+    return new NodeAccess(
+        node,
+        List.of(
+            new DatabaseContext(node, ACCOUNTS, Optional.empty()),
+            new DatabaseContext(node, ORDERS, Optional.empty())),
+        new Diagnostics(directory.resolve("node.conf"), settings));
   }
 
   private LoadResult.Loaded settings() throws IOException {

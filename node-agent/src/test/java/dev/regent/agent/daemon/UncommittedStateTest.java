@@ -9,6 +9,8 @@ import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.server.DataDirectory;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Services;
 import dev.regent.agent.upgrade.UpgradeService;
 import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.controller.ledger.Genesis;
@@ -21,6 +23,8 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.StateChange;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,8 +61,8 @@ class UncommittedStateTest {
   }
 
   private static String obstacle(TestNode node, Supplier<Optional<DatabaseState>> committed) {
-    var link = new UpgradeService.Link(committed, Optional::empty, _ -> {});
-    var service = new UpgradeService(node.engine, link, _ -> Optional.empty());
+    var service =
+        new UpgradeService(context(committed, Optional::empty), node.engine, _ -> Optional.empty());
     var check =
         new UpgradeCheck(
             "1", UpgradeCheck.Step.SWITCH, 18, Optional.empty(), Optional.empty(), true);
@@ -74,12 +78,10 @@ class UncommittedStateTest {
       Path kept =
           TestFiles.makeDirectory(Layout.beside(node.settings.dataDirectory(), DataDirectory.KEPT));
       var accepted = new AtomicReference<Optional<DatabaseState>>(Optional.empty());
-      HealthService service = new HealthService(node.engine);
-      List<Thread> threads =
-          service.start(
-              new HealthService.Link(
-                  Optional::empty, accepted::get, Optional::empty, List::of, _ -> false, _ -> {}));
-      try {
+      var service =
+          new HealthService(context(Optional::empty, accepted::get), node.engine, _ -> {});
+      try (Services services = new Services()) {
+        services.start(service);
         assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))
             .hasMessageContaining("has not read its journal");
         var restore =
@@ -93,13 +95,25 @@ class UncommittedStateTest {
         accepted.set(Optional.of(IDLE));
         service.keptFiles(Optional.of(kept.toString()), "ann");
         assertThat(kept).doesNotExist();
-      } finally {
-        for (Thread thread : threads) {
-          thread.interrupt();
-          thread.join();
-        }
-        service.close();
       }
     }
+  }
+
+  /** Returns the context of a node that has no reports, and whose commands are refused. */
+  private static ServiceContext context(
+      Supplier<Optional<DatabaseState>> committed, Supplier<Optional<DatabaseState>> accepted) {
+    InvocationHandler answers =
+        (_, method, _) ->
+            switch (method.getName()) {
+              case "committed" -> committed.get();
+              case "accepted" -> accepted.get();
+              case "report" -> Optional.empty();
+              case "otherReports" -> List.of();
+              case "ask" -> false;
+              default -> throw new UnsupportedOperationException(method.getName());
+            };
+    return (ServiceContext)
+        Proxy.newProxyInstance(
+            ServiceContext.class.getClassLoader(), new Class<?>[] {ServiceContext.class}, answers);
   }
 }

@@ -3,6 +3,7 @@ package dev.regent.agent.hook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.service.Services;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -30,11 +31,11 @@ class RoleHookTest {
   @TempDir Path directory;
 
   private final Warnings warnings = new Warnings();
-  private Optional<Thread> thread = Optional.empty();
+  private final Services services = new Services();
 
   @AfterEach
   void stop() {
-    thread.ifPresent(Thread::interrupt);
+    services.close();
   }
 
   private RoleHook hook(String script, Duration limit) throws IOException {
@@ -52,7 +53,7 @@ class RoleHookTest {
                 new DatabaseName("orders")),
             warnings,
             _ -> {});
-    thread = Optional.of(hook.start());
+    services.start(hook);
     return hook;
   }
 
@@ -119,6 +120,22 @@ class RoleHookTest {
 
     await(() -> told().equals("on_role_change replica orders\non_role_change primary orders\n"));
     assertThat(warnings.now()).isEmpty();
+  }
+
+  @Test
+  void aProgramThatIsRunningOutlivesTheClose() throws Exception {
+    RoleHook hook =
+        hook(
+            "cd %s; echo began >told; until [ -e closed ]; do sleep 0.1; done; echo ended >>told"
+                .formatted(directory),
+            Duration.ofSeconds(30));
+    hook.report(report(PostgresStatus.STOPPED, true));
+    await(() -> told().equals("began\n"));
+
+    services.close();
+    Files.createFile(directory.resolve("closed"));
+
+    await(() -> told().equals("began\nended\n"));
   }
 
   @Test

@@ -52,7 +52,7 @@ class PrivilegeArchitectureTest {
           "GaussAdopter",
           "Releaser",
           "ContainerReplacement",
-          "Daemon",
+          "MachineIdentity",
           "DirectoryLock",
           "Keepers",
           "DiskCheck",

@@ -28,22 +28,14 @@ public final class ClientTracker implements AutoCloseable {
    * @param peers sends a message to the other data nodes, without blocking
    * @param warning sets or clears the one warning for all addresses
    */
-  record Link(
+  public record Link(
       Consumer<byte[]> peers,
       Path runDirectory,
       Supplier<MonotonicTime> clock,
       Consumer<Optional<String>> warning) {}
 
-  ClientTracker(Link link) {
+  public ClientTracker(Link link) {
     this.link = link;
-  }
-
-  /** Returns a tracker that exchanges lists with the database's other data nodes. */
-  public static ClientTracker among(
-      DataNodePeers peers, Path runDirectory, Consumer<Optional<String>> warning) {
-    var tracker = new ClientTracker(new Link(peers::send, runDirectory, peers.clock(), warning));
-    peers.cluster().onClientList(tracker::receive);
-    return tracker;
   }
 
   /**
@@ -67,7 +59,7 @@ public final class ClientTracker implements AutoCloseable {
   }
 
   /** Takes a message from another data node. */
-  void receive(byte[] message) {
+  public void receive(byte[] message) {
     tracked.values().forEach(address -> address.receive(message));
   }
 

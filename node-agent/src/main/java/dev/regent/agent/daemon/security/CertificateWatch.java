@@ -1,10 +1,10 @@
 package dev.regent.agent.daemon.security;
 
 import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.service.Service;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.local.LocalSettings;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.HttpsCertificates;
 import dev.regent.controller.tls.KeyMaker;
@@ -53,9 +53,9 @@ public final class CertificateWatch {
                 local.httpNames().stream().filter(name -> !name.equalsIgnoreCase(host)).toList()));
   }
 
-  /** Starts the checks, and passes the result of each to {@code found}. */
-  public void start(Consumer<Optional<String>> found) {
-    Periodic.start("certificates", INTERVAL, () -> check(found));
+  /** Returns the service that checks them, and passes the result of each check to {@code found}. */
+  public Service watch(Consumer<Optional<String>> found) {
+    return tasks -> tasks.every("certificates", INTERVAL, () -> check(found));
   }
 
   private synchronized void check(Consumer<Optional<String>> found) {

@@ -3,11 +3,11 @@ package dev.regent.agent.daemon.security;
 import dev.regent.agent.os.Account;
 import dev.regent.agent.os.FileWatch;
 import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.service.Service;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HoconFile;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;
-import dev.regent.controller.task.Periodic;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -49,19 +49,21 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
   }
 
   /**
-   * Rereads the file every few seconds until interrupted, and passes any problem to {@code found}.
+   * Returns the service that rereads the file every few seconds, and passes any problem to {@code
+   * found}.
    */
-  public Thread watch(Consumer<Optional<String>> found) {
-    return Periodic.start(
-        "live-cell",
-        INTERVAL,
-        () -> {
-          look();
-          found.accept(
-              Optional.of(complaint)
-                  .filter(why -> !why.isEmpty())
-                  .map("the previous keys and tokens remain in force: "::concat));
-        });
+  public Service watch(Consumer<Optional<String>> found) {
+    return tasks ->
+        tasks.every(
+            "credentials",
+            INTERVAL,
+            () -> {
+              look();
+              found.accept(
+                  Optional.of(complaint)
+                      .filter(why -> !why.isEmpty())
+                      .map("the previous keys and tokens remain in force: "::concat));
+            });
   }
 
   /** Reads the file now, unless it is certain that nothing has changed. */

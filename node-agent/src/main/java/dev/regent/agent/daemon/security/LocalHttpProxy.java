@@ -27,11 +27,11 @@ public final class LocalHttpProxy {
     this.self = self;
   }
 
-  /** Listens on a socket in the run directory until that is closed. */
-  public static RootSocket open(Path run, MemberTls tls, NodeSettings self) throws IOException {
-    LocalHttpProxy door = new LocalHttpProxy(tls, self);
-    return RootSocket.open(
-        run, "http.sock", caller -> Thread.ofVirtual().start(() -> door.passOn(caller)));
+  /** Returns the service that listens on a socket in the run directory. */
+  public static RootSocket socket(Path run, MemberTls tls, NodeSettings self) {
+    LocalHttpProxy proxy = new LocalHttpProxy(tls, self);
+    return new RootSocket(
+        run, "http.sock", caller -> Thread.ofVirtual().start(() -> proxy.passOn(caller)));
   }
 
   private void passOn(SocketChannel caller) {

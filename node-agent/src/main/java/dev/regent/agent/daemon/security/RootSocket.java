@@ -1,5 +1,7 @@
 package dev.regent.agent.daemon.security;
 
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A Unix socket for root on this machine, in a directory that no other user can enter. */
-public final class RootSocket implements AutoCloseable {
+public final class RootSocket implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(RootSocket.class);
 
   /** This cannot collide with a database cluster's directory, because it is not a valid name. */
@@ -25,26 +27,33 @@ public final class RootSocket implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final ServerSocketChannel socket;
-
-  private RootSocket(ServerSocketChannel socket) {
-    this.socket = socket;
-  }
+  private final Path run;
+  private final String name;
+  private final Consumer<SocketChannel> taker;
 
   /**
-   * Listens in the run directory until the socket is closed.
+   * Describes a socket in the run directory.
    *
    * @param taker receives each connection and must close it; must not block
    */
-  public static RootSocket open(Path run, String name, Consumer<SocketChannel> taker)
-      throws IOException {
-    Path file = makePrivate(run.resolve(DIRECTORY)).resolve(name);
-    Files.deleteIfExists(file);
-    ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    socket.bind(UnixDomainSocketAddress.of(file));
-    RootSocket opened = new RootSocket(socket);
-    Thread.ofVirtual().name(name).start(() -> opened.serve(taker));
-    return opened;
+  public RootSocket(Path run, String name, Consumer<SocketChannel> taker) {
+    this.run = run;
+    this.name = name;
+    this.taker = taker;
+  }
+
+  /** The node keeps running if the socket cannot be created. */
+  @Override
+  public void start(Tasks tasks) {
+    try {
+      Path file = makePrivate(run.resolve(DIRECTORY)).resolve(name);
+      Files.deleteIfExists(file);
+      ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+      socket.bind(UnixDomainSocketAddress.of(file));
+      tasks.runVirtual(name, () -> serve(socket));
+    } catch (IOException e) {
+      LOG.error("cannot create root's socket in {}: {}", run, e.getMessage());
+    }
   }
 
   private static Path makePrivate(Path directory) throws IOException {
@@ -56,8 +65,11 @@ public final class RootSocket implements AutoCloseable {
     }
   }
 
-  /** Accepts connections, and continues after a failure such as a lack of file descriptors. */
-  private void serve(Consumer<SocketChannel> taker) {
+  /**
+   * Accepts connections, and continues after a failure such as a lack of file descriptors. An
+   * interrupt closes the socket.
+   */
+  private void serve(ServerSocketChannel socket) {
     while (socket.isOpen()) {
       try {
         taker.accept(socket.accept());
@@ -68,10 +80,5 @@ public final class RootSocket implements AutoCloseable {
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }
-  }
-
-  @Override
-  public void close() throws IOException {
-    socket.close();
   }
 }

@@ -1,12 +1,20 @@
 package dev.regent.agent.daemon.startup;
 
+import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.agent.systemd.ServiceUnit;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.journal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +24,37 @@ public record NodeDirectories(Path state, Path run, Path log) {
 
   /** The files that may hold secrets, with the copies and drafts that lie beside them. */
   private static final String PRIVATE = "{journal.sqlite,agent.order,agent.settings,guard.log}*";
+
+  public static NodeDirectories of(LocalSettings local) {
+    return new NodeDirectories(
+        Path.of(local.stateDirectory()),
+        Path.of(local.runDirectory()),
+        Path.of(local.logDirectory()));
+  }
+
+  /**
+   * Waits for the volumes, because nothing may be created where one is still to be mounted. An
+   * existing guard shows that its volume is mounted.
+   */
+  public void awaitVolumes(LoadResult.Loaded settings) throws Refused {
+    List<Path> directories = new ArrayList<>();
+    for (DatabaseSettings database : settings.cluster().databases()) {
+      settings
+          .local()
+          .postgres(database.name())
+          .filter(_ -> !Files.exists(GuardFiles.socketIn(run.resolve(database.name().name()))))
+          .ifPresent(postgres -> directories.add(Path.of(postgres.dataDirectory())));
+    }
+    Optional<ServiceUnit> unit = ServiceUnit.of(System.getenv());
+    if (unit.isPresent() && !directories.isEmpty()) {
+      directories.addAll(List.of(state, log));
+      try {
+        unit.get().awaitMounts(directories);
+      } catch (IOException e) {
+        throw new Refused(String.valueOf(e.getMessage()), e);
+      }
+    }
+  }
 
   /**
    * Creates what is missing, and restricts the files that an older release left readable by all

@@ -3,8 +3,9 @@ package dev.regent.agent.pooler.address;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.pooler.PoolerService;
 import dev.regent.agent.pooler.probe.Reachability;
-import dev.regent.controller.actor.voter.VoterView;
-import dev.regent.controller.task.Periodic;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.pooler.AddressReport;
@@ -15,9 +16,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,47 +25,48 @@ import org.slf4j.LoggerFactory;
  * Keeps the pooler's address (E1) on this data node while the node is to hold it. It has a thread
  * of its own, for which no role change waits, and which sleeps while there is no address.
  */
-public final class PoolerAddress {
+public final class PoolerAddress implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerAddress.class);
   private static final Duration STEP = Duration.ofMillis(200);
 
   private final PoolerService pooler;
-  private final Link link;
+  private final ServiceContext context;
+  private final Function<String, Optional<String>> conflict;
+  private final Consumer<Optional<AddressReport>> changed;
+  private final Warnings warnings;
   private final Machine machine = new Machine();
   private final Reachability reachability = new Reachability();
   private Optional<AddressHolder> holder = Optional.empty();
   private volatile Optional<AddressReport> report = Optional.empty();
-  private volatile Runnable reportWanted = () -> {};
   private boolean stopped;
 
   /**
-   * What the service needs from its daemon.
+   * Creates the service.
    *
-   * @param listenAddresses those of PgBouncer
    * @param conflict says why an address is not allowed. Each node checks that itself, because a
    *     stolen witness can write to the ledger.
+   * @param changed receives each new {@link #status}
    */
-  public record Link(
-      VoterView voter,
-      UnaryOperator<DatabaseState> inForce,
-      Supplier<MonotonicTime> clock,
-      Warnings warnings,
-      String listenAddresses,
-      Function<String, Optional<String>> conflict) {}
-
-  public PoolerAddress(PoolerService pooler, Link link) {
+  public PoolerAddress(
+      ServiceContext context,
+      PoolerService pooler,
+      Function<String, Optional<String>> conflict,
+      Consumer<Optional<AddressReport>> changed) {
+    this.context = context;
     this.pooler = pooler;
-    this.link = link;
+    this.conflict = conflict;
+    this.changed = changed;
+    this.warnings = context.engine().orElseThrow().warnings();
   }
 
-  /** Runs until the thread is interrupted, which leaves the address for the next daemon. */
-  public Thread start(Runnable sendReport) {
-    reportWanted = sendReport;
-    return Periodic.start("pooler-address", Duration.ofMillis(1), this::stepAndWait);
+  /** Closing the service leaves the address for the next daemon. */
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("pooler-address", Duration.ofMillis(1), this::stepAndWait);
   }
 
   /** Returns this node's part for its report. Never blocks. */
-  public Optional<AddressReport> report() {
+  public Optional<AddressReport> status() {
     return report;
   }
 
@@ -91,15 +92,15 @@ public final class PoolerAddress {
 
   /** A node that gives the address up says so at once, and its successor acts on that at once. */
   private void stepAndWait() {
-    Optional<VoterState> voter = link.voter().state();
+    Optional<VoterState> voter = context.voter().state();
     voter.ifPresent(this::step);
     if (report.isEmpty()) {
-      link.voter()
-          .await(state ->
-              link.inForce().apply(state).pooler().flatMap(PoolerPlan::address).isPresent());
+      context
+          .voter()
+          .await(state -> context.inForce(state).pooler().flatMap(PoolerPlan::address).isPresent());
     }
     List<AddressReport> known = voter.map(AddressViews::reports).orElse(List.of());
-    link.voter().await(next -> !AddressViews.reports(next).equals(known), STEP);
+    context.voter().await(next -> !AddressViews.reports(next).equals(known), STEP);
   }
 
   private synchronized void step(VoterState voter) {
@@ -107,36 +108,37 @@ public final class PoolerAddress {
       return;
     }
     Optional<PoolerPlan> plan =
-        voter.replica().state().map(link.inForce()).flatMap(DatabaseState::pooler);
+        voter.replica().state().map(context::inForce).flatMap(DatabaseState::pooler);
     Optional<String> address = plan.flatMap(PoolerPlan::address);
     if (!address.equals(holder.map(AddressHolder::text))) {
       holder.ifPresent(old -> old.release("it is no longer configured"));
-      holder = address.map(text -> new AddressHolder(text, machine, link.clock().get()));
+      holder = address.map(text -> new AddressHolder(text, machine, context.now()));
     }
-    MonotonicTime now = link.clock().get();
+    MonotonicTime now = context.now();
     publish(
         holder.map(one ->
             one.step(
                 new AddressViews(voter, plan.orElseThrow(), reachability, now)
                     .of(pooler.verdict(), one.canHold()))));
-    link.warnings().set(WarningCode.POOLER_ADDRESS, holder.flatMap(one -> one.warning(now)));
+    warnings.set(WarningCode.POOLER_ADDRESS, holder.flatMap(one -> one.warning(now)));
   }
 
   private void publish(Optional<AddressReport> next) {
     if (!next.equals(report)) {
       report = next;
-      reportWanted.run();
+      context.sendReport();
+      changed.accept(next);
     }
   }
 
   private final class Machine implements AddressHolder.Node {
     @Override
     public LocalAddress find(String address) throws IOException {
-      Optional<String> conflict = link.conflict().apply(address);
-      if (conflict.isPresent()) {
-        throw new IOException(conflict.get());
+      Optional<String> problem = conflict.apply(address);
+      if (problem.isPresent()) {
+        throw new IOException(problem.get());
       }
-      return LocalAddress.find(address, link.listenAddresses());
+      return LocalAddress.find(address, pooler.listenAddresses());
     }
 
     @Override

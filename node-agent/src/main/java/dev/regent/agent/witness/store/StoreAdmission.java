@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSocket;
  * Admits only the data nodes to a store. Commits wait for this check, so it is worked out again
  * only after the connection, the keys or the members have changed.
  */
-final class StoreAdmission {
+public final class StoreAdmission {
   private volatile Optional<Question> lastGranted = Optional.empty();
 
   private record Question(SSLSocket socket, ClusterSecurity keys, List<Member> members) {
@@ -24,7 +24,7 @@ final class StoreAdmission {
     }
   }
 
-  boolean admits(SSLSocket socket, ClusterSecurity keys, List<Member> members) {
+  public boolean admits(SSLSocket socket, ClusterSecurity keys, List<Member> members) {
     Question question = new Question(socket, keys, members);
     if (!lastGranted.equals(Optional.of(question)) && !question.isGranted()) {
       return false;

@@ -64,7 +64,7 @@ public final class StoreServer implements Closeable {
     return server;
   }
 
-  boolean isListening() {
+  public boolean isListening() {
     return !listener.isClosed();
   }
 

@@ -75,7 +75,7 @@ public final class WalStore implements Closeable {
   }
 
   /** Deletes a store that is no longer used. */
-  static void delete(Path directory) throws IOException {
+  public static void delete(Path directory) throws IOException {
     FrameLog.delete(directory);
     Files.deleteIfExists(sealOf(directory));
   }
@@ -158,7 +158,7 @@ public final class WalStore implements Closeable {
   }
 
   /** Checks that the newest files are in place with their sizes. */
-  synchronized void checkSizes() throws IOException {
+  public synchronized void checkSizes() throws IOException {
     if (log.isPresent()) {
       change(one -> {
         one.requireDescribed();
@@ -168,7 +168,7 @@ public final class WalStore implements Closeable {
   }
 
   /** Verifies one file, which the number selects in turn, and that the next file continues it. */
-  void verify(int turn) throws IOException {
+  public void verify(int turn) throws IOException {
     List<FrameFile> files;
     Optional<FrameLog> checked;
     synchronized (this) {

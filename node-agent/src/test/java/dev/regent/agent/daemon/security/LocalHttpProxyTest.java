@@ -3,6 +3,8 @@ package dev.regent.agent.daemon.security;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.NodeTls;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Services;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.NodeSettings;
@@ -49,7 +51,7 @@ class LocalHttpProxyTest {
           new NodeSettings(
               A, NodeRole.DATA, "127.0.0.1", 1, 2, node.getLocalPort(), Optional.empty());
       Path file = directory.resolve("root.d/http.sock");
-      try (RootSocket _ = LocalHttpProxy.open(directory, tls, self);
+      try (Services _ = started(LocalHttpProxy.socket(directory, tls, self));
           SocketChannel root = SocketChannel.open(UnixDomainSocketAddress.of(file))) {
         root.write(ByteBuffer.wrap(bytes("question")));
         try (SSLSocket asked = (SSLSocket) node.accept()) {
@@ -62,6 +64,12 @@ class LocalHttpProxyTest {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.getParent())))
           .isEqualTo("rwx------");
     }
+  }
+
+  private static Services started(Service service) {
+    Services services = new Services();
+    services.start(service);
+    return services;
   }
 
   private static byte[] bytes(String text) {

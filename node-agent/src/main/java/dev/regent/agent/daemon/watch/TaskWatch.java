@@ -1,5 +1,6 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
+import dev.regent.agent.service.Service;
 import dev.regent.controller.task.Periodic;
 import java.time.Duration;
 import java.util.List;
@@ -8,16 +9,16 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Warns of the daemon's own background tasks that give no result, on any kind of node (Q12). */
-record TaskWatch(DiskCheck disk, Duration tolerated) {
+public record TaskWatch(DiskCheck disk, Duration tolerated) {
   private static final Duration PACE = Duration.ofSeconds(10);
 
-  TaskWatch(DiskCheck disk) {
+  public TaskWatch(DiskCheck disk) {
     this(disk, PACE);
   }
 
-  /** Passes the present warning to {@code found}, on a thread that ends with the JVM. */
-  void start(Consumer<Optional<String>> found) {
-    Periodic.start("task-watch", PACE, () -> found.accept(warning()));
+  /** Returns the service that periodically passes the present warning to {@code found}. */
+  public Service watch(Consumer<Optional<String>> found) {
+    return tasks -> tasks.every("task-watch", PACE, () -> found.accept(warning()));
   }
 
   Optional<String> warning() {

@@ -1,9 +1,10 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.WarningCode;
 import java.net.NetworkInterface;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  * Warns in {@code status} if this node could not hold the VIP as the primary, or if it is the
  * primary and does not hold it.
  */
-final class VipWatch {
+public final class VipWatch implements Service {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /**
@@ -29,7 +30,7 @@ final class VipWatch {
   private final Supplier<MonotonicTime> clock;
   private Optional<Refusal> refusal = Optional.empty();
 
-  VipWatch(VipSettings vip, Warnings warnings, Supplier<MonotonicTime> clock) {
+  public VipWatch(VipSettings vip, Warnings warnings, Supplier<MonotonicTime> clock) {
     this.vip = vip;
     this.warnings = warnings;
     this.clock = clock;
@@ -39,7 +40,7 @@ final class VipWatch {
   private record Refusal(String reason, MonotonicTime since, MonotonicTime last) {}
 
   /** Records the guard's answer to a request to add or refresh the VIP. */
-  synchronized void answered(Guard.Answer answer) {
+  public synchronized void answered(Guard.Answer answer) {
     MonotonicTime now = clock.get();
     refusal =
         switch (answer) {
@@ -54,9 +55,9 @@ final class VipWatch {
     warnings.set(WarningCode.VIP, deviceProblem().or(() -> lasting(clock.get())));
   }
 
-  /** Starts a thread that updates the warning periodically until it is interrupted. */
-  Thread start() {
-    return Periodic.start("vip-watch", INTERVAL, this::look);
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("vip-watch", INTERVAL, this::look);
   }
 
   private Optional<String> deviceProblem() {

@@ -1,10 +1,14 @@
-package dev.regent.agent.witness.store;
+package dev.regent.agent.walstore;
 
 import dev.regent.agent.process.Failure;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.agent.witness.store.StoreAdmission;
+import dev.regent.agent.witness.store.StoreServer;
+import dev.regent.agent.witness.store.WalStore;
 import dev.regent.config.settings.NodeSettings;
-import dev.regent.controller.actor.voter.VoterView;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.files.Directories;
@@ -12,6 +16,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.io.IOException;
@@ -22,46 +27,59 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs a witness's store for as long as the ledger asks for it, and keeps checking its files. */
-public final class StoreService implements StoreServer.Access {
+public final class StoreService implements Service, StoreServer.Access {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int STEPS_PER_VERIFICATION = 5;
-  private final Node node;
-  private final VoterView view;
-  private final Consumer<Optional<String>> warning;
+  private final ServiceContext context;
+  private final Optional<MemberTls> tls;
+  private final NodeSettings self;
+  private final Path directory;
   private final StoreAdmission admission = new StoreAdmission();
-  private Optional<Running> running = Optional.empty();
+  private volatile Optional<Running> running = Optional.empty();
   private Optional<String> problem = Optional.empty();
   private volatile long maxBytes;
   private int steps;
 
-  /** The witness, and the directory of its store for one database. */
-  public record Node(
-      NodeSettings self, DatabaseName database, Path directory, Optional<MemberTls> tls) {}
-
   private record Running(FormationId formation, int port, WalStore store, StoreServer server) {}
 
-  private StoreService(Node node, VoterView view, Consumer<Optional<String>> warning) {
-    this.node = node;
-    this.view = view;
-    this.warning = warning;
+  public StoreService(ServiceContext context, Optional<MemberTls> tls) {
+    this.context = context;
+    this.tls = tls;
+    this.self = context.settings().cluster().node(context.self()).orElseThrow();
+    this.directory =
+        Path.of(context.settings().local().stateDirectory(), database().name(), "witness-wal");
   }
 
   /** A witness of many databases has many of these, so each waits in a virtual thread. */
-  public static void start(Node node, VoterView view, Consumer<Optional<String>> warning) {
-    StoreService service = new StoreService(node, view, warning);
-    Thread.startVirtualThread(() -> {
-      service.awaitWork();
-      Periodic.start("wal-store-" + node.database(), INTERVAL, service::step);
-    });
+  @Override
+  public void start(Tasks tasks) {
+    tasks.runVirtual(
+        "wal-store-wait",
+        () -> {
+          awaitWork();
+          tasks.every("wal-store-" + database(), INTERVAL, this::step);
+        });
+  }
+
+  /** Closes the port and the files, and keeps the WAL for the next daemon. */
+  @Override
+  public void close() {
+    try {
+      stop();
+    } catch (IOException failed) {
+      LOG.warn("The WAL store was not closed cleanly: {}", Failure.describe(failed));
+    }
   }
 
   private void awaitWork() {
-    if (running.isEmpty() && problem.isEmpty() && !Files.exists(node.directory())) {
-      view.await(state -> state.keepsWal(node.self().id()));
+    if (running.isEmpty() && problem.isEmpty() && !Files.exists(directory)) {
+      context.voter().await(state -> state.keepsWal(self.id()));
     }
   }
 
@@ -69,23 +87,23 @@ public final class StoreService implements StoreServer.Access {
     awaitWork();
     Optional<String> found = Optional.empty();
     try {
-      Optional<VoterState> voter = view.state();
+      Optional<VoterState> voter = context.voter().state();
       Optional<DatabaseState> state = voter.flatMap(one -> one.replica().state());
-      if (state.filter(one -> one.keepsWal(node.self().id())).isPresent()) {
+      if (state.filter(one -> one.keepsWal(self.id())).isPresent()) {
         keep(state.get());
       } else if (voter.flatMap(VoterState::committedState).isPresent()) {
         stop();
-        WalStore.delete(node.directory());
+        WalStore.delete(directory);
       }
     } catch (IOException failed) {
       found =
           Optional.of(
               "this witness cannot keep the WAL of %s: %s"
-                  .formatted(node.database(), Failure.describe(failed)));
+                  .formatted(database(), Failure.describe(failed)));
     }
     if (!found.equals(problem)) {
       problem = found;
-      warning.accept(found);
+      context.warn(WarningCode.WITNESS_WAL, found);
     }
   }
 
@@ -99,15 +117,15 @@ public final class StoreService implements StoreServer.Access {
                 && one.server().isListening())
         .isEmpty()) {
       stop();
-      Directories.create(Objects.requireNonNull(node.directory().getParent()));
-      WalStore store = new WalStore(node.directory(), state.formation(), () -> maxBytes);
+      Directories.create(Objects.requireNonNull(directory.getParent()));
+      WalStore store = new WalStore(directory, state.formation(), () -> maxBytes);
       running =
           Optional.of(
               new Running(
                   state.formation(),
                   plan.port(),
                   store,
-                  StoreServer.start(new Endpoint(node.self().host(), plan.port()), store, this)));
+                  StoreServer.start(new Endpoint(self.host(), plan.port()), store, this)));
     }
     running.get().store().checkSizes();
     if (++steps % STEPS_PER_VERIFICATION == 0) {
@@ -125,12 +143,12 @@ public final class StoreService implements StoreServer.Access {
 
   @Override
   public DatabaseName database() {
-    return node.database();
+    return context.database();
   }
 
   @Override
   public Socket secure(Socket plain) throws IOException {
-    return node.tls().isPresent() ? node.tls().get().calledOn(plain) : plain;
+    return tls.isPresent() ? tls.get().calledOn(plain) : plain;
   }
 
   @Override
@@ -138,18 +156,14 @@ public final class StoreService implements StoreServer.Access {
     if (secured instanceof SSLSocket socket
         && !admission.admits(
             socket,
-            node.tls().orElseThrow().security(),
-            state().flatMap(DatabaseState::members).orElse(List.of()))) {
-      throw new IOException("the caller is not a data node of " + node.database());
+            tls.orElseThrow().security(),
+            context.accepted().flatMap(DatabaseState::members).orElse(List.of()))) {
+      throw new IOException("the caller is not a data node of " + database());
     }
   }
 
   @Override
   public boolean mayWrite(Token token) {
-    return state().filter(state -> StoreRules.mayWrite(state, token)).isPresent();
-  }
-
-  private Optional<DatabaseState> state() {
-    return view.state().flatMap(voter -> voter.replica().state());
+    return context.accepted().filter(state -> StoreRules.mayWrite(state, token)).isPresent();
   }
 }

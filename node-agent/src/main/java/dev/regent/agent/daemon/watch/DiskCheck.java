@@ -1,6 +1,6 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
-import dev.regent.controller.task.Periodic;
+import dev.regent.agent.service.Service;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * Checks that this node can still write the files of a role change. A full disk would otherwise be
  * noticed only in the failover that it prevents.
  */
-final class DiskCheck {
+public final class DiskCheck {
   private static final Duration PACE = Duration.ofSeconds(10);
 
   /** This exceeds any single write of the journal or of PostgreSQL's configuration files. */
@@ -25,17 +25,17 @@ final class DiskCheck {
 
   private record Write(Path directory, long since) {}
 
-  DiskCheck(List<Path> directories) {
+  public DiskCheck(List<Path> directories) {
     this.directories = List.copyOf(directories);
   }
 
   /**
-   * Checks periodically until the JVM exits.
+   * Returns the service that checks periodically.
    *
    * @param found receives the result of each check, which is empty if there is no problem
    */
-  void start(Consumer<Optional<String>> found) {
-    Periodic.start("disk-check", PACE, () -> found.accept(problem()));
+  public Service watch(Consumer<Optional<String>> found) {
+    return tasks -> tasks.every("disk-check", PACE, () -> found.accept(problem()));
   }
 
   /** Returns the directory in which a write has been waiting for at least this time. */

@@ -1,11 +1,12 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
 import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.SiteChannel;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.DataNodeSettings;
-import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
-import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
@@ -19,18 +20,16 @@ import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.DatabaseState;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Publishes this site's committed state to the other site, and forwards that site's reports to the
  * leader. It makes no decisions.
  */
-final class SiteWatch {
+public final class SiteWatch implements Service {
   /**
    * The interval is short, because no primary serves while a site switchover waits for a report.
    */
@@ -38,10 +37,9 @@ final class SiteWatch {
 
   private static final Duration SLOWLY = Duration.ofSeconds(1);
 
-  private final DatabaseSettings database;
-  private final ClusterSystem cluster;
+  private final ServiceContext context;
   private final PostgresEngine engine;
-  private final DataNode.AgentWiring wiring;
+  private final SiteSettings otherSite;
 
   /** The current problem, if any, with each node of the other site. */
   private final Map<NodeId, Optional<String>> troubles = new TreeMap<>();
@@ -51,33 +49,23 @@ final class SiteWatch {
 
   private record Told(SiteReport report, MonotonicTime until) {}
 
-  SiteWatch(
-      DatabaseSettings database,
-      ClusterSystem cluster,
-      PostgresEngine engine,
-      DataNode.AgentWiring wiring) {
-    this.database = database;
-    this.cluster = cluster;
+  public SiteWatch(ServiceContext context, PostgresEngine engine, SiteSettings otherSite) {
+    this.context = context;
     this.engine = engine;
-    this.wiring = wiring;
+    this.otherSite = otherSite;
   }
 
-  /**
-   * Starts one thread for each server, so that a dead server delays no other. The threads end when
-   * they are interrupted.
-   */
-  List<Thread> start(SiteSettings site) {
-    return Stream.concat(
-            Stream.of(repeat(this::tell)),
-            site.otherNodes().stream().map(node -> repeat(line -> ask(line, node))))
-        .toList();
+  /** Starts one thread for each server, so that a dead server delays no other. */
+  @Override
+  public void start(Tasks tasks) {
+    repeat(tasks, this::tell);
+    otherSite.otherNodes().forEach(node -> repeat(tasks, line -> ask(line, node)));
   }
 
-  private Thread repeat(Function<SiteChannel, Duration> step) {
-    return Thread.ofPlatform()
-        .daemon()
-        .name("site-" + database.name())
-        .start(() -> {
+  private void repeat(Tasks tasks, Function<SiteChannel, Duration> step) {
+    tasks.run(
+        "site-" + context.database(),
+        () -> {
           try (SiteChannel line = new SiteChannel(engine.server().sessions())) {
             Periodic.repeat(SLOWLY, () -> step.apply(line));
           }
@@ -87,10 +75,7 @@ final class SiteWatch {
   /** Publishes this site's committed state for as long as this node is part of a majority. */
   private Duration tell(SiteChannel line) {
     Optional<VoterState> voter =
-        cluster
-            .view(database.name())
-            .state()
-            .filter(one -> Quorum.of(one, wiring.clock().now()).held());
+        context.voter().state().filter(one -> Quorum.of(one, context.now()).held());
     if (voter.isEmpty()) {
       line.close();
       told = Optional.empty();
@@ -104,15 +89,14 @@ final class SiteWatch {
    * it.
    */
   private void tell(SiteChannel line, SiteReport report) {
-    MonotonicTime now = wiring.clock().now();
+    MonotonicTime now = context.now();
     if (told.filter(last -> last.report().equals(report) && now.isBefore(last.until())).isEmpty()) {
       told = line.tell(report) ? Optional.of(new Told(report, now.plus(SLOWLY))) : Optional.empty();
     }
   }
 
   private Duration ask(SiteChannel line, DataNodeSettings node) {
-    Optional<DatabaseState> state =
-        cluster.view(database.name()).state().flatMap(voter -> voter.replica().state());
+    Optional<DatabaseState> state = context.accepted();
     if (state.flatMap(DatabaseState::site).isEmpty()) {
       state.ifPresent(_ -> note(node, record(Optional.empty())));
       return SLOWLY;
@@ -136,15 +120,14 @@ final class SiteWatch {
 
   /** Asks the leader to record a report, and returns the problem if that fails. */
   private Optional<String> record(Optional<SiteReport> report) {
-    return cluster
-        .ask(database.name(), new Command.RecordSite(report, wiring.self().name()), SLOWLY)
+    return context
+        .send(new Command.RecordSite(report, context.self().name()), SLOWLY)
         .thenApply(result ->
             result instanceof CommandResult.Refused refused
                     && refused.kind() != CommandResult.Kind.UNKNOWN
                 ? Optional.of(refused.message())
                 : Optional.<String>empty())
         .exceptionally(_ -> Optional.of("this site's coordinator does not answer"))
-        .toCompletableFuture()
         .join();
   }
 

@@ -1,9 +1,10 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.actor.ClusterSystem;
-import dev.regent.controller.task.Periodic;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Member;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Warns when this node listens at an address at which the other nodes do not look for it. */
-final class AddressWatch {
+public final class AddressWatch implements Service {
 
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -33,15 +34,16 @@ final class AddressWatch {
   private Optional<String> loopback = Optional.empty();
   private boolean isResolved;
 
-  AddressWatch(ClusterSettings cluster, NodeId self, ClusterSystem system) {
+  public AddressWatch(ClusterSettings cluster, NodeId self, ClusterSystem system) {
     this.cluster = cluster;
     this.self = self;
     this.system = system;
   }
 
   /** Checks on a thread of its own, because a name server may be slow. */
-  void start() {
-    Periodic.start("addresses", INTERVAL, this::check);
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("addresses", INTERVAL, this::check);
   }
 
   private void check() {

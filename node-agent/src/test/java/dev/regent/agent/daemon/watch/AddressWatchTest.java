@@ -1,4 +1,4 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,57 +1,44 @@
-package dev.regent.agent.daemon;
+package dev.regent.agent.daemon.watch;
 
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.guard.Guard;
-import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.core.RenewalStatus;
 import dev.regent.agent.guard.core.renewal.RenewalGaps;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
 import dev.regent.agent.silence.SilenceLog;
-import dev.regent.controller.task.Periodic;
-import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Watches the guard's own renewals, for the status, the record of silences and restarts (G4). */
-final class RenewalWatch {
-  private static final Logger LOG = LoggerFactory.getLogger(RenewalWatch.class);
-
+public final class RenewalWatch implements Service {
   private final Guard guard;
   private final Warnings warnings;
-  private final Supplier<Optional<NodeReport>> report;
+  private final ServiceContext context;
   private final SilenceLog silences;
-  private MonotonicTime recordedUntil;
+  private MonotonicTime recordedUntil = MonotonicTime.ZERO;
 
-  RenewalWatch(
-      Guard guard, Warnings warnings, Supplier<Optional<NodeReport>> report, SilenceLog silences) {
+  public RenewalWatch(ServiceContext context, Guard guard, Warnings warnings, SilenceLog silences) {
+    this.context = context;
     this.guard = guard;
     this.warnings = warnings;
-    this.report = report;
     this.silences = silences;
-    this.recordedUntil = MonotonicTime.ZERO;
   }
 
-  /** Has the guard run this node's keeper. Without it, the node works through its daemon alone. */
-  static void startKeeper(GuardClient guard, Keepers.Place place) {
-    if (guard.keep(place.file(), place.endpoint()) instanceof Guard.Answer.Refused(String reason)) {
-      LOG.warn("The guard does not answer lease renewals, so only the daemon does: {}", reason);
-    }
+  @Override
+  public void start(Tasks tasks) {
+    // An earlier daemon has recorded the gaps that ended well before now.
+    recordedUntil = context.now().minus(RenewalGaps.APART);
+    tasks.every("renewals-" + context.database(), RenewalGaps.APART, this::check);
   }
 
-  /** An earlier daemon has recorded the gaps that ended well before {@code now}. */
-  Thread start(DatabaseName database, MonotonicTime now) {
-    recordedUntil = now.minus(RenewalGaps.APART);
-    return Periodic.start("renewals-" + database, RenewalGaps.APART, this::check);
-  }
-
-  void check() {
-    Optional<NodeReport> holding = report.get().filter(one -> one.lease().isPresent());
+  private void check() {
+    Optional<NodeReport> holding = context.report().filter(one -> one.lease().isPresent());
     Optional<RenewalStatus> status = holding.flatMap(_ -> guard.renewal());
     status
         .flatMap(RenewalStatus::gap)

@@ -1,0 +1,147 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.pooler.PoolerService;
+import dev.regent.agent.pooler.address.PoolerAddress;
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.postgres.settings.SignedSettings;
+import dev.regent.agent.trust.MemberCommands;
+import dev.regent.config.settings.ClusterSecurity;
+import dev.regent.controller.role.PoolerRules;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.notify.Notifications;
+import dev.regent.protocol.notify.Webhook;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/** Checks and signs an operator's command for one database cluster, and gives it to the voter. */
+final class CommandGateway {
+  private static final Executor BLOCKING = Thread::startVirtualThread;
+
+  private final DatabaseContext context;
+  private final PoolerPortConflicts conflicts;
+  private final Optional<MemberCommands> members;
+
+  /** {@code members} is empty in an unsecured cluster. */
+  CommandGateway(
+      DatabaseContext context, PoolerPortConflicts conflicts, Optional<MemberCommands> members) {
+    this.context = context;
+    this.conflicts = conflicts;
+    this.members = members;
+  }
+
+  CompletionStage<CommandResult> ask(Command command, Duration timeout) {
+    if (members.filter(one -> one.concerns(command)).isPresent()) {
+      return CompletableFuture.supplyAsync(
+          () -> members.orElseThrow().give(command, one -> context.send(one, timeout).join()),
+          BLOCKING);
+    }
+    Optional<PoolerPlan> plan = planIn(command);
+    if (plan.isPresent()) {
+      return CompletableFuture.supplyAsync(() -> poolerObstacle(plan.get()), BLOCKING)
+          .thenCompose(obstacle ->
+              obstacle.isPresent()
+                  ? CompletableFuture.completedFuture(
+                      new CommandResult.Refused(CommandResult.Kind.UNFIT, obstacle.get()))
+                  : askSigned(command, timeout));
+    }
+    return askSigned(command, timeout);
+  }
+
+  private CompletionStage<CommandResult> askSigned(Command command, Duration timeout) {
+    if (context.settings().cluster().security().filter(ClusterSecurity::hasAuthority).isEmpty()) {
+      return context.send(command, timeout);
+    }
+    return CompletableFuture.completedFuture(command)
+        .thenComposeAsync(
+            _ -> {
+              try {
+                Command signed = signed(command, Optional.of(Instant.now()));
+                return context.send(withSignedOrder(signed), timeout);
+              } catch (IOException unable) {
+                return notTaken(
+                    "%s cannot sign this change, ask a data node that can: %s"
+                        .formatted(context.self(), unable.getMessage()));
+              }
+            },
+            BLOCKING);
+  }
+
+  private Command withSignedOrder(Command command) throws IOException {
+    if (OrderCommand.subjectOf(command).isPresent() && context.dataNode().isEmpty()) {
+      throw new IOException("it is a witness");
+    }
+    return context.orders().signed(command);
+  }
+
+  private static Optional<PoolerPlan> planIn(Command command) {
+    return switch (command) {
+      case Command.Once(var wanted, var _) -> planIn(wanted);
+      case Command.Try(var wanted) -> planIn(wanted);
+      case Command.SetPooler set -> set.plan();
+      case Command _ -> Optional.empty();
+    };
+  }
+
+  /** The leader knows neither the ports of other database clusters nor this machine. */
+  private Optional<String> poolerObstacle(PoolerPlan plan) {
+    Optional<PoolerPlan> current = context.accepted().flatMap(DatabaseState::pooler);
+    Optional<PoolerPlan> first = Optional.of(plan).filter(_ -> current.isEmpty());
+    Optional<String> address =
+        plan.address().filter(_ -> !plan.address().equals(current.flatMap(PoolerPlan::address)));
+    return PoolerRules.outOfRange(plan)
+        .or(() -> first.flatMap(_ -> conflicts.of(context.database(), plan)))
+        .or(() -> address.flatMap(text -> conflicts.ofAddress(context.database(), text)))
+        .or(() ->
+            first
+                .flatMap(_ -> context.service(PoolerService.class))
+                .flatMap(pooler -> pooler.obstacle(plan))
+                .or(() -> address.flatMap(this::addressObstacle))
+                .map(why -> context.self() + ": " + why));
+  }
+
+  private Optional<String> addressObstacle(String address) {
+    return context.service(PoolerAddress.class).flatMap(service -> service.obstacle(address));
+  }
+
+  /** Returns the kind of refusal after which clients try another node. */
+  static CompletionStage<CommandResult> notTaken(String why) {
+    return CompletableFuture.completedFuture(
+        new CommandResult.Refused(CommandResult.Kind.NO_QUORUM, "not taken: " + why));
+  }
+
+  private Command signed(Command command, Optional<Instant> now) throws IOException {
+    return switch (command) {
+      case Command.Once(var wanted, var key) -> new Command.Once(signed(wanted, now), key);
+      case Command.Try(var wanted) -> new Command.Try(signed(wanted, Optional.empty()));
+      case Command.Notify(Notifications.Add(Webhook added), String by) ->
+          new Command.Notify(new Notifications.Add(signer().signed(added)), by);
+      case Command.OfSettings change ->
+          signer()
+              .sign(
+                  change,
+                  context
+                      .accepted()
+                      .flatMap(DatabaseState::serverSettings)
+                      .orElse(ServerSettings.NONE),
+                  now);
+      case Command _ -> command;
+    };
+  }
+
+  private SignedSettings signer() throws IOException {
+    return context
+        .engine()
+        .flatMap(PostgresEngine::signedSettings)
+        .orElseThrow(() -> new IOException("it is a witness"));
+  }
+}

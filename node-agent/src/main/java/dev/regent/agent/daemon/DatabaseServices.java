@@ -1,0 +1,133 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.backup.BackupService;
+import dev.regent.agent.daemon.startup.InstalledServers;
+import dev.regent.agent.daemon.watch.RenewalWatch;
+import dev.regent.agent.daemon.watch.SiteWatch;
+import dev.regent.agent.health.HealthService;
+import dev.regent.agent.hook.DatabaseHooks;
+import dev.regent.agent.notify.Notifier;
+import dev.regent.agent.pooler.PoolerService;
+import dev.regent.agent.pooler.address.PoolerAddress;
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.restore.RestoreService;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.Services;
+import dev.regent.agent.silence.SilenceFile;
+import dev.regent.agent.silence.SilenceLog;
+import dev.regent.agent.upgrade.UpgradeService;
+import dev.regent.agent.walstore.StoreService;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.pooler.PoolerReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * Creates the services of one database cluster, and starts them and the agent in order. Whatever
+ * precedes the agent delays the first renewal of a running primary's lease.
+ */
+final class DatabaseServices {
+  private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);
+
+  private final Services services;
+  private final DatabaseContext context;
+  private final DatabaseHooks hooks;
+  private final Optional<BackupService> backups;
+  private final Optional<HealthService> health;
+
+  /** Prepares the services that read files, while the voters are still starting. */
+  DatabaseServices(NodeParts node, DatabaseName database, Optional<DataNode> dataNode)
+      throws IOException {
+    this.services = node.services();
+    this.context = new DatabaseContext(node, database, dataNode);
+    this.hooks = new DatabaseHooks(context);
+    Optional<PostgresEngine> engine = context.engine();
+    this.backups =
+        engine.map(it ->
+            new BackupService(
+                context,
+                it.server(),
+                dataNode.orElseThrow().guardSettings().stateDirectory(),
+                this::isShortOfSpace));
+    this.health =
+        engine.isPresent()
+            ? Optional.of(new HealthService(context, engine.get(), hooks.history()))
+            : Optional.empty();
+  }
+
+  DatabaseContext context() {
+    return context;
+  }
+
+  /** Starts the services, after which the node takes part in the database cluster. */
+  void startAll(Optional<MemberTls> tls) {
+    start(hooks);
+    // A node that has no part in a database cluster sends nothing about it.
+    start(new Notifier(context, hooks.notifyProgram().filter(_ -> context.isMember())));
+    if (context.dataNode().isPresent()) {
+      context.engine().ifPresent(engine -> tls.ifPresent(engine.witness()::secure));
+      startDataNode(context.dataNode().get());
+    } else {
+      start(new StoreService(context, tls));
+    }
+  }
+
+  private void startDataNode(DataNode node) {
+    start(context.orders());
+    Optional<PoolerService> pooler = context.engine().map(it -> new PoolerService(context, it));
+    pooler.ifPresent(PoolerService::holdClientsOfStoppedServer);
+    hooks.onRoleChange(node.warnings()).ifPresent(this::start);
+    SilenceLog silences = new SilenceLog(InstantSource.system());
+    SilenceFile file = new SilenceFile(node.stateDirectory(), silences);
+    start(tasks -> tasks.every("silences-" + context.database(), SilenceFile.INTERVAL, file::save));
+    start(new RenewalWatch(context, node.guard(), node.warnings(), silences));
+    VirtualAddresses addresses = new VirtualAddresses(context, node);
+    start(addresses);
+    context.engine().ifPresent(engine -> startPostgresServices(engine, node.database()));
+
+    node.startAgent(
+        new DataNode.AgentServices(
+            context.orders(),
+            hooks,
+            silences,
+            () -> pooler.flatMap(PoolerService::status).map(this::withAddress),
+            () -> health.flatMap(HealthService::status)));
+
+    pooler.ifPresent(service -> {
+      start(service);
+      start(addresses.ofPooler(service));
+    });
+    start(tasks -> tasks.every("kept-" + context.database(), EXPIRY_INTERVAL, node::deleteExpired));
+  }
+
+  private void startPostgresServices(PostgresEngine engine, DatabaseSettings database) {
+    database.site().ifPresent(site -> start(new SiteWatch(context, engine, site)));
+    start(backups.orElseThrow());
+    start(health.orElseThrow());
+    start(new UpgradeService(context, engine, InstalledServers.LOCAL::of));
+    start(new RestoreService(context, engine.server(), backups.orElseThrow()::tool));
+  }
+
+  private void start(Service service) {
+    services.start(context.database(), service);
+  }
+
+  private boolean isShortOfSpace() {
+    return health.filter(HealthService::isShortOfSpace).isPresent();
+  }
+
+  private PoolerReport withAddress(PoolerReport report) {
+    return report.with(context.service(PoolerAddress.class).flatMap(PoolerAddress::status));
+  }
+
+  /** Stops the pooler, removes the addresses and ends the guard, after PostgreSQL has stopped. */
+  void leaveService() {
+    context.service(PoolerAddress.class).ifPresent(PoolerAddress::stop);
+    context.service(PoolerService.class).ifPresent(PoolerService::stop);
+    context.dataNode().ifPresent(DataNode::stopGuard);
+  }
+}

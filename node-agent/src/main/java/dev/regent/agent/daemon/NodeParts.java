@@ -1,0 +1,25 @@
+package dev.regent.agent.daemon;
+
+import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.service.Services;
+import dev.regent.config.load.LoadResult;
+import dev.regent.config.settings.ClusterSettings;
+import dev.regent.controller.actor.ClusterSystem;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a daemon that exist before its data nodes and services do.
+ *
+ * @param cluster completes when this node's voters have started
+ * @param latest supplies the nodes, keys and tokens in force
+ * @param exit ends the daemon for the given reason, so that its supervisor starts another
+ */
+record NodeParts(
+    LoadResult.Loaded settings,
+    BootClock clock,
+    CompletableFuture<ClusterSystem> cluster,
+    Supplier<ClusterSettings> latest,
+    Services services,
+    Consumer<String> exit) {}

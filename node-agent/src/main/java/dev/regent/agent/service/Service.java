@@ -1,0 +1,18 @@
+package dev.regent.agent.service;
+
+import dev.regent.protocol.report.NodeReport;
+
+/** A part of the daemon that works beside the actors, on threads that {@link Services} owns. */
+public interface Service {
+  /** Starts the work. It should return quickly, because a lease may be waiting for its renewal. */
+  void start(Tasks tasks);
+
+  /**
+   * Receives each report of the local agent just before it is sent. It runs on the agent's thread,
+   * possibly while {@link #start} is still running, and must not block.
+   */
+  default void report(NodeReport report) {}
+
+  /** Releases what the service holds besides its tasks, which have already been interrupted. */
+  default void close() {}
+}

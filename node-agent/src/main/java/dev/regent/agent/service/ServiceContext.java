@@ -1,0 +1,94 @@
+package dev.regent.agent.service;
+
+import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.config.load.LoadResult;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a service may use of its daemon, for one database cluster. Any thread may call it. Its
+ * methods do not block unless they say so, except that those which need the voter wait until the
+ * daemon has created it.
+ */
+public interface ServiceContext {
+  /** Returns the configuration with which the daemon has started. */
+  LoadResult.Loaded settings();
+
+  DatabaseName database();
+
+  /** Returns this node's voters and its connections to the other nodes. */
+  ClusterSystem cluster();
+
+  MonotonicTime now();
+
+  /** Returns the local server's engine, or nothing on a witness and for openGauss. */
+  Optional<PostgresEngine> engine();
+
+  /** Returns the last report of the local agent, or nothing on a witness. */
+  Optional<NodeReport> report();
+
+  /** Has the local agent send a report now, because other nodes are waiting for its news. */
+  void sendReport();
+
+  /** Returns the state with only those orders that this node has accepted (W3). */
+  DatabaseState inForce(DatabaseState state);
+
+  /** Returns the commands that give the signed orders the current authority's signature. */
+  List<Command> ordersToSignAgain(String by);
+
+  /**
+   * Signs a command if it is an order, sends it to the leader, and waits briefly for the result.
+   *
+   * @return whether it is known to have been accepted
+   */
+  boolean ask(Command command);
+
+  /** Sends a command as it is. The result fails if there is no answer within the limit. */
+  default CompletableFuture<CommandResult> send(Command command, Duration limit) {
+    return cluster().ask(database(), command, limit).toCompletableFuture();
+  }
+
+  /** Shows a problem in the status through this node's voter, or ends it. */
+  default void warn(WarningCode code, Optional<String> problem) {
+    cluster().tell(database(), code, problem);
+  }
+
+  default NodeId self() {
+    return settings().local().self();
+  }
+
+  default VoterView voter() {
+    return cluster().view(database());
+  }
+
+  /** Returns the newest state in this node's journal, which may not be committed yet. */
+  default Optional<DatabaseState> accepted() {
+    return voter().state().flatMap(voter -> voter.replica().state());
+  }
+
+  /** Returns the state in force, or nothing while the newest entry may be uncommitted (L5). */
+  default Optional<DatabaseState> committed() {
+    return voter().state().flatMap(VoterState::committedState).map(this::inForce);
+  }
+
+  /** Returns the recent reports of the other data nodes. */
+  default List<NodeReport> otherReports() {
+    return voter().state().stream()
+        .flatMap(voter -> voter.freshReports(now()).stream())
+        .filter(other -> !other.session().node().equals(self()))
+        .toList();
+  }
+}

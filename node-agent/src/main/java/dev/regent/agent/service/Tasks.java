@@ -1,0 +1,67 @@
+package dev.regent.agent.service;
+
+import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.controller.task.Periodic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The threads and subscriptions of one service. A service may add a task at any time and from any
+ * thread. Once the service has been stopped, no further task starts.
+ */
+public final class Tasks {
+  private final List<Thread> threads = new ArrayList<>();
+  private final List<VoterView.Subscription> subscriptions = new ArrayList<>();
+  private boolean stopped;
+
+  Tasks() {}
+
+  /** Runs a step now and after every interval. See {@link Periodic} for a step that fails. */
+  public void every(String name, Duration interval, Runnable step) {
+    run(
+        name,
+        () ->
+            Periodic.repeat(
+                interval,
+                () -> {
+                  step.run();
+                  return interval;
+                }));
+  }
+
+  /** Runs a loop that ends when its thread is interrupted, and returns that thread. */
+  public Thread run(String name, Runnable loop) {
+    return start(Thread.ofPlatform().daemon().name(name).unstarted(loop));
+  }
+
+  /** Runs a loop on a virtual thread. It may wait, but must not block in a file or native call. */
+  public void runVirtual(String name, Runnable loop) {
+    start(Thread.ofVirtual().name(name).unstarted(loop));
+  }
+
+  /** Passes each later snapshot to a subscriber, which runs on the voter's thread. */
+  public synchronized void subscribe(VoterView voter, Consumer<VoterView.Snapshot> subscriber) {
+    if (!stopped) {
+      subscriptions.add(voter.subscribe(subscriber));
+    }
+  }
+
+  private synchronized Thread start(Thread thread) {
+    if (!stopped) {
+      threads.removeIf(earlier -> !earlier.isAlive());
+      threads.add(thread);
+      thread.start();
+    }
+    return thread;
+  }
+
+  /** Ends the subscriptions, and returns the threads after interrupting them. */
+  synchronized List<Thread> stop() {
+    stopped = true;
+    subscriptions.forEach(VoterView.Subscription::close);
+    threads.forEach(Thread::interrupt);
+    return List.copyOf(threads);
+  }
+}
