@@ -5,7 +5,7 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.status.StatusText;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
@@ -49,7 +49,8 @@ final class BackupListCommand extends DatabaseCommand {
             .map(read -> request.nodes().only(read.node()))
             .orElseGet(request.nodes()::withoutWitnesses);
     Optional<ClusterClient.Read> list = node.read(path + "?refresh=true");
-    while (list.filter(read -> read.json().is("reading")).isPresent() && CompletionWaiter.pause()) {
+    Waiter waiter = Waiter.unlimited();
+    while (list.filter(read -> read.json().is("reading")).isPresent() && waiter.pause()) {
       list = node.read(path);
     }
     return list.isPresent()

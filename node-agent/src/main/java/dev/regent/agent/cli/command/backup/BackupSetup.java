@@ -9,9 +9,9 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.ChangeDefinition;
 import dev.regent.agent.cli.command.change.CommandCall;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.command.change.RestartCommand;
@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 
 /** The steps of {@code regent backup setup}. Each returns the command's exit code. */
 record BackupSetup(
@@ -172,9 +171,8 @@ record BackupSetup(
   }
 
   private boolean awaitPending(List<String> nodes) {
-    LongSupplier clock = request().terminal().nanoTime();
-    long deadline = clock.getAsLong() + SETTINGS_LIMIT.toNanos();
-    while (clock.getAsLong() - deadline < 0 && CompletionWaiter.pause()) {
+    Waiter waiter = Waiter.of(request().terminal(), SETTINGS_LIMIT);
+    while (waiter.pause()) {
       List<String> pending =
           request().nodes().read(database.path()).stream()
               .flatMap(read -> read.json().objects("nodes").stream())

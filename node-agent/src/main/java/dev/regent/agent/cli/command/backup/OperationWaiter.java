@@ -4,7 +4,7 @@ import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.OperationResource;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import java.time.Duration;
@@ -25,16 +25,16 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
       ApiRevision ordered,
       Function<JsonObject, Optional<Integer>> end,
       Consumer<JsonObject> progress) {
-    Duration heardAt = outcome.elapsed();
-    Duration toldAt = heardAt.minus(PROGRESS_INTERVAL);
-    while (outcome.elapsed().minus(heardAt).compareTo(SILENCE_LIMIT) < 0
-        && CompletionWaiter.pause()) {
+    Duration toldAt = PROGRESS_INTERVAL.negated();
+    Waiter waiter = Waiter.of(outcome.request().terminal(), SILENCE_LIMIT);
+    while (waiter.pause()) {
       Optional<JsonObject> status =
           status().filter(json -> ApiRevision.of(json).isAtLeast(ordered));
       if (status.isEmpty()) {
         continue;
       }
-      heardAt = outcome.elapsed();
+      Duration heardAt = outcome.elapsed();
+      waiter.restart();
       Optional<Integer> code = status.flatMap(end);
       if (code.isPresent()) {
         return code;

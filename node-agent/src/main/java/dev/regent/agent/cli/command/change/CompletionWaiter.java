@@ -4,6 +4,7 @@ import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.OperationResource;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.status.StatusText;
 import dev.regent.agent.cli.terminal.Units;
 import java.net.URI;
@@ -16,9 +17,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** Polls the status of a database cluster until a change is complete. */
-public final class CompletionWaiter {
-  private static final Duration PAUSE = Duration.ofMillis(100);
-
+final class CompletionWaiter {
   /** Only a phase that lasts this long is explained. In an ordinary change, all are shorter. */
   private static final Duration LONG = Duration.ofSeconds(2);
 
@@ -63,6 +62,7 @@ public final class CompletionWaiter {
       ApiRevision accepted,
       Function<JsonObject, CompletionCondition.Progress> judgement,
       ToIntFunction<String> reached) {
+    Waiter waiter = Waiter.unlimited();
     boolean answered = false;
     while (!patience.isOver(outcome.elapsed())) {
       Optional<ClusterClient.Read> read = outcome.request().nodes().read(path);
@@ -82,7 +82,7 @@ public final class CompletionWaiter {
       if (code.isPresent()) {
         return code.get();
       }
-      if (!pause()) {
+      if (!waiter.pause()) {
         return outcome.end(
             OutcomeReporter.End.UNKNOWN,
             "waiting was interrupted, but the change continues; see regent status");
@@ -204,17 +204,6 @@ public final class CompletionWaiter {
       StatusText.progress(node)
           .ifPresent(
               text -> outcome.step(status.shown("phase"), node.shown("node") + " is " + text));
-    }
-  }
-
-  /** Sleeps between two polls, and returns false if the thread was interrupted. */
-  public static boolean pause() {
-    try {
-      Thread.sleep(PAUSE);
-      return true;
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.terminal.Units;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +68,11 @@ public final class OutcomeReporter {
 
   public Duration elapsed() {
     return Duration.ofNanos(request.terminal().nanoTime().getAsLong() - start);
+  }
+
+  /** Returns a waiter that gives up when the whole command has run for this long. */
+  Waiter waiterUntil(Duration elapsed) {
+    return Waiter.since(request.terminal(), start, elapsed);
   }
 
   /** Records the revision at which the command was committed. */

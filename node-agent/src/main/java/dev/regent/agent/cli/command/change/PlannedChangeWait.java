@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.terminal.Units;
 import dev.regent.controller.role.PlannedChanges;
 import java.time.Duration;
@@ -28,7 +29,7 @@ final class PlannedChangeWait {
   static JsonObject await(
       OutcomeReporter outcome, String path, JsonObject first, Duration timeout) {
     Duration limit = Collections.min(List.of(PlannedChanges.LONGEST_WAIT, timeout.dividedBy(2)));
-    Duration end = outcome.elapsed().plus(limit);
+    Waiter waiter = Waiter.of(outcome.request().terminal(), limit);
     JsonObject status = first;
     String told = "";
     while (!reasons(status).isEmpty()) {
@@ -37,7 +38,7 @@ final class PlannedChangeWait {
         told = reasons(status);
         outcome.step(PHASE, told + bound);
       }
-      if (outcome.elapsed().compareTo(end) >= 0 || !CompletionWaiter.pause()) {
+      if (!waiter.pause()) {
         outcome.step(PHASE, "the wait is over, so the change is requested anyway");
         break;
       }

@@ -8,6 +8,7 @@ import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.RestartPlan.Step;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -117,7 +118,8 @@ public final class RestartCommand extends DatabaseCommand {
       if (needsWait(first)) {
         outcome.step("waiting", notRedundant(first));
       }
-      while (needsWait(status) && pauseBefore(readyLimit())) {
+      Waiter waiter = outcome.waiterUntil(readyLimit());
+      while (needsWait(status) && waiter.pause()) {
         status = status().orElse(status);
       }
       return status;
@@ -214,19 +216,15 @@ public final class RestartCommand extends DatabaseCommand {
     /** Sends a dry run. A standby that has just come back is fit to take over a moment later. */
     private NodeReply trial(Step step, Duration end) {
       String body = body(step).flag("dryRun", true).end();
+      Waiter waiter = outcome.waiterUntil(end);
       while (true) {
         NodeReply reply = outcome.request().nodes().command(path + "/" + step.verb(), body);
         boolean isUnfit =
             reply instanceof NodeReply.Answered answer && answer.error().equals("unfit");
-        if (!isUnfit || !step.isSwitchover() || !pauseBefore(end)) {
+        if (!isUnfit || !step.isSwitchover() || !waiter.pause()) {
           return reply;
         }
       }
-    }
-
-    /** Pauses and returns true, unless the command has already run for that long. */
-    private boolean pauseBefore(Duration end) {
-      return outcome.elapsed().compareTo(end) < 0 && CompletionWaiter.pause();
     }
 
     private Duration readyLimit() {

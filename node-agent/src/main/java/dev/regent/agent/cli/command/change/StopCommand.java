@@ -9,6 +9,7 @@ import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -155,15 +156,11 @@ public final class StopCommand extends DatabaseCommand {
     }
 
     private boolean await(ClusterClient own, String node, Predicate<JsonObject> reached) {
-      Duration limit = timeout(outcome.request().arguments());
-      while (own.read(path).stream()
-          .flatMap(read -> DataNodes.of(read.json()).reporting())
-          .noneMatch(state -> state.shown("node").equals(node) && reached.test(state))) {
-        if (outcome.elapsed().compareTo(limit) > 0 || !CompletionWaiter.pause()) {
-          return false;
-        }
-      }
-      return true;
+      Waiter waiter = outcome.waiterUntil(timeout(outcome.request().arguments()));
+      return waiter.until(() ->
+          own.read(path).stream()
+              .flatMap(read -> DataNodes.of(read.json()).reporting())
+              .anyMatch(state -> state.shown("node").equals(node) && reached.test(state)));
     }
 
     private Optional<ClusterClient.Read> answerOf(String node) {

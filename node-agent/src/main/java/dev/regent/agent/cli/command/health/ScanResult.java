@@ -3,7 +3,7 @@ package dev.regent.agent.cli.command.health;
 import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.JsonBuilder;
 import dev.regent.agent.cli.client.JsonObject;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.WarningCode;
@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /** What a new scan has shown. A node that could not be scanned is neither sound nor damaged. */
 record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> findings) {
@@ -27,7 +26,7 @@ record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> finding
         outcome.step("scan", node + " is reading all its pages");
         Instant asked =
             Instant.parse(calls.post(node, "scan", new JsonBuilder()).shown("requestedAt"));
-        result.await(node, asked, calls, outcome.request().terminal().nanoTime());
+        result.await(node, asked, calls, Waiter.of(outcome.request().terminal(), PATIENCE));
       } catch (IOException failed) {
         result.findings.add(String.valueOf(failed.getMessage()));
       }
@@ -35,10 +34,9 @@ record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> finding
     return result;
   }
 
-  private void await(String node, Instant asked, NodeCalls calls, LongSupplier clock)
+  private void await(String node, Instant asked, NodeCalls calls, Waiter waiter)
       throws IOException {
-    long workedAt = clock.getAsLong();
-    while (clock.getAsLong() - workedAt < PATIENCE.toNanos() && CompletionWaiter.pause()) {
+    while (waiter.pause()) {
       JsonObject status = calls.status().orElseGet(() -> new JsonObject(Map.of()));
       for (JsonObject health : status.objects("health")) {
         if (health.shown("node").equals(node)) {
@@ -49,7 +47,9 @@ record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> finding
           if (isSince(asked, health, "scannedAt") && judge(health, asked, status)) {
             return;
           }
-          workedAt = health.is("scanning") ? clock.getAsLong() : workedAt;
+          if (health.is("scanning")) {
+            waiter.restart();
+          }
         }
       }
     }

@@ -7,6 +7,7 @@ import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.NodeActions;
 import dev.regent.agent.cli.command.CommandGroup;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 
 /** {@code regent client-names add}, {@code list} and {@code remove}. */
 public final class ClientNamesCommands {
@@ -152,11 +152,9 @@ public final class ClientNamesCommands {
     private boolean awaitCertificate(
         Request request, Map.Entry<String, ClusterClient> node, ClientNameChange change)
         throws IOException {
-      long start = request.terminal().nanoTime().getAsLong();
+      Waiter waiter = Waiter.of(request.terminal(), LIMIT).every(POLL);
       CertificateNames.View view = view(node.getValue(), change.database());
-      while (view.isPending()
-          && request.terminal().nanoTime().getAsLong() - start < LIMIT.toNanos()) {
-        LockSupport.parkNanos(POLL.toNanos());
+      while (view.isPending() && waiter.pause()) {
         view = view(node.getValue(), change.database());
       }
       boolean isLacking =

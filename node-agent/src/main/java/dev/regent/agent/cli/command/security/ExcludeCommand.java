@@ -5,6 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.NodeActions;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** {@code regent security exclude}: locks a stolen machine out, whatever its role is. */
 public final class ExcludeCommand extends NodeActionCommand {
@@ -72,10 +72,8 @@ public final class ExcludeCommand extends NodeActionCommand {
     Exclusions.Outcome outcome = send(others, node);
     terminal.out().printf("The key of %s is revoked.%n", node);
     reportWithdrawn(outcome, terminal);
-    long start = terminal.nanoTime().getAsLong();
-    while (!(in(outcome, State.PENDING) + in(outcome, State.BEHIND)).isEmpty()
-        && terminal.nanoTime().getAsLong() - start < LIMIT.toNanos()) {
-      LockSupport.parkNanos(PAUSE.toNanos());
+    Waiter waiter = Waiter.of(terminal, LIMIT).every(PAUSE);
+    while (!(in(outcome, State.PENDING) + in(outcome, State.BEHIND)).isEmpty() && waiter.pause()) {
       outcome = send(others, node);
       reportWithdrawn(outcome, terminal);
     }

@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.NodeActions;
 import dev.regent.agent.cli.command.Prompt;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** {@code regent security rotate}: orders a rotation, and follows it. The daemons do the work. */
 public final class RotateCommand extends NodeActionCommand {
@@ -85,7 +85,7 @@ public final class RotateCommand extends NodeActionCommand {
         view.rotation()
             .orElseThrow(() ->
                 new IOException("there is no rotation to finish; omit --finish to begin one"));
-    long start = terminal.nanoTime().getAsLong();
+    Waiter waiter = Waiter.of(terminal, timeout).every(POLL);
     String told = "";
     String silence = "";
     while (!rotation.waitingFor().isEmpty()
@@ -94,7 +94,7 @@ public final class RotateCommand extends NodeActionCommand {
         told = text(rotation);
         terminal.out().println(told);
       }
-      if (terminal.nanoTime().getAsLong() - start > timeout.toNanos()) {
+      if (!waiter.pause()) {
         throw new IOException(
             "the rotation is not finished, but it continues; it waits for %s%s"
                 .formatted(
@@ -103,7 +103,6 @@ public final class RotateCommand extends NodeActionCommand {
                         : String.join(", ", rotation.waitingFor()),
                     silence));
       }
-      LockSupport.parkNanos(POLL.toNanos());
       try {
         long ordered = rotation.number();
         view =

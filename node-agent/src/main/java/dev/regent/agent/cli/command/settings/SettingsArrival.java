@@ -3,7 +3,7 @@ package dev.regent.agent.cli.command.settings;
 import dev.regent.agent.cli.client.ApiRevision;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DataNodes;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.protocol.report.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,10 @@ record SettingsArrival(ClusterClient nodes, String path) {
 
   List<String> warningsAfter(ApiRevision change, SettingsPart part) {
     Optional<DataNodes> status = Optional.empty();
+    Waiter waiter = Waiter.unlimited();
     int arrived = 0;
     for (int poll = 0; poll < POLLS_MAX && arrived < POLLS_AFTER_ARRIVAL; poll++) {
-      if (!CompletionWaiter.pause()) {
+      if (!waiter.pause()) {
         break;
       }
       status = nodes.read(path).map(read -> DataNodes.of(read.json()));

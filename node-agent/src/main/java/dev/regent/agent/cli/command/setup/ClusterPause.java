@@ -5,7 +5,7 @@ import dev.regent.agent.cli.SubCommands;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.NodeAddresses;
-import dev.regent.agent.cli.command.change.CompletionWaiter;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.setup.Securing;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.ClusterSettings;
@@ -59,14 +59,11 @@ final class ClusterPause implements Securing.Pause {
 
   private void awaitAll(DatabaseName database) throws SetupRefused {
     ClusterClient nodes = nodes();
-    long end = terminal.nanoTime().getAsLong() + LIMIT.toNanos();
-    while (!areAllPaused(nodes.readAll(path(database)))) {
-      if (terminal.nanoTime().getAsLong() > end || !CompletionWaiter.pause()) {
-        throw new SetupRefused(
-            ("%s remains paused because a node does not answer; run"
-                    + " regent doctor on that node, then regent resume")
-                .formatted(database));
-      }
+    if (!Waiter.of(terminal, LIMIT).until(() -> areAllPaused(nodes.readAll(path(database))))) {
+      throw new SetupRefused(
+          ("%s remains paused because a node does not answer; run"
+                  + " regent doctor on that node, then regent resume")
+              .formatted(database));
     }
   }
 

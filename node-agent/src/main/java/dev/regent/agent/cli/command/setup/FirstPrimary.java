@@ -5,12 +5,12 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.NodeAddresses;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.Patience;
 import dev.regent.protocol.text.DurationFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -74,6 +74,8 @@ final class FirstPrimary {
       ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
       long start = terminal.nanoTime().getAsLong();
       Patience patience = Patience.of(PATIENCE);
+      // Each request costs the daemons a TLS handshake while they are busy starting.
+      Waiter waiter = Waiter.unlimited().every(Duration.ofSeconds(1));
       for (Duration waited = Duration.ZERO;
           !patience.isOver(waited);
           waited = Duration.ofNanos(terminal.nanoTime().getAsLong() - start)) {
@@ -84,8 +86,9 @@ final class FirstPrimary {
         if (waited.compareTo(USUAL) > 0) {
           watchSteps(nodes, patience, waited);
         }
-        // Each request costs the daemons a TLS handshake while they are busy starting.
-        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        if (!waiter.pause()) {
+          break;
+        }
       }
     }
     return Optional.empty();

@@ -11,6 +11,7 @@ import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
+import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.command.change.ChangeCommand;
 import dev.regent.agent.cli.command.change.ChangeCommands;
 import dev.regent.agent.cli.command.change.OutcomeReporter;
@@ -309,14 +310,12 @@ public final class InviteCommand extends DatabaseCommand {
   /** Waits until the new daemon has started and the coordinator has heard from it. */
   private static boolean awaitHello(Request request, DatabaseName database, NodeId name)
       throws InterruptedException {
-    long end = System.nanoTime() + HELLO.toNanos();
-    while (System.nanoTime() < end) {
-      if (canAdd(request, database, name)) {
-        return true;
-      }
-      Thread.sleep(500);
+    Waiter waiter = Waiter.of(request.terminal(), HELLO).every(Duration.ofMillis(500));
+    boolean hasConnected = waiter.until(() -> canAdd(request, database, name));
+    if (!hasConnected && Thread.interrupted()) {
+      throw new InterruptedException();
     }
-    return false;
+    return hasConnected;
   }
 
   private static boolean canAdd(Request request, DatabaseName database, NodeId name) {
