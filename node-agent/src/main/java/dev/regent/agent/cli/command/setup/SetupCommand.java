@@ -4,9 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.ParsedCommand;
 import dev.regent.agent.cli.command.Prompt;
-import dev.regent.agent.cli.command.change.WitnessWalCommand;
 import dev.regent.agent.cli.command.node.NodeCommand;
-import dev.regent.agent.cli.command.settings.SuggestSettings;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
@@ -24,14 +22,9 @@ import dev.regent.agent.setup.SetupFiles;
 import dev.regent.agent.setup.SetupRefused;
 import dev.regent.config.settings.NodeRole;
 import dev.regent.config.settings.check.IpAddresses;
-import dev.regent.config.settings.check.ValueFormats;
 import dev.regent.protocol.DatabaseName;
-import dev.regent.protocol.Invariants;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,29 +35,11 @@ import java.util.stream.Stream;
 public final class SetupCommand extends ParsedCommand {
 
   private static final Path STATE = Path.of("/var/lib/regent");
-  private static final int POSTGRESQL = 5432;
-  private static final String NONE = "none";
 
   private static final Option JOIN =
       Option.value("--join", "HOST", "Join the machine on which regent setup is waiting.");
-  private static final Option DATABASE =
-      Option.value(
-          "--database",
-          "NAME",
-          "Give the database cluster this name. Used on the first machine only.");
-  private static final Option VIP_OPTION =
-      Option.value(
-          "--vip",
-          "ADDRESS",
-          "Keep this virtual IP address on the primary, such as"
-              + " 10.0.0.100/24. Use none if clients list both data nodes.");
-  private static final Option WITNESS_WAL =
-      Option.flag(
-          "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
   private static final Option NAME =
       Option.value("--name", "NODE", "Give this node a name. The default is the host name.");
-  private static final Option HOST =
-      Option.value("--host", "ADDRESS", "Use this address of the machine, if it has several.");
   private static final Option DATA =
       Option.value(
           "--data-directory",
@@ -79,8 +54,6 @@ public final class SetupCommand extends ParsedCommand {
           "DIRECTORY",
           "Use the PostgreSQL binaries in this directory. The default"
               + " is the newest version that is installed.");
-  private static final Option YES =
-      Option.flag("--yes", "Disable the distribution's own PostgreSQL server without asking.");
 
   private final Prompt answers;
   private final Path root;
@@ -103,19 +76,19 @@ public final class SetupCommand extends ParsedCommand {
                 keeps trying.
                 """,
                 withBackupOptions(
-                    DATABASE,
-                    VIP_OPTION,
+                    SetupQuestions.DATABASE,
+                    SetupQuestions.VIP,
                     FirstPooler.FLAG,
                     FirstPooler.ADDRESS,
-                    WITNESS_WAL,
+                    FirstStart.WITNESS_WAL,
                     JOIN,
                     JoinTokenPrompt.FILE,
                     NAME,
-                    HOST,
+                    SetupQuestions.HOST,
                     ZoneOption.OPTION,
                     DATA,
                     PROGRAMS,
-                    YES,
+                    SetupQuestions.YES,
                     NodeCommand.CONFIG))
             .withExamples(
                 "regent setup --database orders --vip 10.0.0.100/24",
@@ -138,13 +111,13 @@ public final class SetupCommand extends ParsedCommand {
     }
     try {
       FromBackup.requireConsistent(arguments, arguments.has(JOIN.name()));
-      MachineService service = new MachineService(root);
       SetupFiles files = files(arguments, terminal);
       MachineDefaults own = defaults(arguments);
+      FirstStart start = new FirstStart(new MachineService(root), files, terminal);
       if (!arguments.has(JOIN.name())) {
-        return finish(first(own, files, arguments, terminal), files, arguments, terminal);
+        return start.startFirst(first(own, files, arguments, terminal), arguments);
       }
-      return join(own, files, arguments, terminal) ? start(service, files, terminal) : ExitCodes.OK;
+      return join(own, files, arguments, terminal) ? start.start() : ExitCodes.OK;
     } catch (Prompt.Missing missing) {
       return usageError(String.valueOf(missing.getMessage()), terminal);
     } catch (AccessDeniedException denied) {
@@ -161,23 +134,6 @@ public final class SetupCommand extends ParsedCommand {
       Thread.currentThread().interrupt();
       return ExitCodes.FAILED;
     }
-  }
-
-  /** Starts the first machine, and does what needs a running cluster. */
-  private int finish(
-      Optional<FirstPooler> pooler, SetupFiles files, Arguments arguments, Terminal terminal)
-      throws IOException {
-    MachineService service = new MachineService(root);
-    int code = start(service, files, terminal);
-    if (code != ExitCodes.OK) {
-      return code;
-    }
-    if (!arguments.has(FromBackup.FLAG.name())) {
-      applySuggestions(service, files, terminal);
-    }
-    return Math.max(
-        pooler.map(one -> one.enable(service.hasSystemd(), files.node(), terminal)).orElse(code),
-        offerWitnessWal(service, files, arguments, terminal));
   }
 
   private static MachineDefaults defaults(Arguments arguments) throws IOException, SetupRefused {
@@ -202,11 +158,12 @@ public final class SetupCommand extends ParsedCommand {
   private Optional<FirstPooler> first(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, InterruptedException, Prompt.Missing {
-    DatabaseName database = database(arguments, terminal);
-    Optional<String> vip = vip(arguments, terminal);
-    InetAddress address = address(arguments, terminal);
-    List<DistributionCluster> others = displaced(arguments, terminal);
-    boolean isDialog = !arguments.has(VIP_OPTION.name()) && !arguments.has(FromBackup.FLAG.name());
+    SetupQuestions questions = new SetupQuestions(answers, arguments, terminal);
+    DatabaseName database = questions.database();
+    Optional<String> vip = questions.vip();
+    InetAddress address = questions.address();
+    List<DistributionCluster> others = questions.displaced(root);
+    boolean isDialog = !arguments.has(SetupQuestions.VIP.name()) && !arguments.has(FromBackup.FLAG.name());
     var pooler =
         FirstPooler.of(arguments, vip, Optional.of(answers).filter(_ -> isDialog), terminal);
     var machine =
@@ -221,60 +178,6 @@ public final class SetupCommand extends ParsedCommand {
     return Optional.of(pooler);
   }
 
-  private DatabaseName database(Arguments arguments, Terminal terminal) throws Prompt.Missing {
-    String name = answers.of(arguments, DATABASE, "Name of the database cluster:", terminal);
-    try {
-      return new DatabaseName(name);
-    } catch (Invariants.InvariantViolation notOne) {
-      throw new Prompt.Missing(String.valueOf(notOne.getMessage()));
-    }
-  }
-
-  private Optional<String> vip(Arguments arguments, Terminal terminal) throws Prompt.Missing {
-    String address =
-        answers.of(
-            arguments,
-            VIP_OPTION,
-            "Virtual IP address for the primary, such as 10.0.0.100/24, or none:",
-            terminal);
-    if (!address.equals(NONE) && !ValueFormats.isVip(address)) {
-      throw new Prompt.Missing(
-          "%s must be an IP address with a prefix length, such as 10.0.0.100/24, or none; got: %s"
-              .formatted(VIP_OPTION.name(), address));
-    }
-    return Optional.of(address).filter(given -> !given.equals(NONE));
-  }
-
-  private InetAddress address(Arguments arguments, Terminal terminal)
-      throws IOException, Prompt.Missing, SetupRefused {
-    List<InetAddress> own = MachineDefaults.addresses();
-    if (own.isEmpty() && !arguments.has(HOST.name())) {
-      throw new SetupRefused(
-          "this machine has only loopback and link-local addresses; give it an address that the"
-              + " other nodes can reach");
-    }
-    if (own.size() == 1 && !arguments.has(HOST.name())) {
-      return own.getFirst();
-    }
-    String known = String.join(", ", own.stream().map(IpAddresses::text).toList());
-    return ownAddress(
-        answers.of(
-            arguments,
-            HOST,
-            "Address at which the other nodes reach this machine (one of %s):".formatted(known),
-            terminal));
-  }
-
-  private static InetAddress ownAddress(String host)
-      throws IOException, Prompt.Missing, SetupRefused {
-    InetAddress address = InetAddress.getByName(host);
-    MachineDefaults.requireUsable(address);
-    if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
-      throw new Prompt.Missing(host + " is not an address of this machine; ip address lists them");
-    }
-    return address;
-  }
-
   /** Returns whether this machine has become a node. */
   private boolean join(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
@@ -286,35 +189,12 @@ public final class SetupCommand extends ParsedCommand {
       return false;
     }
     JoinToken token = JoinTokenPrompt.parse(text, first);
+    SetupQuestions questions = new SetupQuestions(answers, arguments, terminal);
     List<DistributionCluster> others =
-        token.role() == NodeRole.DATA ? displaced(arguments, terminal) : List.of();
-    Optional<String> host = arguments.value(HOST.name());
+        token.role() == NodeRole.DATA ? questions.displaced(root) : List.of();
     new JoiningMachine(own, files.displacing(others), terminal.out()::println)
-        .join(
-            first,
-            token,
-            host.isPresent() ? Optional.of(ownAddress(host.get())) : Optional.empty());
+        .join(first, token, questions.givenAddress());
     return true;
-  }
-
-  /**
-   * Returns the distribution's servers that must be disabled, after asking the user. They would
-   * compete with Regent's server for its port.
-   */
-  private List<DistributionCluster> displaced(Arguments arguments, Terminal terminal)
-      throws SetupRefused, Prompt.Missing {
-    List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);
-    for (DistributionCluster other : others) {
-      String question =
-          ("This machine starts its own PostgreSQL on port %d (%s). Stop"
-                  + " and disable that server? Its data is kept. [y/n]")
-              .formatted(POSTGRESQL, other.configuration());
-      if (!arguments.has(YES.name()) && !answers.ask(question, terminal).equalsIgnoreCase("y")) {
-        throw new SetupRefused(
-            "nothing was changed. To take over the running server instead, see regent help adopt");
-      }
-    }
-    return others;
   }
 
   private static void show(InetAddress address, List<JoinToken> tokens, Terminal terminal) {
@@ -336,61 +216,5 @@ public final class SetupCommand extends ParsedCommand {
             "Keep the data-node token secret: it grants access"
                 + " to all data. Waiting for both machines.");
     terminal.out().flush();
-  }
-
-  private static int start(MachineService service, SetupFiles files, Terminal terminal)
-      throws IOException {
-    if (!service.start()) {
-      terminal
-          .out()
-          .printf(
-              "Set up. This machine has no systemd, so run this"
-                  + " command under a supervisor that restarts it:%n"
-                  + "  regent node --config %s%n",
-              files.node());
-      return ExitCodes.OK;
-    }
-    return FirstPrimary.await(
-        files.node(),
-        " Check the cluster with regent status, and admit clients with regent hba "
-            + "edit.\nTo open the live page, run regent ui.",
-        terminal);
-  }
-
-  private static int offerWitnessWal(
-      MachineService service, SetupFiles files, Arguments arguments, Terminal terminal) {
-    if (arguments.has(WITNESS_WAL.name()) && service.hasSystemd()) {
-      return WitnessWalCommand.enable().run(List.of("--config=" + files.node()), terminal);
-    }
-    terminal
-        .out()
-        .println(
-            "To keep commits on two machines while the standby is away, run regent "
-                + "witness-wal enable.");
-    return ExitCodes.OK;
-  }
-
-  /**
-   * The cluster works without these settings, so a failure does not fail the setup. The standby can
-   * check them only when it has its data directory.
-   */
-  private static void applySuggestions(
-      MachineService service, SetupFiles files, Terminal terminal) {
-    boolean isApplied =
-        service.hasSystemd()
-            && FirstPrimary.awaitStandby(files.node(), terminal)
-            && new SuggestSettings()
-                    .run(
-                        List.of("--apply", "--config=" + files.node()),
-                        terminal.printingTo(new PrintStream(OutputStream.nullOutputStream())))
-                == ExitCodes.OK;
-    terminal
-        .out()
-        .println(
-            isApplied
-                ? "PostgreSQL's settings fit these machines; regent settings suggest "
-                    + "gives the reasons."
-                : "To fit PostgreSQL's settings to these machines, run regent settings "
-                    + "suggest --apply.");
   }
 }

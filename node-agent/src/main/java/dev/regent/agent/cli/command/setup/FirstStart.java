@@ -1,0 +1,90 @@
+package dev.regent.agent.cli.command.setup;
+
+import dev.regent.agent.cli.ExitCodes;
+import dev.regent.agent.cli.Terminal;
+import dev.regent.agent.cli.command.change.WitnessWalCommand;
+import dev.regent.agent.cli.command.settings.SuggestSettings;
+import dev.regent.agent.cli.syntax.Arguments;
+import dev.regent.agent.cli.syntax.Option;
+import dev.regent.agent.setup.MachineService;
+import dev.regent.agent.setup.SetupFiles;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts a node whose files {@code regent setup} has written. Methods return the exit code. */
+record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
+  static final Option WITNESS_WAL =
+      Option.flag(
+          "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
+
+  /** Starts the first machine, and does what needs a running cluster. */
+  int startFirst(Optional<FirstPooler> pooler, Arguments arguments) throws IOException {
+    int code = start();
+    if (code != ExitCodes.OK) {
+      return code;
+    }
+    if (!arguments.has(FromBackup.FLAG.name())) {
+      applySuggestions();
+    }
+    return Math.max(
+        pooler.map(one -> one.enable(service.hasSystemd(), files.node(), terminal)).orElse(code),
+        offerWitnessWal(arguments));
+  }
+
+  /** Starts the daemon and waits for the first primary. */
+  int start() throws IOException {
+    if (!service.start()) {
+      terminal
+          .out()
+          .printf(
+              "Set up. This machine has no systemd, so run this"
+                  + " command under a supervisor that restarts it:%n"
+                  + "  regent node --config %s%n",
+              files.node());
+      return ExitCodes.OK;
+    }
+    return FirstPrimary.await(
+        files.node(),
+        " Check the cluster with regent status, and admit clients with regent hba "
+            + "edit.\nTo open the live page, run regent ui.",
+        terminal);
+  }
+
+  private int offerWitnessWal(Arguments arguments) {
+    if (arguments.has(WITNESS_WAL.name()) && service.hasSystemd()) {
+      return WitnessWalCommand.enable().run(List.of("--config=" + files.node()), terminal);
+    }
+    terminal
+        .out()
+        .println(
+            "To keep commits on two machines while the standby is away, run regent "
+                + "witness-wal enable.");
+    return ExitCodes.OK;
+  }
+
+  /**
+   * The cluster works without these settings, so a failure does not fail the setup. The standby can
+   * check them only when it has its data directory.
+   */
+  private void applySuggestions() {
+    boolean isApplied =
+        service.hasSystemd()
+            && FirstPrimary.awaitStandby(files.node(), terminal)
+            && new SuggestSettings()
+                    .run(
+                        List.of("--apply", "--config=" + files.node()),
+                        terminal.printingTo(new PrintStream(OutputStream.nullOutputStream())))
+                == ExitCodes.OK;
+    terminal
+        .out()
+        .println(
+            isApplied
+                ? "PostgreSQL's settings fit these machines; regent settings suggest "
+                    + "gives the reasons."
+                : "To fit PostgreSQL's settings to these machines, run regent settings "
+                    + "suggest --apply.");
+  }
+}
