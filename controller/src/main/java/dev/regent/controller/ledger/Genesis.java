@@ -3,14 +3,11 @@ package dev.regent.controller.ledger;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
-import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Term;
-import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.state.DatabaseState;
-import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.VoterSet;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -34,31 +31,7 @@ public final class Genesis {
       List<Voter> vector, String settingsHash, ProtectionMode mode, Duration ttl) {
     VoterSet voters = new VoterSet(REVISION, vector);
     FormationId formation = new FormationId(hash(voters, settingsHash));
-    DatabaseState state =
-        new DatabaseState(
-            formation,
-            voters,
-            mode,
-            Optional.empty(),
-            new Phase.Vacant(),
-            SyncSet.ALONE,
-            Optional.empty(),
-            Optional.empty(),
-            TimelineId.NONE,
-            Optional.of(ttl),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+    DatabaseState state = DatabaseState.initial(formation, voters, mode, ttl);
     return new Entry(
         REVISION,
         Revision.NONE,

@@ -7,6 +7,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.command.ServiceCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.ScheduleEnd;
 import dev.regent.protocol.message.CommandResult.Kind;
@@ -56,22 +57,13 @@ public final class ScheduleRules {
     return switch (command) {
       case Command.Switchover _, Command.Pause _, Command.Resume _, Command.OfDrain _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
-      case Command.OfRestore _,
-          Command.OfUpgrade _,
-          Command.SetPooler _,
-          Command.SetWitnessWal _,
-          Command.Notify _ ->
-          false;
+      case Command.OfRestore _, Command.OfUpgrade _ -> false;
       case OrderCommand order ->
           order instanceof OrderCommand.Signed signed && canWait(signed.change());
-      case Command.OfBackups order ->
+      case ServiceCommand order ->
           order instanceof Command.StartBackup || order instanceof Command.StartRestoreTest;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
-      case Command.OfSettings _,
-          Command.Signed _,
-          Command.RecordSite _,
-          Command.RecordHook _,
-          Command.RecordFence _ ->
+      case Command.OfSettings _, Command.Signed _, Command.RecordSite _, Command.RecordFence _ ->
           false;
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> false;
     };

@@ -6,6 +6,7 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Bundle;
@@ -92,14 +93,8 @@ final class RequiredFormat {
     if (entry.event() instanceof LedgerEvent.OfDrain) {
       return Math.max(Format.DRAINS, entry.state().format());
     }
-    if (entry.event() instanceof LedgerEvent.WitnessWalChanged) {
-      return Math.max(Format.WITNESS_WAL, entry.state().format());
-    }
-    if (entry.event() instanceof LedgerEvent.NotifyChanged) {
-      return Math.max(Format.NOTIFICATIONS, entry.state().format());
-    }
-    if (entry.event() instanceof LedgerEvent.PoolerChanged) {
-      return Math.max(Format.POOLER, entry.state().format());
+    if (entry.event() instanceof ServiceEvent event) {
+      return Math.max(event.format(), entry.state().format());
     }
     return entry.event() instanceof LedgerEvent.ClusterRecovered
         ? Math.max(Format.BACKUPS, entry.state().format())

@@ -2,6 +2,7 @@ package dev.regent.controller.voter;
 
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.text.MessageText;
 
@@ -46,14 +47,10 @@ final class EventLog {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
-          LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
-          LedgerEvent.PoolerChanged _,
-          LedgerEvent.WitnessWalChanged _,
-          LedgerEvent.NotifyChanged _,
           OrderEvent _,
           LedgerEvent.OfRestore _,
-          LedgerEvent.HookRan _ ->
+          ServiceEvent _ ->
           "";
     };
   }

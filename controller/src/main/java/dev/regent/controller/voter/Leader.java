@@ -15,6 +15,7 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Instruction;
@@ -124,15 +125,11 @@ final class Leader {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
-          LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
-          LedgerEvent.PoolerChanged _,
-          LedgerEvent.WitnessWalChanged _,
-          LedgerEvent.NotifyChanged _,
           OrderEvent _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
-          LedgerEvent.HookRan _ ->
+          ServiceEvent _ ->
           Optional.empty();
     };
   }

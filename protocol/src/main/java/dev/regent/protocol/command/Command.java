@@ -45,9 +45,6 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.ConfirmVoterGone.class, name = "confirm-voter-gone"),
   @JsonSubTypes.Type(value = Command.SetMode.class, name = "set-mode"),
   @JsonSubTypes.Type(value = Command.SetProfile.class, name = "set-profile"),
-  @JsonSubTypes.Type(value = Command.SetPooler.class, name = "set-pooler"),
-  @JsonSubTypes.Type(value = Command.SetWitnessWal.class, name = "set-witness-wal"),
-  @JsonSubTypes.Type(value = Command.Notify.class, name = "notify"),
   @JsonSubTypes.Type(value = Command.AddNode.class, name = "add-node"),
   @JsonSubTypes.Type(value = Command.RemoveNode.class, name = "remove-node"),
   @JsonSubTypes.Type(value = Command.SetVote.class, name = "set-vote"),
@@ -58,17 +55,9 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.SetAccessRules.class, name = "set-access-rules"),
   @JsonSubTypes.Type(value = Command.Schedule.class, name = "schedule"),
   @JsonSubTypes.Type(value = Command.Cancel.class, name = "cancel"),
-  @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
   @JsonSubTypes.Type(value = Command.RecordFence.class, name = "record-fence"),
   @JsonSubTypes.Type(value = Command.Signed.class, name = "signed"),
   @JsonSubTypes.Type(value = Command.RecordSite.class, name = "record-site"),
-  @JsonSubTypes.Type(value = Command.ConfigureBackups.class, name = "configure-backups"),
-  @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
-  @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
-  @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
-  @JsonSubTypes.Type(value = Command.ScheduleRestoreTests.class, name = "schedule-restore-tests"),
-  @JsonSubTypes.Type(value = Command.StartRestoreTest.class, name = "start-restore-test"),
-  @JsonSubTypes.Type(value = Command.RecordRestoreTest.class, name = "record-restore-test"),
   @JsonSubTypes.Type(value = Command.StartRestore.class, name = "start-restore"),
   @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
   @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
@@ -82,6 +71,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.ReportUpgrade.class, name = "report-upgrade"),
   @JsonSubTypes.Type(OrderCommand.class),
   @JsonSubTypes.Type(DrainCommand.class),
+  @JsonSubTypes.Type(ServiceCommand.class),
   @JsonSubTypes.Type(value = Command.Once.class, name = "once"),
   @JsonSubTypes.Type(value = Command.Try.class, name = "try")
 })
@@ -129,17 +119,17 @@ public sealed interface Command {
    * the current one, unless {@code removesAddress} is true.
    */
   record SetPooler(Optional<PoolerPlan> plan, Optional<Boolean> removesAddress, String by)
-      implements Command {
+      implements ServiceCommand {
     public SetPooler(Optional<PoolerPlan> plan, String by) {
       this(plan, Optional.empty(), by);
     }
   }
 
   /** Tells a witness to keep WAL, or to stop if there is no plan. */
-  record SetWitnessWal(Optional<WitnessPlan> plan, String by) implements Command {}
+  record SetWitnessWal(Optional<WitnessPlan> plan, String by) implements ServiceCommand {}
 
   /** Changes the webhooks, or records what was sent to them. */
-  record Notify(Notifications.Change change, String by) implements Command {}
+  record Notify(Notifications.Change change, String by) implements ServiceCommand {}
 
   /** Changes the members of the cluster, their votes or their tags. */
   sealed interface OfMembers extends Command {
@@ -260,7 +250,7 @@ public sealed interface Command {
   record Cancel(Revision operation, String by) implements Command {}
 
   /** A daemon reports the result of a hook, for the history. */
-  record RecordHook(HookResult result) implements Command {
+  record RecordHook(HookResult result) implements ServiceCommand {
     @Override
     public String by() {
       return result.node().name();
@@ -274,7 +264,7 @@ public sealed interface Command {
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
   /** Concerns the backups. */
-  sealed interface OfBackups extends Command {}
+  sealed interface OfBackups extends ServiceCommand {}
 
   /** Sets the repository and the schedule. */
   record ConfigureBackups(BackupPlan plan, String by) implements OfBackups {}
@@ -381,6 +371,9 @@ public sealed interface Command {
 
   /** The commands that begin and end a drain have a file of their own. */
   sealed interface OfDrain extends Command permits DrainCommand {}
+
+  /** The family of the optional services has a file of its own. */
+  sealed interface OfService extends Command permits ServiceCommand {}
 
   /** A command that is not repeated while the ledger has a receipt for its key. */
   record Once(Command command, IdempotencyKey key) implements Command {

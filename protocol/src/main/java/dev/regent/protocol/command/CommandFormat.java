@@ -1,7 +1,6 @@
 package dev.regent.protocol.command;
 
 import dev.regent.protocol.Format;
-import dev.regent.protocol.pooler.PoolerPlan;
 
 /** Finds the lowest {@link Format} in which a command and its event can be read (M17). */
 final class CommandFormat {
@@ -21,18 +20,14 @@ final class CommandFormat {
       case Command.RunTask task -> task.kind().format();
       case Command.SetNode _, Command.OfSettings _ -> Format.SETTINGS;
       case Command.Schedule later -> Math.max(Format.SCHEDULE, later.command().format());
-      case Command.Cancel _, Command.RecordHook _, Command.Signed _, Command.RecordSite _ ->
-          Format.SCHEDULE;
+      case Command.Cancel _, Command.Signed _, Command.RecordSite _ -> Format.SCHEDULE;
       case Command.StartRestore order when order.tablespaces().isPresent() -> Format.VOLUMES;
-      case Command.OfBackups _, Command.OfRestore _ -> Format.BACKUPS;
+      case Command.OfRestore _ -> Format.BACKUPS;
       case Command.Once once -> once.command().format();
       case Command.Try tried -> Math.max(Format.SETTINGS, tried.command().format());
       case Command.AddNode _, Command.RemoveNode _, Command.SetVote _ -> Format.MEMBERS;
       case Command.SetProfile order -> order.profile().format();
-      case Command.Notify _ -> Format.NOTIFICATIONS;
-      case Command.SetWitnessWal _ -> Format.WITNESS_WAL;
-      case Command.SetPooler order when order.removesAddress().isPresent() -> Format.POOLER_ADDRESS;
-      case Command.SetPooler order -> order.plan().map(PoolerPlan::format).orElse(Format.POOLER);
+      case ServiceCommand order -> order.format();
       case Command.OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OrderCommand _ -> Format.SIGNED_ORDERS;
       case Command.OfUpgrade _ -> Format.UPGRADES;

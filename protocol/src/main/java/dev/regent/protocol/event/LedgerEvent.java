@@ -66,9 +66,6 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ModeOrdered.class, name = "mode-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.ModeRelaxed.class, name = "mode-relaxed"),
   @JsonSubTypes.Type(value = LedgerEvent.ProfileChanged.class, name = "profile-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.WitnessWalChanged.class, name = "witness-wal-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.NotifyChanged.class, name = "notify-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.MembersRecorded.class, name = "members-recorded"),
   @JsonSubTypes.Type(value = LedgerEvent.NodeAdded.class, name = "node-added"),
   @JsonSubTypes.Type(value = LedgerEvent.VoteOrdered.class, name = "vote-ordered"),
@@ -88,13 +85,6 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.SettingsSigned.class, name = "settings-signed"),
   @JsonSubTypes.Type(value = LedgerEvent.SiteChanged.class, name = "site-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupsConfigured.class, name = "backups-configured"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
-  @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestsScheduled.class, name = "tests-scheduled"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestOrdered.class, name = "test-ordered"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestEnded.class, name = "test-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreOrdered.class, name = "restore-ordered"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreReady.class, name = "restore-ready"),
   @JsonSubTypes.Type(value = LedgerEvent.RestoreAccepted.class, name = "restore-accepted"),
@@ -107,7 +97,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(UpgradeEvent.class),
   @JsonSubTypes.Type(OrderEvent.class),
   @JsonSubTypes.Type(DrainEvent.class),
-  @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran")
+  @JsonSubTypes.Type(ServiceEvent.class)
 })
 public sealed interface LedgerEvent {
   /** The first entry: a pure function of the confirmed vector and the settings hash (L6). */
@@ -316,7 +306,7 @@ public sealed interface LedgerEvent {
       implements OfSchedule {}
 
   /** The state of the backups changes, and nothing else. */
-  sealed interface OfBackups extends LedgerEvent {}
+  sealed interface OfBackups extends ServiceEvent {}
 
   /** An administrator set the repository and the schedule. */
   record BackupsConfigured(BackupPlan plan, String by) implements OfBackups {}
@@ -378,8 +368,11 @@ public sealed interface LedgerEvent {
   /** A signed order is stored. The events have a file of their own. */
   sealed interface OfOrders extends LedgerEvent permits OrderEvent {}
 
+  /** The family of the optional services has a file of its own. */
+  sealed interface OfService extends LedgerEvent permits ServiceEvent {}
+
   /** A hook has ended. The event is only for the history, and no decision depends on it. */
-  record HookRan(HookResult result) implements LedgerEvent {}
+  record HookRan(HookResult result) implements ServiceEvent {}
 
   /** The active site, or its primary, has changed. A site that is not active has no token (X1). */
   record SiteChanged(
@@ -390,11 +383,11 @@ public sealed interface LedgerEvent {
   record ProfileChanged(ProfileName profile, Duration ttl, String by) implements LedgerEvent {}
 
   /** An operator enabled the managed pooler, or disabled it if there is no plan. */
-  record PoolerChanged(Optional<PoolerPlan> plan, String by) implements LedgerEvent {}
+  record PoolerChanged(Optional<PoolerPlan> plan, String by) implements ServiceEvent {}
 
   /** An operator told a witness to keep WAL, or to stop if there is no plan. */
-  record WitnessWalChanged(Optional<WitnessPlan> plan, String by) implements LedgerEvent {}
+  record WitnessWalChanged(Optional<WitnessPlan> plan, String by) implements ServiceEvent {}
 
   /** The webhooks have changed, or messages were delivered to them. */
-  record NotifyChanged(Notifications.Change change, String by) implements LedgerEvent {}
+  record NotifyChanged(Notifications.Change change, String by) implements ServiceEvent {}
 }

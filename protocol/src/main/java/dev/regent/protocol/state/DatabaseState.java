@@ -83,6 +83,12 @@ public record DatabaseState(
     Optional<WitnessWal> witnessWal,
     Optional<List<SignedOrder.Stored>> signatures) {
 
+  /** Returns the state of a new formation, which has no primary and uses no optional feature. */
+  public static DatabaseState initial(
+      FormationId formation, VoterSet voters, ProtectionMode mode, Duration ttl) {
+    return new StateDraft(formation, voters, mode).state().with(ttl);
+  }
+
   /** Returns the synchronous rule that the primary must use at this revision. */
   public SyncRule syncRule() {
     if (!wantedMode().isSynchronous()) {

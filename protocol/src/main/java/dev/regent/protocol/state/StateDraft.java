@@ -23,26 +23,33 @@ final class StateDraft {
   FormationId formation;
   VoterSet voters;
   ProtectionMode mode;
-  Optional<SystemId> systemId;
-  Phase phase;
-  SyncSet sync;
-  Optional<SyncPlan> plan;
-  Optional<Promotion> lastPromoted;
-  TimelineId highestTimeline;
-  Optional<Duration> ttl;
-  Optional<ModeOrder> order;
-  Optional<List<Member>> members;
-  Optional<ServerSettings> serverSettings;
-  Optional<List<Scheduled>> schedule;
-  Optional<SiteState> site;
-  Optional<ProfileOrder> profile;
-  Optional<Backups> backups;
-  Optional<Restores> restores;
-  Optional<PoolerPlan> pooler;
-  Optional<Upgrade> upgrade;
-  Optional<Notifications> notifications;
-  Optional<WitnessWal> witnessWal;
-  Optional<List<SignedOrder.Stored>> signatures;
+  Optional<SystemId> systemId = Optional.empty();
+  Phase phase = new Phase.Vacant();
+  SyncSet sync = SyncSet.ALONE;
+  Optional<SyncPlan> plan = Optional.empty();
+  Optional<Promotion> lastPromoted = Optional.empty();
+  TimelineId highestTimeline = TimelineId.NONE;
+  Optional<Duration> ttl = Optional.empty();
+  Optional<ModeOrder> order = Optional.empty();
+  Optional<List<Member>> members = Optional.empty();
+  Optional<ServerSettings> serverSettings = Optional.empty();
+  Optional<List<Scheduled>> schedule = Optional.empty();
+  Optional<SiteState> site = Optional.empty();
+  Optional<ProfileOrder> profile = Optional.empty();
+  Optional<Backups> backups = Optional.empty();
+  Optional<Restores> restores = Optional.empty();
+  Optional<PoolerPlan> pooler = Optional.empty();
+  Optional<Upgrade> upgrade = Optional.empty();
+  Optional<Notifications> notifications = Optional.empty();
+  Optional<WitnessWal> witnessWal = Optional.empty();
+  Optional<List<SignedOrder.Stored>> signatures = Optional.empty();
+
+  /** Begins the state of a new formation. */
+  StateDraft(FormationId formation, VoterSet voters, ProtectionMode mode) {
+    this.formation = formation;
+    this.voters = voters;
+    this.mode = mode;
+  }
 
   StateDraft(DatabaseState state) {
     formation = state.formation();

@@ -1,5 +1,6 @@
 package dev.regent.simulation.incident;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.SyncReason;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -69,8 +71,7 @@ final class DumpReader {
             "entries[%d]".formatted(i),
             "regent recover replaced the cluster here; export only the entries after it");
       }
-      // The other events of backups and restores change no role.
-      if (!entry.path("event").asText().matches("(backups?|repository|restore)-.*")) {
+      if (!isLeftOut(entry.path("event").asText())) {
         transitions.add(transition("entries[%d]".formatted(i), entry));
       }
     }
@@ -80,6 +81,15 @@ final class DumpReader {
     Optional<Dump.Cluster> cluster =
         root.hasNonNull("cell") ? Optional.of(cluster(root.path("cell"))) : Optional.empty();
     return new Dump(text("name", root, "name"), cluster, transitions);
+  }
+
+  /** The events of services, and the remaining events of restores, change no role. */
+  private static boolean isLeftOut(String event) {
+    boolean isOfService =
+        Arrays.stream(ServiceEvent.class.getAnnotation(JsonSubTypes.class).value())
+            .anyMatch(type -> type.name().equals(event));
+    return event.matches("(backups?|repository|restore)-.*")
+        || (isOfService && TransitionKind.named(event).isEmpty());
   }
 
   private JsonNode parse(String text) throws BadDump {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -99,27 +100,50 @@ class DumpReaderTest {
   @Test
   void everyEventOfTheLedgerIsKnown() {
     List<String> events =
-        Stream.of(
-                LedgerEvent.class,
-                LedgerEvent.OfMembers.class,
-                DrainEvent.class,
-                LedgerEvent.OfSettings.class,
-                LedgerEvent.OfSchedule.class)
-            .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
-            .filter(Class::isRecord)
-            // The history shows the signed change under its own name.
-            .filter(type -> type != LedgerEvent.SettingsSigned.class)
-            // A history that has it is refused, because the simulator does not model a recovery.
-            .filter(type -> type != LedgerEvent.ClusterRecovered.class)
-            .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))
-            .map(name -> name.toLowerCase(Locale.ROOT))
-            .flatMap(DumpReaderTest::namesInTheHistory)
+        namesInTheHistory(
+                Stream.of(
+                    LedgerEvent.class,
+                    LedgerEvent.OfMembers.class,
+                    DrainEvent.class,
+                    LedgerEvent.OfSettings.class,
+                    LedgerEvent.OfSchedule.class))
             .toList();
+    List<String> ofServices = eventsOfServices().toList();
 
-    assertThat(TransitionKind.texts()).containsExactlyInAnyOrderElementsOf(events);
+    assertThat(TransitionKind.texts())
+        .filteredOn(kind -> !ofServices.contains(kind))
+        .containsExactlyInAnyOrderElementsOf(events);
   }
 
-  private static Stream<String> namesInTheHistory(String event) {
+  @Test
+  void everyEventOfAServiceIsAccepted() {
+    String entry = GOOD.substring(GOOD.indexOf("[{") + 1, GOOD.lastIndexOf("}]") + 1);
+    String plain = entry.replace("\"silent\"", "null");
+
+    assertThat(eventsOfServices())
+        .isNotEmpty()
+        .map(event -> GOOD.replace(entry, plain.replace("primary-revoked", event) + "," + entry))
+        .allSatisfy(history -> assertThat(refusal(history)).isEmpty());
+  }
+
+  private static Stream<String> eventsOfServices() {
+    return namesInTheHistory(Stream.of(ServiceEvent.class));
+  }
+
+  private static Stream<String> namesInTheHistory(Stream<Class<?>> families) {
+    return families
+        .flatMap(family -> Arrays.stream(family.getPermittedSubclasses()))
+        .filter(Class::isRecord)
+        // The history shows the signed change under its own name.
+        .filter(type -> type != LedgerEvent.SettingsSigned.class)
+        // A history that has it is refused, because the simulator does not model a recovery.
+        .filter(type -> type != LedgerEvent.ClusterRecovered.class)
+        .map(type -> type.getSimpleName().replaceAll("(?<!^)([A-Z])", "-$1"))
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .flatMap(DumpReaderTest::namesOf);
+  }
+
+  private static Stream<String> namesOf(String event) {
     return switch (event) {
       case "notify-changed" ->
           Stream.of("webhook-added", "webhook-removed", "notifications-recorded");

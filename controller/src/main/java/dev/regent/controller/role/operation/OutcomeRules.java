@@ -10,6 +10,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.restore.Restore;
@@ -25,7 +26,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Judges operations. Every event is named here, so a new one does not compile without a rule. */
+/**
+ * Judges operations. A new event does not compile without a rule, unless it is a {@link
+ * ServiceEvent}, which is done once it is committed. A service whose orders take time needs a case
+ * of its own, as the backups have.
+ */
 final class OutcomeRules {
   private static final OperationOutcome DONE = new Done();
 
@@ -70,16 +75,11 @@ final class OutcomeRules {
       // These store a value, which each node applies when it learns of it.
       case LedgerEvent.ParametersChanged _, LedgerEvent.AccessRulesChanged _ -> DONE;
       case LedgerEvent.SettingsSigned _, LedgerEvent.ProfileChanged _ -> DONE;
-      case LedgerEvent.PoolerChanged _,
-          LedgerEvent.WitnessWalChanged _,
-          LedgerEvent.NotifyChanged _,
-          LedgerEvent.Paused _,
-          LedgerEvent.SyncPlanned _ ->
-          DONE;
+      case ServiceEvent _, LedgerEvent.Paused _, LedgerEvent.SyncPlanned _ -> DONE;
       // These record something that has happened.
       case LedgerEvent.Genesis _, LedgerEvent.LeaderElected _, LedgerEvent.VoterReplaced _ -> DONE;
       case LedgerEvent.Promoted _, LedgerEvent.Resumed _, LedgerEvent.SyncSetChanged _ -> DONE;
-      case LedgerEvent.ModeRelaxed _, LedgerEvent.ScheduleEnded _, LedgerEvent.HookRan _ -> DONE;
+      case LedgerEvent.ModeRelaxed _, LedgerEvent.ScheduleEnded _ -> DONE;
     };
   }
 

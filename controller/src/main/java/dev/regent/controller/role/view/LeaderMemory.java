@@ -6,6 +6,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import java.util.Collections;
@@ -83,12 +84,11 @@ public record LeaderMemory(
           case LedgerEvent.VoterReplaced replaced -> false;
           case LedgerEvent.LeaderElected elected -> false;
           case LedgerEvent.ModeOrdered _, LedgerEvent.ModeRelaxed _ -> false;
-          case LedgerEvent.ProfileChanged _, LedgerEvent.WitnessWalChanged _ -> false;
-          case LedgerEvent.PoolerChanged _, LedgerEvent.NotifyChanged _, OrderEvent _ -> false;
+          case LedgerEvent.ProfileChanged _, OrderEvent _ -> false;
           case LedgerEvent.OfMembers change -> false;
           case LedgerEvent.OfSettings change -> false;
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
-          case LedgerEvent.OfSchedule _, LedgerEvent.OfBackups _, LedgerEvent.HookRan _ -> false;
+          case LedgerEvent.OfSchedule _, ServiceEvent _ -> false;
           case UpgradeEvent change -> changesPhase(change);
           case LedgerEvent.OfRestore change -> change instanceof LedgerEvent.RestoreSwitchStarted;
           case LedgerEvent.Genesis _,

@@ -3,6 +3,7 @@ package dev.regent.simulation.search.lease;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 
@@ -56,15 +57,11 @@ enum ProposalPreconditions {
           LedgerEvent.OfSettings _,
           LedgerEvent.OfSchedule _,
           LedgerEvent.SiteChanged _,
-          LedgerEvent.OfBackups _,
           LedgerEvent.ProfileChanged _,
-          LedgerEvent.PoolerChanged _,
-          LedgerEvent.WitnessWalChanged _,
-          LedgerEvent.NotifyChanged _,
           OrderEvent _,
           LedgerEvent.OfRestore _,
           UpgradeEvent _,
-          LedgerEvent.HookRan _ ->
+          ServiceEvent _ ->
           NONE;
     };
   }

@@ -1,0 +1,40 @@
+package dev.regent.protocol.event;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.Format;
+
+/**
+ * An event of an optional service, such as the pooler or the backups. It changes neither the phase
+ * nor the voters, so restores and upgrades are not in this family. Declare the events of a new
+ * service in this file.
+ */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.WitnessWalChanged.class, name = "witness-wal-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.NotifyChanged.class, name = "notify-changed"),
+  @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupsConfigured.class, name = "backups-configured"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
+  @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
+  @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestsScheduled.class, name = "tests-scheduled"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestOrdered.class, name = "test-ordered"),
+  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestEnded.class, name = "test-ended")
+})
+public sealed interface ServiceEvent extends LedgerEvent.OfService
+    permits LedgerEvent.PoolerChanged,
+        LedgerEvent.WitnessWalChanged,
+        LedgerEvent.NotifyChanged,
+        LedgerEvent.HookRan,
+        LedgerEvent.OfBackups {
+  /** Returns the format that a node must know to read this event, whatever the state is (M17). */
+  default int format() {
+    return switch (this) {
+      case PoolerChanged _ -> Format.POOLER;
+      case WitnessWalChanged _ -> Format.WITNESS_WAL;
+      case NotifyChanged _ -> Format.NOTIFICATIONS;
+      case HookRan _ -> Format.SCHEDULE;
+      case OfBackups _ -> Format.BACKUPS;
+    };
+  }
+}
