@@ -1,9 +1,7 @@
 package dev.regent.controller.role;
 
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.controller.role.view.StandbyHealth;
 import dev.regent.controller.role.witness.WitnessView;
-import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncRule;
@@ -15,10 +13,7 @@ import dev.regent.protocol.event.SyncReason;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
-import dev.regent.protocol.state.SyncPlan;
 import dev.regent.protocol.witness.RelayReport;
-import dev.regent.protocol.witness.StoreMark;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +28,6 @@ import java.util.stream.Stream;
  * and {@code SyncSetChanged} tightens the ledger once the primary has reported that change.
  */
 final class SyncDecision {
-  /** How long after the first promotion of an upgrade a standby may take to connect (U5). */
-  private static final Duration UPGRADE_GRACE = Duration.ofSeconds(10);
-
   private SyncDecision() {}
 
   static RoleDecision decide(RoleView view, Phase.Primary primary) {
@@ -82,7 +74,7 @@ final class SyncDecision {
     DatabaseState state = view.state();
     boolean isNeeded =
         !state.syncRule().standbys().contains(witness.node())
-            && (witness.standbysAre(RelayReport.Standbys.SILENT) || !hasStandby(view));
+            && (witness.standbysAre(RelayReport.Standbys.SILENT) || !SyncStandbys.hasStandby(view));
     if (state.sync().confirmations() != 1
         || !(witness.hasNewStore() || (isNeeded && witness.canConfirm()))) {
       return Optional.empty();
@@ -105,21 +97,6 @@ final class SyncDecision {
         : Optional.empty();
   }
 
-  private static boolean hasStandby(RoleView view) {
-    return view.state().sync().members().stream()
-        .anyMatch(node -> !view.state().keepsWal(node) && !isLost(view, node));
-  }
-
-  /** The witness leaves S like a lost member once the standbys confirm steadily again (N2). */
-  private static boolean isRelieved(RoleView view, NodeId node) {
-    return WitnessView.of(view)
-        .filter(witness -> witness.node().equals(node))
-        .filter(witness ->
-            !witness.isWanted()
-                || (witness.standbysAre(RelayReport.Standbys.STEADY) && hasStandby(view)))
-        .isPresent();
-  }
-
   private static RoleDecision steady() {
     return new RoleDecision.Hold(Reason.STEADY);
   }
@@ -132,7 +109,7 @@ final class SyncDecision {
   private static Optional<RoleDecision> relax(RoleView view) {
     SyncSet sync = view.state().sync();
     List<NodeId> lost = new ArrayList<>(sync.members());
-    lost.removeAll(alive(view));
+    lost.removeAll(SyncStandbys.alive(view));
     int tooMany = sync.confirmations() + lost.size() - sync.members().size();
     return view.state().mode() == ProtectionMode.AVAILABILITY && tooMany > 0
         ? Optional.of(changed(sync.without(lost.subList(0, tooMany)), why(view, lost)))
@@ -146,7 +123,8 @@ final class SyncDecision {
   private static Optional<RoleDecision> fallBack(RoleView view, ZoneSync zones) {
     SyncSet sync = view.state().sync();
     List<NodeId> lost =
-        zones.nearFirst(sync.members().stream().filter(node -> isLost(view, node)).toList());
+        zones.nearFirst(
+            sync.members().stream().filter(node -> SyncStandbys.isLost(view, node)).toList());
     int missing = sync.confirmations() + lost.size() - sync.members().size();
     int dropped = Math.min(missing, zones.surplus());
     return dropped > 0
@@ -155,11 +133,13 @@ final class SyncDecision {
   }
 
   private static Optional<ZoneSync> zones(RoleView view) {
-    return ZoneSync.of(view, node -> isKeepingUp(view, node, view.serving().timeline()));
+    return ZoneSync.of(
+        view, node -> SyncStandbys.isKeepingUp(view, node, view.serving().timeline()));
   }
 
   private static SyncReason why(RoleView view, List<NodeId> lost) {
-    if (lost.stream().anyMatch(node -> view.state().mayConfirm(node) && !isSpared(view, node))) {
+    if (lost.stream()
+        .anyMatch(node -> view.state().mayConfirm(node) && !SyncStandbys.isSpared(view, node))) {
       return SyncReason.STANDBY_LOST;
     }
     return lost.stream().allMatch(view.state()::isLeaving)
@@ -167,172 +147,17 @@ final class SyncDecision {
         : SyncReason.SET_ASIDE;
   }
 
-  private static List<NodeId> alive(RoleView view) {
-    List<NodeId> alive = new ArrayList<>();
-    for (NodeId node : view.state().sync().members()) {
-      if (!isLost(view, node)) {
-        alive.add(node);
-      }
-    }
-    return alive;
-  }
-
-  /**
-   * Returns whether a member has stopped confirming commits: its agent reports it down, the primary
-   * has no WAL sender for it, or its flush position does not advance. The last case gets as much
-   * time as a silent primary (R1), so writes stall for no longer than a failover would take.
-   */
-  private static boolean isLost(RoleView view, NodeId node) {
-    if (isAboutToStop(view, node) || isRelieved(view, node) || isSpared(view, node)) {
-      return true;
-    }
-    if (isConnectingAfterUpgrade(view, node)) {
-      return false;
-    }
-    boolean down =
-        view.fresh(node)
-            .filter(report -> !report.postgres().status().answers() || !report.directoryIntact())
-            .isPresent();
-    boolean grace =
-        view.leaderMemory()
-            .health(node)
-            .filter(health ->
-                health.isLost(
-                    view.settings().timings().standbyGrace(), stall(view, node), view.now()))
-            .isPresent();
-    boolean missing =
-        view.leaderMemory()
-            .health(node)
-            .filter(health -> health.missingSince().isPresent())
-            .isPresent();
-    return grace || (down && missing) || !view.state().mayConfirm(node);
-  }
-
-  /**
-   * Returns how long probes must show a standby stuck. They notice that up to two probes late, so
-   * the loss of a zone of standbys would cost more than a failover. A daemon that has been silent
-   * for the whole time makes up for half of it (Z3).
-   */
-  private static Duration stall(RoleView view, NodeId node) {
-    boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();
-    return view.lease()
-        .patience()
-        .dividedBy(isSilent && view.state().zone(node).isPresent() ? 2 : 1);
-  }
-
-  /**
-   * Returns whether a drained standby can be done without (Z6). In protection mode it confirms
-   * commits for as long as they would otherwise wait.
-   */
-  private static boolean isSpared(RoleView view, NodeId node) {
-    DatabaseState state = view.state();
-    if (!state.isDrained(node) || state.keepsWal(node)) {
-      return false;
-    }
-    long others =
-        view.dataNodes().stream()
-            .filter(other -> !state.isDrained(other) && state.mayConfirm(other))
-            .filter(other ->
-                state.sync().contains(other)
-                    ? !isLost(view, other)
-                    : isKeepingUp(view, other, view.serving().timeline()))
-            .count();
-    return state.wantedMode() != ProtectionMode.PROTECTION
-        || others >= view.wantedConfirmations()
-        || WitnessView.of(view)
-            .filter(witness -> !state.isDrained(witness.node()) && witness.canConfirm())
-            .isPresent();
-  }
-
-  /** Every server has only just started, so a standby that reports is given more time. */
-  private static boolean isConnectingAfterUpgrade(RoleView view, NodeId node) {
-    return view.state().upgrade().filter(one -> one.isRunning() && one.switches() > 0).isPresent()
-        && view.fresh(node).isPresent()
-        && view.now().since(view.leaderMemory().phaseSince()).compareTo(UPGRADE_GRACE) < 0;
-  }
-
-  /**
-   * A standby leaves S before it stops, so that no commit waits for it. It stays if the primary is
-   * stopping too, because it can then take over should the primary not come back.
-   */
-  private static boolean isAboutToStop(RoleView view, NodeId node) {
-    return view.fresh(node).filter(NodeReport::announcesStop).isPresent()
-        && !view.isPrimaryStopping();
-  }
-
   private static Optional<RoleDecision> completeOrCancel(
       RoleView view, NodeReport primary, TimelineId timeline) {
-    return view.state().plan().map(plan -> advance(view, plan, primary, timeline));
-  }
-
-  private static RoleDecision advance(
-      RoleView view, SyncPlan plan, NodeReport primary, TimelineId timeline) {
-    boolean targetLost = plan.target().members().stream().anyMatch(node -> isLost(view, node));
-    if (targetLost) {
-      return changed(view.state().sync(), SyncReason.STANDBY_LOST);
-    }
-    boolean confirmed =
-        primary
-            .sync()
-            .filter(sync -> sync.revision().compareTo(plan.plannedAt()) >= 0)
-            .filter(sync -> sync.rule().equals(plan.rule()))
-            .filter(sync -> isPast(view, plan, new Mark(timeline, sync.x())))
-            .isPresent();
-    return confirmed ? completed(view, plan.target()) : steady();
-  }
-
-  private static RoleDecision completed(RoleView view, SyncSet target) {
-    Optional<StoreMark> store =
-        WitnessView.of(view)
-            .filter(witness -> target.contains(witness.node()))
-            .flatMap(WitnessView::store);
-    SyncReason reason = store.isPresent() ? SyncReason.WITNESS : SyncReason.JOINED;
-    return new RoleDecision.Propose(new LedgerEvent.SyncSetChanged(target, reason, store));
-  }
-
-  /** The position that the members must reach: x on the primary's timeline. */
-  private record Mark(TimelineId timeline, Lsn x) {}
-
-  /** Returns whether k members of the new S have reached x. A new member must have replayed it. */
-  private static boolean isPast(RoleView view, SyncPlan plan, Mark mark) {
-    List<NodeId> past = new ArrayList<>();
-    for (NodeId node : plan.target().members()) {
-      boolean joins = !view.state().sync().contains(node);
-      boolean reached = view.fresh(node).filter(r -> hasReached(r, mark, joins)).isPresent();
-      if (reached || hasStored(view, node, mark)) {
-        past.add(node);
-      } else if (joins) {
-        return false;
-      }
-    }
-    return past.size() >= plan.target().confirmations();
-  }
-
-  private static boolean hasStored(RoleView view, NodeId node, Mark mark) {
-    return WitnessView.of(view)
-        .filter(witness -> witness.node().equals(node))
-        .flatMap(WitnessView::store)
-        .filter(store -> store.flushed().lsn().isAtLeast(mark.x()))
-        .isPresent();
-  }
-
-  private static boolean hasReached(NodeReport report, Mark mark, boolean replayed) {
-    boolean sameTimeline =
-        report
-            .postgres()
-            .receiver()
-            .filter(receiver -> receiver.streaming() && receiver.timeline().equals(mark.timeline()))
-            .isPresent();
-    Lsn reached = replayed ? report.postgres().replayed() : report.postgres().flushed().lsn();
-    return sameTimeline && reached.isAtLeast(mark.x());
+    return view.state().plan().map(plan -> SyncTightening.advance(view, plan, primary, timeline));
   }
 
   /** Plans a new set if standbys can join it, if members were lost, or if k has to change. */
   private static Optional<RoleDecision> tighten(RoleView view, Phase.Primary primary) {
     SyncSet sync = view.state().sync();
-    List<NodeId> alive = alive(view);
+    List<NodeId> alive = SyncStandbys.alive(view);
     Optional<ZoneSync> zones = zones(view);
-    List<NodeId> willing = joining(view, primary);
+    List<NodeId> willing = SyncStandbys.joining(view, primary);
     List<NodeId> joining = zones.map(rule -> rule.admitted(willing, alive)).orElse(willing);
     List<NodeId> members = new ArrayList<>(alive);
     members.addAll(joining);
@@ -362,36 +187,6 @@ final class SyncDecision {
     List<NodeId> grown = new ArrayList<>(sync.members());
     grown.addAll(joining);
     return Optional.of(changed(new SyncSet(grown, sync.confirmations()), SyncReason.JOINED));
-  }
-
-  /** Standbys join an empty S one at a time, because ANY 1 (b, c) would then break S1. */
-  private static List<NodeId> joining(RoleView view, Phase.Primary primary) {
-    SyncSet sync = view.state().sync();
-    List<NodeId> joining = new ArrayList<>();
-    for (NodeId node : view.dataNodes()) {
-      boolean mayJoin = joining.isEmpty() || !sync.isAlone();
-      boolean another =
-          !node.equals(primary.holder().node())
-              && !sync.contains(node)
-              && view.state().mayConfirm(node)
-              && !isSpared(view, node);
-      if (mayJoin && another && isKeepingUp(view, node, primary.timeline())) {
-        joining.add(node);
-      }
-    }
-    return joining;
-  }
-
-  private static boolean isKeepingUp(RoleView view, NodeId node, TimelineId timeline) {
-    boolean streams =
-        view.fresh(node)
-            .filter(Candidates::isFit)
-            .filter(report -> !report.announcesStop())
-            .flatMap(report -> report.postgres().receiver())
-            .filter(receiver -> receiver.streaming() && receiver.timeline().equals(timeline))
-            .isPresent();
-    return streams
-        && view.leaderMemory().health(node).filter(StandbyHealth::isConfirming).isPresent();
   }
 
   private static RoleDecision changed(SyncSet sync, SyncReason reason) {
