@@ -108,7 +108,7 @@ final class SiteRules {
     Optional<Lsn> received =
         primary.stream()
             .flatMap(one -> one.postgres().walSenders().stream())
-            .filter(sender -> sender.node().equals(target) && sender.state().equals("streaming"))
+            .filter(sender -> sender.node().equals(target) && sender.isStreaming())
             .map(sender -> sender.flushed())
             .max(Lsn::compareTo);
     if (received.isEmpty()) {

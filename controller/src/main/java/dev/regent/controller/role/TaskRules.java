@@ -10,6 +10,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -137,9 +138,10 @@ final class TaskRules {
     return irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
   }
 
-  /** The node's warning names the option if its layout and its release allow it (I14). */
+  /** The option that a node's warning advises must be accepted (I14). */
   private static boolean offersInPlace(RoleView view, NodeId node) {
-    return irreplaceable(view, node).filter(why -> why.contains("reinit --in-place")).isPresent();
+    return view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
+        .anyMatch(NodeReport.Warning::offersCopyInPlace);
   }
 
   /** A second order would delete the copy that the first one is making. */

@@ -146,6 +146,14 @@ public record NodeReport(
       return code.equals(known.text());
     }
 
+    /**
+     * Returns whether the node's layout and its release allow a copy in place. Released nodes have
+     * no field for that, and say it only by naming the option.
+     */
+    public boolean offersCopyInPlace() {
+      return is(WarningCode.MOUNT_POINT) && message.contains("reinit --in-place");
+    }
+
     /** Returns why a node with this warning would serve badly as the primary, if it would. */
     public static Optional<String> impairment(String code) {
       if (code.equals(WarningCode.DAMAGED_PAGES.text())) {

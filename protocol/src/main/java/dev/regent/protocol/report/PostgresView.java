@@ -42,7 +42,12 @@ public record PostgresView(
 
   /** A WAL sender of a primary. The {@code node} is the standby's {@code application_name}. */
   public record WalSender(
-      NodeId node, @Limit(bytes = Limit.CODE_BYTES) String state, Lsn flushed, Lsn replayed) {}
+      NodeId node, @Limit(bytes = Limit.CODE_BYTES) String state, Lsn flushed, Lsn replayed) {
+    /** Returns whether the standby has caught up, and receives WAL as it is written. */
+    public boolean isStreaming() {
+      return state.equals("streaming");
+    }
+  }
 
   /** A running WAL receiver: the node it follows and the timeline it receives. */
   public record Receiver(NodeId source, TimelineId timeline, boolean streaming) {}

@@ -54,7 +54,7 @@ public record ClusterView(
   public static ClusterView of(StatusView status, Map<NodeId, Endpoint> nodes) {
     return new ClusterView(
         status.nodes().stream()
-            .filter(node -> !node.role().equals("witness"))
+            .filter(node -> !node.is(NodeView.Role.WITNESS))
             .map(node -> member(node, status, nodes))
             .toList(),
         status.name(),
@@ -74,7 +74,7 @@ public record ClusterView(
   }
 
   private static Member member(NodeView node, StatusView status, Map<NodeId, Endpoint> nodes) {
-    boolean leader = node.role().equals("primary");
+    boolean leader = node.is(NodeView.Role.PRIMARY);
     return new Member(
         node.node(),
         leader ? "leader" : replicaRole(node, status).word(),

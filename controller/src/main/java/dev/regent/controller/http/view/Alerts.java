@@ -6,6 +6,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
@@ -51,12 +52,12 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
   /** A primary whose daemon is silent serves for as long as its guard renews the lease (G4). */
   private static boolean serves(NodeView node, Phase phase) {
     return phase instanceof Phase.Paused
-        ? node.reportFresh() && node.postgres().equals("primary")
+        ? node.reportFresh() && node.reports(PostgresStatus.PRIMARY)
         : phase.leasable().isPresent() && isPrimary(node) && node.writable() && node.open();
   }
 
   private static boolean isPrimary(NodeView node) {
-    return node.role().equals("primary");
+    return node.is(NodeView.Role.PRIMARY);
   }
 
   private boolean isCritical(AlertView alert) {

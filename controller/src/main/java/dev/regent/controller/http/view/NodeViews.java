@@ -58,7 +58,7 @@ public final class NodeViews {
     Optional<Lsn> reference = Positions.reference(voter);
     return new NodeView(
         node.name(),
-        role(node),
+        Words.of(role(node)),
         endpoint(node),
         isSyncMember(node),
         Optional.of(now.since(heard.at()).toMillis()),
@@ -114,7 +114,7 @@ public final class NodeViews {
   private NodeView silent(NodeId node) {
     return new NodeView(
         node.name(),
-        role(node),
+        Words.of(role(node)),
         endpoint(node),
         isSyncMember(node),
         Optional.empty(),
@@ -180,13 +180,13 @@ public final class NodeViews {
         .map(task -> Words.of(task.kind().isCopy() ? NodeTask.Kind.COPY : task.kind()));
   }
 
-  private String role(NodeId node) {
+  private NodeView.Role role(NodeId node) {
     if (voter.setup().isWitness(node)) {
-      return "witness";
+      return NodeView.Role.WITNESS;
     }
     boolean primary =
         voter.replica().state().flatMap(Positions::primaryOf).filter(node::equals).isPresent();
-    return primary ? "primary" : "standby";
+    return primary ? NodeView.Role.PRIMARY : NodeView.Role.STANDBY;
   }
 
   private Optional<String> endpoint(NodeId node) {

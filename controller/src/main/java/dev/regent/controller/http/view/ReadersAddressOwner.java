@@ -4,6 +4,7 @@ import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.PostgresStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -41,8 +42,8 @@ public final class ReadersAddressOwner {
 
   private static boolean isStandbyForReaders(NodeView node) {
     return isServing(node)
-        && node.role().equals("standby")
-        && node.postgres().equals("standby")
+        && node.is(NodeView.Role.STANDBY)
+        && node.reports(PostgresStatus.STANDBY)
         && node.streaming()
         && node.delayMs().isEmpty()
         && !node.tags().contains("no-readers")

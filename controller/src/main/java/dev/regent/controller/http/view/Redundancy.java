@@ -9,6 +9,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.message.VoterHealth;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
@@ -42,7 +43,7 @@ final class Redundancy {
     if (upstream.isPresent()) {
       Stream<String> apart =
           nodes.stream()
-              .filter(node -> !node.role().equals("witness"))
+              .filter(node -> !node.is(NodeView.Role.WITNESS))
               .flatMap(node -> ofFollowingSite(node, upstream.get()).stream());
       return Stream.concat(apart, ofVoters(nodes, voters)).toList();
     }
@@ -54,7 +55,7 @@ final class Redundancy {
     for (NodeView node : nodes) {
       if (node.node().equals(primaryNode)) {
         ofPrimary(node).ifPresent(missing::add);
-      } else if (!node.role().equals("witness")
+      } else if (!node.is(NodeView.Role.WITNESS)
           && !state.get().isLeaving(new NodeId(node.node()))) {
         ofStandby(node, primaryNode, state.get())
             .or(() -> ofLag(voter, node, state.get()))
@@ -99,7 +100,7 @@ final class Redundancy {
   private static boolean isSilent(List<NodeView> nodes, NodeId node) {
     return nodes.stream()
         .anyMatch(one ->
-            one.node().equals(node.name()) && !one.role().equals("witness") && !one.reportFresh());
+            one.node().equals(node.name()) && !one.is(NodeView.Role.WITNESS) && !one.reportFresh());
   }
 
   static Optional<String> ofPrimary(NodeView node) {
@@ -118,7 +119,7 @@ final class Redundancy {
     if (!node.reportFresh()) {
       return Optional.of("standby %s is silent".formatted(node.node()));
     }
-    if (!node.postgres().equals("standby")) {
+    if (!node.reports(PostgresStatus.STANDBY)) {
       return Optional.of("PostgreSQL on %s is %s".formatted(node.node(), node.postgres()));
     }
     NodeTags tags = state.tags(new NodeId(node.node()));

@@ -7,6 +7,8 @@ import dev.regent.controller.http.health.AlertView;
 import dev.regent.controller.http.health.HealthView;
 import dev.regent.controller.http.health.ProgressView;
 import dev.regent.controller.http.health.WitnessWalView;
+import dev.regent.controller.http.view.text.Words;
+import dev.regent.protocol.report.PostgresStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -185,7 +187,22 @@ public record StatusView(
       Optional<Long> delayMs,
       Optional<String> task,
       Optional<CopyView> copy,
-      Optional<ProgressView> progress) {}
+      Optional<ProgressView> progress) {
+    /** The values of {@code role}. */
+    public enum Role {
+      PRIMARY,
+      STANDBY,
+      WITNESS
+    }
+
+    public boolean is(Role wanted) {
+      return role.equals(Words.of(wanted));
+    }
+
+    public boolean reports(PostgresStatus status) {
+      return postgres.equals(Words.of(status));
+    }
+  }
 
   /** A copy of the database that is being made on a node; the total is an estimate. */
   public record CopyView(long doneBytes, long totalBytes, int percent, Optional<Long> leftMs) {}

@@ -68,7 +68,7 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
       return Optional.of("a change of the cluster is being committed");
     }
     return nodes.stream()
-        .filter(node -> node.role().equals("primary"))
+        .filter(node -> node.is(NodeView.Role.PRIMARY))
         .findFirst()
         .flatMap(Redundancy::ofPrimary);
   }
@@ -95,7 +95,7 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
       for (NodeView node : nodes) {
         NodeId id = new NodeId(node.node());
         Optional<String> trouble =
-            node.role().equals("witness")
+            node.is(NodeView.Role.WITNESS)
                 ? Optional.ofNullable(voters.get(id)).or(() -> ofWitness(id))
                 : ofStandby(node, primary, state);
         trouble.ifPresent(why -> standbys.put(id, why));
@@ -119,8 +119,7 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
     boolean isSentWal =
         voter.observations().report(holder).stream()
             .flatMap(heard -> heard.what().postgres().walSenders().stream())
-            .anyMatch(sender ->
-                sender.node().name().equals(node.node()) && sender.state().equals("streaming"));
+            .anyMatch(sender -> sender.node().name().equals(node.node()) && sender.isStreaming());
     return Redundancy.ofStandby(node, holder.name(), state)
         .or(() ->
             Optional.of("%s sends no WAL to %s".formatted(holder, node.node()))

@@ -40,7 +40,7 @@ public record StandbyHealth(
       PostgresView primary, NodeId standby, MonotonicTime primarySince, MonotonicTime now) {
     Optional<PostgresView.WalSender> sender =
         primary.walSenders().stream().filter(known -> known.node().equals(standby)).findFirst();
-    if (sender.isEmpty() || !sender.get().state().equals("streaming")) {
+    if (sender.isEmpty() || !sender.get().isStreaming()) {
       return new StandbyHealth(
           Optional.of(missingSince.orElse(now)), stuckSince, flushed, target, now);
     }
