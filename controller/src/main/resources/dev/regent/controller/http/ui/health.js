@@ -5,8 +5,14 @@ import { bytes, span } from './words.js';
 
 const COLUMNS = ['Node', 'Free space', 'Last clean scan', 'Transaction ID age'];
 
+// The estimate has whole seconds, so zero means less than one.
+function forecast(leftMs) {
+  if (leftMs === null) return '';
+  return leftMs < 1000 ? ', full in less than 1 s' : `, full in ${span(leftMs)}`;
+}
+
 function volume({ path, freeBytes, totalBytes, leftMs }) {
-  const left = leftMs === null ? '' : `, full in ${span(leftMs)}`;
+  const left = forecast(leftMs);
   return el('div', {}, `${bytes(freeBytes)} (${Math.floor((100 * freeBytes) / totalBytes)}%) for ${path}${left}`);
 }
 
