@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.regent.controller.http.RunningServer.Answer;
+import dev.regent.controller.role.StateBuilder;
 import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Revision;
@@ -243,30 +244,12 @@ class HistoryTest {
   private static DatabaseState promotedB() {
     DatabaseState before = Samples.state(Samples.PRIMARY_ON_A);
     TimelineId timeline = new TimelineId(3);
-    return new DatabaseState(
-        before.formation(),
-        before.voters(),
-        before.mode(),
-        before.systemId(),
-        new Phase.Primary(Samples.TOKEN, Samples.SESSION_B, timeline),
-        before.sync(),
-        before.plan(),
-        Optional.of(new Promotion(Samples.B, Samples.TOKEN, timeline, Samples.POSITION)),
-        timeline,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return StateBuilder.from(before)
+        .phase(new Phase.Primary(Samples.TOKEN, Samples.SESSION_B, timeline))
+        .lastPromoted(
+            Optional.of(new Promotion(Samples.B, Samples.TOKEN, timeline, Samples.POSITION)))
+        .highestTimeline(timeline)
+        .build();
   }
 
   private static void assertReason(JsonNode told, Enum<?> reason) {

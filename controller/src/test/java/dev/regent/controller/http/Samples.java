@@ -6,6 +6,7 @@ import dev.regent.config.settings.timing.Profile;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.ledger.Replica;
+import dev.regent.controller.role.StateBuilder;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.voter.RenewalTracker;
@@ -94,30 +95,16 @@ final class Samples {
   }
 
   static DatabaseState state(Phase phase) {
-    return new DatabaseState(
-        new FormationId("f00d"),
-        new VoterSet(revision(0, 1), VOTERS),
-        ProtectionMode.AVAILABILITY,
-        Optional.of(SYSTEM),
-        phase,
-        new SyncSet(List.of(B), 1),
-        Optional.empty(),
-        Optional.of(new Promotion(A, TOKEN, TIMELINE, Lsn.parse("0/3000000"))),
-        TIMELINE,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return StateBuilder.formed(
+            new FormationId("f00d"),
+            new VoterSet(revision(0, 1), VOTERS),
+            ProtectionMode.AVAILABILITY)
+        .systemId(Optional.of(SYSTEM))
+        .phase(phase)
+        .sync(new SyncSet(List.of(B), 1))
+        .lastPromoted(Optional.of(new Promotion(A, TOKEN, TIMELINE, Lsn.parse("0/3000000"))))
+        .highestTimeline(TIMELINE)
+        .build();
   }
 
   static Entry entry(Revision revision, LedgerEvent event, DatabaseState state) {
@@ -161,61 +148,18 @@ final class Samples {
       List<Voter> voters, ProtectionMode mode, Duration ttl, Observations observations) {
     DatabaseState now = state(PRIMARY_ON_A);
     DatabaseState then =
-        new DatabaseState(
-            now.formation(),
-            new VoterSet(revision(0, 1), voters),
-            mode,
-            now.systemId(),
-            now.phase(),
-            now.sync(),
-            now.plan(),
-            now.lastPromoted(),
-            now.highestTimeline(),
-            Optional.of(ttl),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+        StateBuilder.from(now)
+            .voters(new VoterSet(revision(0, 1), voters))
+            .mode(mode)
+            .ttl(Optional.of(ttl))
+            .build();
     return voter(A, following(Optional.of(W), 100), then, observations);
   }
 
   /** Returns a voter of a database with this synchronous set. */
   static VoterState waitingFor(SyncSet sync, NodeId self, Phase phase, Observations observations) {
     DatabaseState now = state(phase);
-    DatabaseState then =
-        new DatabaseState(
-            now.formation(),
-            now.voters(),
-            now.mode(),
-            now.systemId(),
-            now.phase(),
-            sync,
-            now.plan(),
-            now.lastPromoted(),
-            now.highestTimeline(),
-            now.ttl(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+    DatabaseState then = StateBuilder.from(now).sync(sync).build();
     return voter(self, following(Optional.of(W), 100), then, observations);
   }
 

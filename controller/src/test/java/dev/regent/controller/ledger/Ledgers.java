@@ -1,6 +1,7 @@
 package dev.regent.controller.ledger;
 
 import dev.regent.controller.role.Given;
+import dev.regent.controller.role.StateBuilder;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
@@ -10,7 +11,6 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
-import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.VoterSet;
 import java.util.List;
@@ -30,30 +30,7 @@ final class Ledgers {
         revision,
         Revision.NONE,
         new LedgerEvent.LeaderElected(Given.A),
-        new DatabaseState(
-            state.formation(),
-            voters,
-            state.mode(),
-            state.systemId(),
-            state.phase(),
-            state.sync(),
-            state.plan(),
-            state.lastPromoted(),
-            state.highestTimeline(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
+        StateBuilder.from(state).voters(voters).build(),
         Given.WALL,
         Optional.empty(),
         Optional.empty());

@@ -25,6 +25,8 @@ import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
@@ -122,24 +124,24 @@ public final class Given {
   }
 
   public static DatabaseState state(Phase phase, ProtectionMode mode, SyncSet sync) {
-    return new DatabaseState(
-        new FormationId("f00d"),
+    return StateBuilder.formed(new FormationId("f00d"), voters(), mode)
+        .systemId(Optional.of(SYSTEM))
+        .phase(phase)
+        .sync(sync)
+        .lastPromoted(Optional.of(new Promotion(A, T1, TL2, lsn(300))))
+        .highestTimeline(TL2)
+        .build();
+  }
+
+  /** Returns an Instruction that tells node a to wait as a standby, and has no optional part. */
+  public static Instruction stand(Revision revision) {
+    return new Instruction(
+        ON_A,
+        revision,
+        revision.term(),
         voters(),
-        mode,
-        Optional.of(SYSTEM),
-        phase,
-        sync,
         Optional.empty(),
-        Optional.of(new Promotion(A, T1, TL2, lsn(300))),
-        TL2,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
+        new Desired.Stand(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -150,30 +152,7 @@ public final class Given {
 
   /** Returns the state with another maximum TTL. */
   public static DatabaseState lasting(DatabaseState base, Optional<Duration> ttl) {
-    return new DatabaseState(
-        base.formation(),
-        base.voters(),
-        base.mode(),
-        base.systemId(),
-        base.phase(),
-        base.sync(),
-        base.plan(),
-        base.lastPromoted(),
-        base.highestTimeline(),
-        ttl,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return StateBuilder.from(base).ttl(ttl).build();
   }
 
   public static Phase.Granted granted() {

@@ -153,30 +153,10 @@ class L5InstructionTest {
     DatabaseState base = Given.state(Given.primary());
     SyncRule planned = Given.sync(2, Given.B, Given.C).rule();
     DatabaseState state =
-        new DatabaseState(
-            base.formation(),
-            base.voters(),
-            base.mode(),
-            base.systemId(),
-            base.phase(),
-            base.sync(),
-            Optional.of(new SyncPlan(Given.REVISION, planned, Given.sync(2, Given.B, Given.C))),
-            base.lastPromoted(),
-            base.highestTimeline(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+        StateBuilder.from(base)
+            .plan(
+                Optional.of(new SyncPlan(Given.REVISION, planned, Given.sync(2, Given.B, Given.C))))
+            .build();
     Desired.Serve serve = (Desired.Serve) Instructions.desired(state, Given.ON_A, Given.REVISION);
     assertThat(serve.rule()).isEqualTo(planned);
     assertThat(serve.sync()).isEqualTo(Given.sync(1, Given.B));

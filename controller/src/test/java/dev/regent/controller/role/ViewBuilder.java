@@ -311,30 +311,21 @@ final class ViewBuilder {
 
   DatabaseState state() {
     DatabaseState base = Given.state(phase, mode, sync);
-    return new DatabaseState(
-        base.formation(),
-        voters,
-        mode,
-        systemId,
-        phase,
-        sync,
-        plan,
-        lastPromoted,
-        highest,
-        ttl,
-        order,
-        members,
-        Optional.empty(),
-        Optional.empty(),
-        site,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        witness,
-        Optional.empty());
+    return StateBuilder.from(base)
+        .voters(voters)
+        .mode(mode)
+        .systemId(systemId)
+        .phase(phase)
+        .sync(sync)
+        .plan(plan)
+        .lastPromoted(lastPromoted)
+        .highestTimeline(highest)
+        .ttl(ttl)
+        .order(order)
+        .members(members)
+        .site(site)
+        .witnessWal(witness)
+        .build();
   }
 
   RoleView build() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.role.Given;
+import dev.regent.controller.role.StateBuilder;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Member;
@@ -272,29 +273,15 @@ class FormatMigrationTest {
    * The samples have arbitrary phases, and an upgrade needs a primary and no other large change.
    */
   private static DatabaseState serving(DatabaseState old) {
-    return new DatabaseState(
-        old.formation(),
-        old.voters(),
-        old.mode(),
-        Optional.of(new SystemId("15")),
-        Given.primary(),
-        old.sync(),
-        old.plan(),
-        old.lastPromoted(),
-        old.highestTimeline(),
-        old.ttl(),
-        old.order(),
-        old.members(),
-        old.serverSettings(),
-        old.schedule(),
-        Optional.empty(),
-        old.backups(),
-        old.profile(),
-        Optional.empty(),
-        old.pooler(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return StateBuilder.from(old)
+        .systemId(Optional.of(new SystemId("15")))
+        .phase(Given.primary())
+        .site(Optional.empty())
+        .restores(Optional.empty())
+        .upgrade(Optional.empty())
+        .notifications(Optional.empty())
+        .witnessWal(Optional.empty())
+        .signatures(Optional.empty())
+        .build();
   }
 }

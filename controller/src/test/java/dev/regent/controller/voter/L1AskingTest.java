@@ -11,9 +11,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Round;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.journal.Entry;
-import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Envelope;
-import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import java.time.Duration;
@@ -252,19 +250,7 @@ class L1AskingTest {
                 Optional.empty()),
             new Message.LeaseRefused(Given.T1, Given.ON_A, round, "why"),
             new Message.ReleaseAck(Given.T1, Given.ON_A, round, Given.voter(Given.B)),
-            new Instruction(
-                Given.ON_A,
-                Given.REVISION,
-                Given.REVISION.term(),
-                Given.voters(),
-                Optional.empty(),
-                new Desired.Stand(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty()));
+            Given.stand(Given.REVISION));
     for (Message message : messages) {
       assertThat(message.isForAgent()).isTrue();
       VoterStep step = cluster.tell(Given.B, Given.A, message);

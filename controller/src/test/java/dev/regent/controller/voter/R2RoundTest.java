@@ -103,8 +103,8 @@ class R2RoundTest {
     cluster.run(BEAT);
     assertThat(instructions(cluster)).extracting(Instruction::receiver).contains(Given.ON_A);
     Revision committed = cluster.leading(Given.W).committed().revision();
-    reportTo(cluster, obeying(primaryReport(), committed));
-    reportTo(cluster, obeying(standby(Given.B).build(), committed));
+    reportTo(cluster, serving().sequence(++sequence).obeying(committed).build());
+    reportTo(cluster, standby(Given.B).obeying(committed).build());
     cluster.toAgents.clear();
     cluster.run(BEAT);
     assertThat(instructions(cluster)).isEmpty();
@@ -118,13 +118,13 @@ class R2RoundTest {
     Term term = cluster.leading(Given.W).term();
     long often = Given.LEASE.suspectTime().dividedBy(4).toMillis();
     NodeReport lately =
-        obeying(standby(Given.B).hearing(term, often - 1).build(), committed.revision());
+        standby(Given.B).hearing(term, often - 1).obeying(committed.revision()).build();
     assertThat(VoterCluster.sent(reportTo(cluster, lately))).isEmpty();
     NodeReport longAgo =
-        obeying(standby(Given.B).hearing(term, often).build(), committed.revision());
+        standby(Given.B).hearing(term, often).obeying(committed.revision()).build();
     assertThat(VoterCluster.sent(reportTo(cluster, longAgo))).hasSize(1);
     NodeReport another =
-        obeying(standby(Given.B).hearing(Term.ZERO, 0).build(), committed.revision());
+        standby(Given.B).hearing(Term.ZERO, 0).obeying(committed.revision()).build();
     assertThat(VoterCluster.sent(reportTo(cluster, another))).hasSize(1);
     NodeReport older = standby(Given.B).hearing(term, 0).build();
     assertThat(VoterCluster.sent(reportTo(cluster, older))).hasSize(1);
@@ -319,39 +319,6 @@ class R2RoundTest {
 
   private NodeReport primaryReport() {
     return serving().sequence(++sequence).build();
-  }
-
-  private static NodeReport obeying(NodeReport report, Revision revision) {
-    return new NodeReport(
-        report.session(),
-        report.sequence(),
-        revision,
-        report.paused(),
-        report.postgres(),
-        report.directoryIntact(),
-        report.open(),
-        report.lease(),
-        report.dead(),
-        report.cut(),
-        report.promoted(),
-        report.sync(),
-        report.stopped(),
-        report.problem(),
-        report.leader(),
-        report.answered(),
-        report.look(),
-        report.warnings(),
-        report.recovery(),
-        report.notWritableMillis(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(true),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
   }
 
   private static void report(VoterCluster cluster, ReportBuilder report) {

@@ -6,6 +6,7 @@ import dev.regent.controller.actor.voter.VoterLogic;
 import dev.regent.controller.lease.LeaseSlot;
 import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.Given;
+import dev.regent.controller.role.StateBuilder;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.MonotonicTime;
@@ -231,30 +232,10 @@ class V3OpinionTest {
     DatabaseState base = Given.state(phase);
     Voter successor = Given.successor(Given.B);
     DatabaseState state =
-        new DatabaseState(
-            base.formation(),
-            base.voters().replaced(successor, Given.revision(3, 16)),
-            base.mode(),
-            base.systemId(),
-            base.phase(),
-            base.sync(),
-            base.plan(),
-            base.lastPromoted(),
-            base.highestTimeline(),
-            ttl,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty());
+        StateBuilder.from(base)
+            .voters(base.voters().replaced(successor, Given.revision(3, 16)))
+            .ttl(ttl)
+            .build();
     return replicaOf(successor, state);
   }
 

@@ -21,8 +21,6 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
-import dev.regent.protocol.message.Desired;
-import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.WarningCode;
@@ -238,19 +236,7 @@ class VoterMatrixTest {
         new Message.LeaseRefused(Given.T1, Given.ON_A, new Round(1), "why"),
         new Message.Release(Given.T1, Given.ON_A, new Round(1)),
         new Message.ReleaseAck(Given.T1, Given.ON_A, new Round(1), Given.voter(Given.B)),
-        new Instruction(
-            Given.ON_A,
-            revision,
-            revision.term(),
-            Given.voters(),
-            Optional.empty(),
-            new Desired.Stand(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()),
+        Given.stand(revision),
         new Message.ReportRequest(Given.ON_A, revision, 1),
         new Message.Report(report),
         new Message.CommandRequest(1, new Command.Pause("ann"), Optional.empty()),

@@ -3,8 +3,6 @@ package dev.regent.protocol.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.protocol.FormationId;
-import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
@@ -16,7 +14,6 @@ import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
-import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.SyncReason;
@@ -105,29 +102,9 @@ class ModeChangeTest {
   }
 
   private static DatabaseState state(ProtectionMode mode, SyncSet sync) {
-    return new DatabaseState(
-        new FormationId("f"),
-        new VoterSet(NOW, List.of(new Voter(A, new Incarnation(1), "m"))),
-        mode,
-        Optional.empty(),
-        new Phase.Primary(new Token(NOW), new Session(A, 1, 1), TL2),
-        sync,
-        Optional.empty(),
-        Optional.empty(),
-        TL2,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return States.formed(A, NOW, mode)
+        .with(new Phase.Primary(new Token(NOW), new Session(A, 1, 1), TL2))
+        .with(sync, Optional.empty())
+        .with(TL2);
   }
 }

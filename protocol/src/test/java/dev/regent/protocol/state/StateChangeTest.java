@@ -233,29 +233,10 @@ class StateChangeTest {
   }
 
   private static DatabaseState state(Phase phase) {
-    return new DatabaseState(
-        new FormationId("f"),
-        new VoterSet(NOW, List.of(new Voter(A, new Incarnation(1), "m"))),
-        ProtectionMode.AVAILABILITY,
-        Optional.of(SYSTEM),
-        phase,
-        new SyncSet(List.of(new NodeId("b")), 1),
-        Optional.empty(),
-        Optional.empty(),
-        TL2,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return States.formed(A, NOW, ProtectionMode.AVAILABILITY)
+        .with(SYSTEM)
+        .with(phase)
+        .with(new SyncSet(List.of(new NodeId("b")), 1), Optional.empty())
+        .with(TL2);
   }
 }
