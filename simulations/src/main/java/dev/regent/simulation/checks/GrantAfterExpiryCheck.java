@@ -56,7 +56,7 @@ public final class GrantAfterExpiryCheck implements WorldProbe {
       throw new Violation("R2: %s while a majority holds %s".formatted(granted, revoked.token()));
     }
     Postgres chosen = world.server(granted.holder().node());
-    if (chosen.isReceiving()) {
+    if (chosen.facts().isReceiving()) {
       throw new Violation("S2: %s is ranked before it is cut".formatted(chosen.node()));
     }
   }

@@ -147,7 +147,7 @@ public final class NothingLost implements WorldProbe {
       if (server.isWritable() && server.timeline().compareTo(newest) >= 0) {
         BitSet missing = (BitSet) promised.clone();
         missing.or(loose);
-        missing.andNot(server.rowsHere());
+        missing.andNot(server.facts().rowsHere());
         if (!missing.isEmpty()) {
           throw new Violation("I2: at the end %s lacks %s".formatted(server.node(), missing));
         }

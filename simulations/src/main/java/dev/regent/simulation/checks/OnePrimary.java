@@ -50,8 +50,10 @@ public final class OnePrimary implements Inspector {
 
   private boolean counts(Postgres server) {
     return server.isWritable()
-        && !server.isJustWoken(world.now() - WAKING)
-        && !server.isPromotedByHand(world.now() - (isPaused(server) ? Long.MAX_VALUE : FOUND));
+        && !server.facts().isJustWoken(world.now() - WAKING)
+        && !server
+            .facts()
+            .isPromotedByHand(world.now() - (isPaused(server) ? Long.MAX_VALUE : FOUND));
   }
 
   /** During a pause, the guard kills nothing, so a manual promotion gives two primaries (H6). */

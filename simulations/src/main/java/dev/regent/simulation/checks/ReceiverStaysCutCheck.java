@@ -57,7 +57,7 @@ public final class ReceiverStaysCutCheck implements Inspector {
   }
 
   private void requireCut(NodeId node, Revision cut) {
-    if (world.server(node).isReceiving()) {
+    if (world.server(node).facts().isReceiving()) {
       throw new Violation("S2: %s promised a cut at %s and receives".formatted(node, cut));
     }
   }
@@ -84,8 +84,8 @@ public final class ReceiverStaysCutCheck implements Inspector {
 
   /** A source that has gone on to a later timeline counts if it has every row of the standby. */
   private static boolean follows(Postgres standby, Postgres source) {
-    return standby.isFollowing(source)
-        || (standby.isStreamingFrom(source)
-            && standby.rowsHere().stream().allMatch(source.rowsHere()::get));
+    return standby.facts().isFollowing(source)
+        || (standby.facts().isStreamingFrom(source)
+            && standby.facts().rowsHere().stream().allMatch(source.facts().rowsHere()::get));
   }
 }

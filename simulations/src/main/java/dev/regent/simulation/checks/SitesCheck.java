@@ -57,7 +57,7 @@ public final class SitesCheck implements Inspector {
 
   /** Checks the primary that both sites follow, and counts the rows that a forced move gave up. */
   public void settledOn(Postgres primary) {
-    BitSet rows = primary.rowsHere();
+    BitSet rows = primary.facts().rowsHere();
     if (isForced) {
       lost += missingIn(rows);
       promised.and(rows);

@@ -56,10 +56,11 @@ public final class SynchronousCommitCheck implements Inspector {
 
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
-    boolean blocks = world.server(node).rulesInForce().stream().allMatch(SyncRule::isBlocking);
+    boolean blocks =
+        world.server(node).facts().rulesInForce().stream().allMatch(SyncRule::isBlocking);
     if (!ledger.isAsynchronousOn(timeline) && !blocks) {
       throw new Violation(
-          "S4: %s is promoted under %s".formatted(node, world.server(node).rulesInForce()));
+          "S4: %s is promoted under %s".formatted(node, world.server(node).facts().rulesInForce()));
     }
   }
 
@@ -83,7 +84,7 @@ public final class SynchronousCommitCheck implements Inspector {
     if (state.phase() instanceof Phase.Primary primary) {
       Postgres server = world.server(primary.holder().node());
       if (server.isPrimary() && server.timeline().equals(primary.timeline())) {
-        requireRules(entry, new Ruling(state.sync(), server.rulesInForce()));
+        requireRules(entry, new Ruling(state.sync(), server.facts().rulesInForce()));
       }
     }
     for (Postgres server : world.servers()) {
@@ -104,7 +105,7 @@ public final class SynchronousCommitCheck implements Inspector {
             .map(node ->
                 entry.state().keepsWal(node)
                     ? world.node(node).store().unflushed(acknowledged)
-                    : world.server(node).unflushed(acknowledged))
+                    : world.server(node).facts().unflushed(acknowledged))
             .toList();
     int spare = missing.size() - sync.confirmations();
     missing.stream()
@@ -184,12 +185,12 @@ public final class SynchronousCommitCheck implements Inspector {
     boolean opens =
         server.isOpenPrimary()
             && !server.timeline().equals(opened.get(server.node()))
-            && !server.isJustWoken(world.now() - OnePrimary.WAKING);
+            && !server.facts().isJustWoken(world.now() - OnePrimary.WAKING);
     if (!opens) {
       return;
     }
     opened.put(server.node(), server.timeline());
-    if (server.isPromotedByHand(0) || state.phase() instanceof Phase.Paused) {
+    if (server.facts().isPromotedByHand(0) || state.phase() instanceof Phase.Paused) {
       return;
     }
     if (!isServedBy(state, server)) {
@@ -202,7 +203,7 @@ public final class SynchronousCommitCheck implements Inspector {
             .filter(node ->
                 state.keepsWal(node)
                     ? world.node(node).store().hasFlushed(end)
-                    : world.server(node).flushed().lsn().compareTo(end) >= 0)
+                    : world.server(node).facts().flushed().lsn().compareTo(end) >= 0)
             .count();
     if (confirmed < state.sync().confirmations()) {
       throw new Violation("R6: %s opens, confirmed by %d".formatted(server.node(), confirmed));

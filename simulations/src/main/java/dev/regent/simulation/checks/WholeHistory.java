@@ -39,7 +39,7 @@ final class WholeHistory implements WorldProbe {
       requireCopy(restore.get(), node, rows);
       restored = timeline;
       removing = new BitSet();
-      world.servers().forEach(server -> removing.or(server.rowsHere()));
+      world.servers().forEach(server -> removing.or(server.facts().rowsHere()));
       removing.andNot(rows);
     } else if (rows.intersects(removed) && !ledger.isReplaced(timeline)) {
       throw new Violation(

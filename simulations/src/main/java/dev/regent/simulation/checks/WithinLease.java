@@ -63,8 +63,8 @@ public final class WithinLease implements Inspector {
   }
 
   private boolean isExcused(Postgres server) {
-    return server.isJustWoken(world.now() - WAKING)
-        || server.isPromotedByHand(world.now() - OnePrimary.FOUND);
+    return server.facts().isJustWoken(world.now() - WAKING)
+        || server.facts().isPromotedByHand(world.now() - OnePrimary.FOUND);
   }
 
   /**

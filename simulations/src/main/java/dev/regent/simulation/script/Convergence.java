@@ -60,14 +60,14 @@ public final class Convergence {
     List<NodeId> standbys =
         dataNodes(world, state).stream().filter(id -> !id.equals(holder)).toList();
     for (NodeId standby : standbys) {
-      if (!world.server(standby).isFollowing(world.server(holder))) {
+      if (!world.server(standby).facts().isFollowing(world.server(holder))) {
         return Optional.of(standby + " does not follow " + holder);
       }
     }
     Optional<NodeId> stranger =
         world.servers().stream()
             .filter(server -> !dataNodes(world, state).contains(server.node()))
-            .filter(server -> server.isFollowing(world.server(holder)))
+            .filter(server -> server.facts().isFollowing(world.server(holder)))
             .map(Postgres::node)
             .findFirst();
     if (stranger.isPresent()) {

@@ -86,7 +86,8 @@ public final class Repairs {
                   .ifPresent(node ->
                       world
                           .leader()
-                          .ifPresent(leader -> leader.ask(Director.maintenance(node, false, BY))));
+                          .ifPresent(
+                              leader -> leader.ask(OperatorActions.maintenance(node, false, BY))));
               endDrains(world);
               insist(world);
             });

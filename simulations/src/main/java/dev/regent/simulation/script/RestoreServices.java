@@ -69,7 +69,7 @@ final class RestoreServices {
     setUp(leader);
     List<Integer> rows =
         world.database().flatMap(this::source).stream()
-            .flatMap(server -> server.rowsHere().stream().boxed())
+            .flatMap(server -> server.facts().rowsHere().stream().boxed())
             .toList();
     if (!rows.isEmpty()) {
       var target = new RestoreTarget.BeforeXid(rows.get(Math.max(0, rows.size() - ROWS_BACK)));

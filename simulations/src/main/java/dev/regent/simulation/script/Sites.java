@@ -49,7 +49,8 @@ public record Sites(Cluster first, Cluster second, SitesCheck check) {
         && standby.database().filter(state -> state.phase() instanceof Phase.Standby).isPresent()
         && standby.nodes().stream().noneMatch(Node::hasVip)
         && standby.servers().stream()
-            .allMatch(server -> server.isFollowing(active.world().server(active.primary())));
+            .allMatch(
+                server -> server.facts().isFollowing(active.world().server(active.primary())));
   }
 
   /** Orders a planned move to the first data node of this site, if the other site has a leader. */

@@ -80,7 +80,8 @@ public final class World {
   private void introduce(int number, World other) {
     otherSite = Optional.of(other);
     SiteSettings site = new SiteSettings(number, other.settings.database().dataNodes());
-    allNodes.forEach(node -> node.configure(settings.database(Optional.of(site))));
+    allNodes.forEach(
+        node -> node.configuration().setDatabase(settings.database(Optional.of(site))));
   }
 
   private Optional<Postgres> serverAtEitherSite(NodeId id) {
@@ -228,7 +229,7 @@ public final class World {
    * that may have been set so far.
    */
   public Duration guardBudget(Node node) {
-    Duration own = node.lease().guardBudget();
+    Duration own = node.configuration().lease().guardBudget();
     return allNodes.stream()
             .flatMap(each -> each.disk().recovered().state().stream())
             .anyMatch(state -> state.profile().isPresent())

@@ -17,11 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -147,7 +144,7 @@ class PointInTimeTest {
   @Test
   @Order(5)
   void thePagesProcedureCopiesTheRowsBack() throws Exception {
-    Page page = new Page();
+    RestoreProcedure page = new RestoreProcedure(cluster, twoRows, threeRows);
     page.lookForTheRows();
     page.next();
     page.next();
@@ -210,7 +207,7 @@ class PointInTimeTest {
   void thePagesProcedureAcceptsTheCopy() throws Exception {
     NodeId old = cluster.primary().node();
     cluster.regent("settings", "set", "work_mem=9MB").succeeded();
-    Page page = new Page();
+    RestoreProcedure page = new RestoreProcedure(cluster, twoRows, threeRows);
     page.lookForTheRows();
     page.skip(2);
     // Without the old WAL in pg_wal, the old primary can only be rewound from the archive.
@@ -223,7 +220,7 @@ class PointInTimeTest {
     cluster.awaitRedundant();
     assertThat(page.next()).contains("redundant").doesNotContain("rewind failed");
 
-    assertThat(page.commands).as("commands of the page that were not run").isEmpty();
+    assertThat(page.remaining()).as("commands of the page that were not run").isEmpty();
     assertThat(cluster.primary().node()).isNotEqualTo(old);
     assertThat(client.everywhere("SELECT sum(id) FROM orders", "6")).isTrue();
     for (Server server : cluster.cluster().servers()) {
@@ -334,67 +331,6 @@ class PointInTimeTest {
     } finally {
       Files.move(cluster.repository(), other);
       Files.move(away, cluster.repository());
-    }
-  }
-
-  /** The commands of the manual's procedure, with this cluster's times, hosts and database. */
-  private final class Page {
-    private final Deque<String> commands;
-
-    Page() throws IOException {
-      String text = Files.readString(Path.of("../docs/operations/restore.md"));
-      commands =
-          new ArrayDeque<>(
-              Pattern.compile("(?m)^ *\\$ (.+)$")
-                  .matcher(text)
-                  .results()
-                  .map(it -> it.group(1))
-                  .toList());
-    }
-
-    void lookForTheRows() {
-      assertThat(next()).contains("serves read-only", "psql -h", "passwords of that moment");
-      assertThat(next()).containsPattern("\\s2\\n");
-      next();
-      assertThat(next()).containsPattern("\\s3\\n");
-    }
-
-    void skip(int count) {
-      for (int i = 0; i < count; i++) {
-        commands.removeFirst();
-      }
-    }
-
-    String next() {
-      String command =
-          commands
-              .removeFirst()
-              .replace("2027-01-31 14:04:00+01", twoRows)
-              .replace("2027-01-31 14:04:59+01", threeRows);
-      if (command.startsWith("regent ")) {
-        String[] words =
-            Pattern.compile("'([^']*)'|(\\S+)")
-                .matcher(command)
-                .results()
-                .skip(1)
-                .map(it -> it.group(1) == null ? it.group(2) : it.group(1))
-                .toArray(String[]::new);
-        return cluster.regent(words).succeeded();
-      }
-      var live = cluster.primary().endpoint();
-      var login = cluster.cluster().superuser();
-      String script =
-          "set -o pipefail; export PATH=%s:$PATH PGUSER=%s PGPASSWORD='%s'; %s"
-              .formatted(
-                  cluster.cluster().programs().directory(),
-                  login.user(),
-                  login.password(),
-                  command
-                      .replace(
-                          "db-b -p 15432", client.status("host") + " -p " + client.status("port"))
-                      .replace("db-a -p 5432", live.host() + " -p " + live.port())
-                      .replace("shop", login.database()));
-      return Shell.run(command, List.of("bash"), script, LIMIT);
     }
   }
 }

@@ -91,7 +91,7 @@ class ByHandTest {
     hand(cluster, standby).takeForeignData();
     cluster.runFor(Duration.ofSeconds(30));
 
-    assertThat(cluster.world().server(standby).rowsHere().isEmpty()).isTrue();
+    assertThat(cluster.world().server(standby).facts().rowsHere().isEmpty()).isTrue();
     cluster.world().server(standby).loseDisk();
     cluster.settle();
   }

@@ -53,7 +53,8 @@ public final class SiteLink {
    */
   private void repeat(Node node, ToLongBiFunction<Node, VoterState> step) {
     long pause =
-        node.daemon()
+        node.processes()
+            .daemon()
             .filter(Life::isRunning)
             .flatMap(_ -> node.voter())
             .flatMap(VoterHost::state)
@@ -70,7 +71,8 @@ public final class SiteLink {
     } else if (server.isPresent()) {
       voter
           .siteReport()
-          .map(report -> new Published(report, node.daemon().orElseThrow(), server.get()))
+          .map(report ->
+              new Published(report, node.processes().daemon().orElseThrow(), server.get()))
           .ifPresent(next -> published.put(node.id(), next));
     }
     return PACE;
@@ -89,7 +91,7 @@ public final class SiteLink {
               sim.agenda()
                   .after(
                       sim.network().streamDelay(other.node(), node.id()),
-                      node.daemon().orElseThrow(),
+                      node.processes().daemon().orElseThrow(),
                       () -> record(node, Optional.of(report))));
     }
     return site.get().isActive() ? Nanos.SECOND : PACE;

@@ -42,7 +42,7 @@ public final class ByHand {
             sim.delay(10, 60),
             was.life(),
             () -> {
-              if (was.isSentToAll()) {
+              if (was.replication().isSentToAll()) {
                 postgres.stopped(was);
               } else {
                 endOnceSent(was);
@@ -77,7 +77,7 @@ public final class ByHand {
 
   /** Removes WAL that a standby may still need, as if its replication slot were lost. */
   public void dropOldWal() {
-    postgres.server().ifPresent(SimPostmaster::dropOldWal);
+    postgres.server().map(SimPostmaster::replication).ifPresent(SimReplication::dropOldWal);
   }
 
   /** Replaces the data directory with that of an unrelated database cluster. */

@@ -197,7 +197,7 @@ public final class EngineModel {
           step.after(
               sim.delay(2, 60),
               () -> {
-                postgres.server().ifPresent(SimPostmaster::stopReceiving);
+                postgres.server().ifPresent(found -> found.replication().stopReceiving());
                 step.after(sim.delay(1, 20), then);
               });
         });
@@ -244,7 +244,7 @@ public final class EngineModel {
                 postgres
                     .server()
                     .ifPresent(server -> {
-                      server.stopReceiving();
+                      server.replication().stopReceiving();
                       server.replay().hold(false);
                       server.settle(job.initial());
                     });

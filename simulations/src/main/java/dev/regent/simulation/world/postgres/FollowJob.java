@@ -84,7 +84,7 @@ final class FollowJob {
     run.after(
         sim.delay(2, 60),
         () -> {
-          postgres.server().ifPresent(SimPostmaster::retrieveSoon);
+          postgres.server().map(SimPostmaster::replication).ifPresent(SimReplication::retrieveSoon);
           await(job, run);
         });
   }
@@ -170,7 +170,8 @@ final class FollowJob {
                 source
                     .commits()
                     .release(
-                        source::walSenders, List.of(new Commits.Client(name, source.end().lsn()))),
+                        source.replication()::walSenders,
+                        List.of(new Commits.Client(name, source.end().lsn()))),
             () -> run.fail(ProblemCode.PG_BASEBACKUP_FAILED, "the source has gone", true));
   }
 
@@ -226,7 +227,7 @@ final class FollowJob {
     return postgres
         .server()
         .filter(SimPostmaster::answers)
-        .flatMap(SimPostmaster::receiver)
+        .flatMap(found -> found.replication().receiver())
         .filter(stream -> stream.source().equals(upstream(job)))
         .isPresent();
   }

@@ -1,15 +1,12 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.WalPosition;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.Volume;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,6 +25,7 @@ public final class Postgres {
   private final Sim sim;
   private final Volume volume;
   private final ServerLoad strain = new ServerLoad(this);
+  private final ServerFacts facts = new ServerFacts(this);
   private final SimRestore restore = new SimRestore(this);
   private final SimRelay relay = new SimRelay(this);
   private final SimUpgrade upgrade = new SimUpgrade(this);
@@ -69,6 +67,10 @@ public final class Postgres {
   /** Returns the volume of the data directory. */
   public Volume volume() {
     return volume;
+  }
+
+  public ServerFacts facts() {
+    return facts;
   }
 
   public ServerLoad strain() {
@@ -255,11 +257,6 @@ public final class Postgres {
     start(byHand);
   }
 
-  /** Returns whether the running server was promoted by hand at or after {@code since}. */
-  public boolean isPromotedByHand(long since) {
-    return server.flatMap(SimPostmaster::promotedByHandAt).filter(at -> at >= since).isPresent();
-  }
-
   /** Destroys the disk with the data directory. */
   public void loseDisk() {
     lostData = true;
@@ -314,12 +311,6 @@ public final class Postgres {
             .isPresent();
   }
 
-  /** Returns whether the server has just woken up, possibly a moment before its guard. */
-  public boolean isJustWoken(long shortlyBefore) {
-    return server.filter(found -> found.life().isWokenSince(shortlyBefore)).isPresent()
-        || orphan.filter(found -> found.life().isWokenSince(shortlyBefore)).isPresent();
-  }
-
   /** Wakes a frozen server or a hung postmaster. */
   public void wake() {
     life().ifPresent(found -> found.wake(sim.now()));
@@ -339,53 +330,13 @@ public final class Postgres {
     return orphan.map(Orphan::life);
   }
 
-  public BitSet rowsHere() {
-    return directory.map(found -> found.wal.rows()).orElseGet(BitSet::new);
-  }
-
   public TimelineId timeline() {
     return directory.map(found -> found.wal.timeline()).orElse(TimelineId.NONE);
-  }
-
-  /** Returns whether this standby streams from that primary and is on its timeline. */
-  public boolean isFollowing(Postgres primary) {
-    return isStreamingFrom(primary) && timeline().equals(primary.timeline());
-  }
-
-  /** Returns whether this standby streams from that server, which may be on a later timeline. */
-  public boolean isStreamingFrom(Postgres source) {
-    return server
-        .flatMap(SimPostmaster::receiver)
-        .filter(stream -> stream.source().equals(source.node))
-        .isPresent();
-  }
-
-  /** Returns the rules that release commits now. There are two during a reload. */
-  public List<SyncRule> rulesInForce() {
-    return server.map(found -> found.commits().inForce()).orElse(List.of());
   }
 
   /** Returns whether a server runs here out of recovery, whether or not it is open. */
   public boolean isPrimary() {
     return server.filter(found -> found.phase() == SimPostmaster.Phase.PRIMARY).isPresent();
-  }
-
-  /** Returns those of the given rows that are not flushed here. */
-  public BitSet unflushed(BitSet rows) {
-    BitSet missing = (BitSet) rows.clone();
-    directory.or(upgrade::incoming).ifPresent(found -> missing.andNot(found.wal.flushedRows()));
-    return missing;
-  }
-
-  /** Returns whether a WAL receiver runs here, or would run after a restart. */
-  public boolean isReceiving() {
-    return server.flatMap(SimPostmaster::receiver).isPresent()
-        || directory.flatMap(found -> found.upstream).isPresent();
-  }
-
-  /** Returns the end of the last flushed record. */
-  public WalPosition flushed() {
-    return directory.map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
   }
 
   void orphanEnded() {

@@ -100,8 +100,9 @@ public final class ServerObservations {
         server.end(),
         server.replayed(),
         server.isConsistent(),
-        primary ? server.walSenders() : List.of(),
+        primary ? server.replication().walSenders() : List.of(),
         server
+            .replication()
             .receiver()
             .map(stream ->
                 new PostgresView.Receiver(stream.source(), server.wal().timeline(), true)));

@@ -5,23 +5,15 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
-import dev.regent.protocol.report.PostgresView;
 import dev.regent.simulation.world.base.Life;
-import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /** One postmaster and its children, from their start to their exit. */
 final class SimPostmaster {
-  private static final long RETRIEVE_INTERVAL = 500 * Nanos.MILLI;
-  private static final long REPLY_INTERVAL = 500 * Nanos.MILLI;
-
   /** The stage that a server has reached. */
   enum Phase {
     STARTING,
@@ -35,15 +27,13 @@ final class SimPostmaster {
   private final SimDirectory directory;
   private final long pid;
   private final Commits commits;
-  private final SortedMap<NodeId, Stream> senders = new TreeMap<>();
-  private Optional<Stream> receiver = Optional.empty();
   private Phase phase = Phase.STARTING;
   private final SimReplay replay;
+  private final SimReplication replication;
   private final Lsn consistentAt;
   private boolean exhausted;
   private boolean consistent;
   private boolean promoting;
-  private boolean stopping;
   private boolean hung;
   private boolean crowded;
   private Optional<Long> promotedByHandAt = Optional.empty();
@@ -57,6 +47,7 @@ final class SimPostmaster {
     this.commits = new Commits(directory.names);
     this.consistentAt = directory.replayed;
     this.replay = new SimReplay(home, life, directory, this::advanced);
+    this.replication = new SimReplication(this, sim, directory);
   }
 
   /** Starts recovery. The server answers once consistent, and streams after the local replay. */
@@ -71,7 +62,7 @@ final class SimPostmaster {
   private void advanced() {
     if (phase == Phase.STARTING && replay.reached().isAtLeast(consistentAt)) {
       phase = Phase.RECOVERY;
-      sim.agenda().after(REPLY_INTERVAL, life, this::replyNowAndThen);
+      replication.replyPeriodically();
     }
     if (phase == Phase.RECOVERY && !exhausted && replay.isDone()) {
       exhausted = true;
@@ -81,7 +72,7 @@ final class SimPostmaster {
 
   private void waitForMore() {
     consistent = true;
-    retrieve();
+    replication.retrieve();
   }
 
   /** Runs a write once the volume answers. If the volume is full, the server exits instead. */
@@ -98,53 +89,6 @@ final class SimPostmaster {
             });
   }
 
-  private void replyNowAndThen() {
-    receiver.ifPresent(Stream::reply);
-    sim.agenda().after(REPLY_INTERVAL, life, this::replyNowAndThen);
-  }
-
-  /** Tries periodically to start the WAL receiver while the server is in recovery. */
-  private void retrieve() {
-    if (phase == Phase.RECOVERY) {
-      retrieveSoon();
-      sim.agenda().after(RETRIEVE_INTERVAL, life, this::retrieve);
-    }
-  }
-
-  /** Starts the WAL receiver. The startup process does so only when it has nothing to replay. */
-  void retrieveSoon() {
-    if (consistent
-        && phase == Phase.RECOVERY
-        && receiver.isEmpty()
-        && !promoting
-        && replay.isDone()) {
-      directory.upstream.flatMap(home::reachable).ifPresent(this::connect);
-    }
-  }
-
-  private void connect(SimPostmaster upstream) {
-    boolean possible =
-        upstream.phase != Phase.STARTING
-            && !upstream.stopping
-            && upstream.directory.systemId.equals(directory.systemId)
-            && upstream.wal().contains(wal().flushedEnd())
-            && upstream.wal().flushedEnd().lsn().isAtLeast(wal().flushedEnd().lsn())
-            && upstream.directory.hasWalFrom(wal().flushedEnd().lsn());
-    if (possible) {
-      if (!upstream.wal().timeline().equals(wal().byteEnd().timeline())) {
-        wal().forgetTorn();
-      }
-      Stream stream = new Stream(sim, upstream, this);
-      Stream old = upstream.senders.put(node(), stream);
-      if (old != null) {
-        old.dropSender();
-        upstream.senders.put(node(), stream);
-      }
-      receiver = Optional.of(stream);
-      stream.open();
-    }
-  }
-
   void received(Wal.Chunk chunk) {
     wal().receive(chunk);
     replay.goOn();
@@ -154,15 +98,12 @@ final class SimPostmaster {
     return replay;
   }
 
-  void lost(Stream stream) {
-    senders.remove(stream.standby(), stream);
-    if (receiver.filter(stream::equals).isPresent()) {
-      receiver = Optional.empty();
-    }
+  SimReplication replication() {
+    return replication;
   }
 
   void confirmed() {
-    commits.release(this::walSenders, List.of());
+    commits.release(replication::walSenders, List.of());
   }
 
   /** Commits one row, and calls {@code acknowledged} if and when the commit completes. */
@@ -175,7 +116,7 @@ final class SimPostmaster {
 
   private void flushed(Lsn end, int row, IntConsumer acknowledged) {
     wal().flush(end);
-    pump();
+    replication.pump();
     commits.await(end, row, acknowledged);
     confirmed();
   }
@@ -187,7 +128,7 @@ final class SimPostmaster {
     Lsn part = new Lsn(begin.value() + sim.random().between(1, bytes - 1));
     onDisk(() -> {
       wal().flush(part);
-      pump();
+      replication.pump();
     });
   }
 
@@ -200,7 +141,7 @@ final class SimPostmaster {
       return;
     }
     promoting = true;
-    stopReceiving();
+    replication.stopReceiving();
     replay.hold(false);
     endRecovery(timeline);
   }
@@ -224,7 +165,7 @@ final class SimPostmaster {
     wal().flush(wal().insertEnd());
     phase = Phase.PRIMARY;
     commits.visible.or(wal().rows());
-    List.copyOf(senders.values()).forEach(Stream::dropSender);
+    replication.stopSending();
     home.promoted(this);
   }
 
@@ -250,29 +191,12 @@ final class SimPostmaster {
     return crowded;
   }
 
-  void stopReceiving() {
-    receiver.ifPresent(Stream::dropReceiver);
-  }
-
   void touch() {
     Lsn end = wal().append(wal().timeline(), Wal.NO_ROW, 64);
     onDisk(() -> {
       wal().flush(end);
-      pump();
+      replication.pump();
     });
-  }
-
-  /** Returns whether every connected standby has all of the WAL. */
-  boolean isSentToAll() {
-    return senders.values().stream().allMatch(Stream::isCaughtUp);
-  }
-
-  /** Ends the other WAL senders, or none if the exception is this node itself. */
-  void closeToSenders(NodeId except) {
-    stopping = true;
-    List.copyOf(senders.values()).stream()
-        .filter(stream -> !stream.standby().equals(except) && !except.equals(node()))
-        .forEach(Stream::dropSender);
   }
 
   void announce(SyncRule rule) {
@@ -321,8 +245,8 @@ final class SimPostmaster {
     if (phase == Phase.PRIMARY) {
       directory.replayed = wal().flushedEnd().lsn();
     }
-    List.copyOf(senders.values()).forEach(Stream::dropSender);
-    stopReceiving();
+    replication.stopSending();
+    replication.stopReceiving();
   }
 
   Commits commits() {
@@ -362,39 +286,16 @@ final class SimPostmaster {
     return phase == Phase.PRIMARY ? wal().byteEnd() : wal().flushedEnd();
   }
 
-  /** Removes the WAL so far, and disconnects the standbys that still need it (a lost slot). */
-  void dropOldWal() {
-    directory.oldest = wal().flushedEnd().lsn();
-    List.copyOf(senders.values()).stream()
-        .filter(stream -> !stream.confirmed().isAtLeast(directory.oldest))
-        .forEach(Stream::dropSender);
-  }
-
   boolean isConsistent() {
     return consistent || phase == Phase.PRIMARY;
   }
 
+  /** Returns whether the startup process has replayed all local WAL and wants to stream more. */
+  boolean isWaitingForWal() {
+    return phase == Phase.RECOVERY && !promoting && isReplayed();
+  }
+
   boolean isReplayed() {
     return consistent && replay.isDone();
-  }
-
-  Optional<Stream> receiver() {
-    return receiver;
-  }
-
-  Optional<Stream> sender(NodeId standby) {
-    return Optional.ofNullable(senders.get(standby));
-  }
-
-  List<PostgresView.WalSender> walSenders() {
-    List<PostgresView.WalSender> all = new ArrayList<>();
-    senders.values().forEach(stream -> all.add(stream.sender()));
-    home.relay().sender().ifPresent(all::add);
-    return List.copyOf(all);
-  }
-
-  private void pump() {
-    senders.values().forEach(Stream::pump);
-    home.relay().pump();
   }
 }

@@ -114,7 +114,7 @@ public final class SimRelay {
         watch.seen(
             order.orElseThrow(),
             server.end().lsn(),
-            server.walSenders().stream()
+            server.replication().walSenders().stream()
                 .collect(
                     Collectors.toMap(
                         PostgresView.WalSender::node, PostgresView.WalSender::flushed)),

@@ -167,7 +167,7 @@ final class Stream {
   void dropSender() {
     if (!senderGone) {
       senderGone = true;
-      upstream.lost(this);
+      upstream.replication().lost(this);
       hangUp(upstream, downstream, this::dropReceiver);
     }
   }
@@ -175,7 +175,7 @@ final class Stream {
   void dropReceiver() {
     if (!receiverGone) {
       receiverGone = true;
-      downstream.lost(this);
+      downstream.replication().lost(this);
       hangUp(downstream, upstream, this::dropSender);
     }
   }

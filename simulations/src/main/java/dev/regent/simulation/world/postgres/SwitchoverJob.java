@@ -49,14 +49,14 @@ final class SwitchoverJob {
             engine.withPrimary(
                 run,
                 (server, step) -> {
-                  if (server.sender(job.target()).isEmpty()
+                  if (server.replication().sender(job.target()).isEmpty()
                       && !job.target().equals(server.node())) {
                     step.fail(ProblemCode.TARGET_LAGS, job.target() + " does not stream", true);
                     return;
                   }
                   postgres.directory().ifPresent(directory -> directory.open = false);
                   server.commits().terminate();
-                  server.closeToSenders(job.target());
+                  server.replication().closeToSenders(job.target());
                   shutDown(job, step, server);
                 }));
   }
@@ -78,8 +78,8 @@ final class SwitchoverJob {
 
   private static boolean isGoneOrThere(Job.StopForSwitchover job, SimPostmaster server) {
     return job.target().equals(server.node())
-        ? server.isSentToAll()
-        : server.sender(job.target()).map(Stream::isCaughtUp).orElse(true);
+        ? server.replication().isSentToAll()
+        : server.replication().sender(job.target()).map(Stream::isCaughtUp).orElse(true);
   }
 
   private void ended(Job.StopForSwitchover job, JobRun run, SimPostmaster server, Lsn end) {

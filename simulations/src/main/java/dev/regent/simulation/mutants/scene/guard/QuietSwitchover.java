@@ -19,7 +19,7 @@ public final class QuietSwitchover implements Directed {
     cluster.until(
         "a follows",
         SceneKit.seconds(3),
-        () -> old.isFollowing(cluster.world().server(SceneKit.B)));
+        () -> old.facts().isFollowing(cluster.world().server(SceneKit.B)));
     Life standby = old.life().orElseThrow();
 
     cluster.runFor(SceneKit.seconds(6));

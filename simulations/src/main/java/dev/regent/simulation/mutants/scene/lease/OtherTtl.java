@@ -51,7 +51,7 @@ public final class OtherTtl implements Directed {
 
   static void restart(Cluster cluster, NodeId node, Profile profile) {
     cluster.killDaemon(node);
-    cluster.node(node).configure(profile);
+    cluster.node(node).configuration().setTimings(profile);
     cluster.startDaemon(node);
   }
 }

@@ -26,7 +26,8 @@ public final class ReplacedInPlace implements Directed {
         .ask(
             new Command.RunTask(
                 Optional.of(B), NodeTask.Kind.COPY_IN_PLACE, Optional.empty(), "ann"));
-    SceneKit.step(cluster, seconds(10), () -> cluster.world().server(B).rowsHere().isEmpty());
+    SceneKit.step(
+        cluster, seconds(10), () -> cluster.world().server(B).facts().rowsHere().isEmpty());
     long grants = cluster.count(LedgerEvent.PrimaryGranted.class);
 
     cluster.powerOff(A).powerOff(B).runFor(seconds(1)).powerOn(B).runFor(seconds(20));

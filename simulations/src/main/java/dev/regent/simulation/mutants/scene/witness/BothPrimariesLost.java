@@ -26,7 +26,13 @@ public final class BothPrimariesLost implements Directed {
         SceneKit.step(
             cluster,
             seconds(5),
-            () -> cluster.world().server(A).flushed().equals(cluster.world().server(B).flushed()));
+            () ->
+                cluster
+                    .world()
+                    .server(A)
+                    .facts()
+                    .flushed()
+                    .equals(cluster.world().server(B).facts().flushed()));
       }
       cluster.powerOff(A).expectPrimary(B, seconds(20)).runFor(seconds(4));
       cluster.powerOff(B).heal().powerOn(A);

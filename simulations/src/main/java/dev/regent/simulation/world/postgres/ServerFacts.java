@@ -1,0 +1,74 @@
+package dev.regent.simulation.world.postgres;
+
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.WalPosition;
+import java.util.BitSet;
+import java.util.List;
+
+/** What the checks and the scenes can find out about a server, without changing it. */
+public final class ServerFacts {
+  private final Postgres postgres;
+
+  ServerFacts(Postgres postgres) {
+    this.postgres = postgres;
+  }
+
+  /** Returns whether the running server was promoted by hand at or after {@code since}. */
+  public boolean isPromotedByHand(long since) {
+    return postgres
+        .server()
+        .flatMap(SimPostmaster::promotedByHandAt)
+        .filter(at -> at >= since)
+        .isPresent();
+  }
+
+  /** Returns whether the server has just woken up, possibly a moment before its guard. */
+  public boolean isJustWoken(long shortlyBefore) {
+    return postgres.life().filter(life -> life.isWokenSince(shortlyBefore)).isPresent()
+        || postgres.orphanLife().filter(life -> life.isWokenSince(shortlyBefore)).isPresent();
+  }
+
+  public BitSet rowsHere() {
+    return postgres.directory().map(found -> found.wal.rows()).orElseGet(BitSet::new);
+  }
+
+  /** Returns whether this standby streams from that primary and is on its timeline. */
+  public boolean isFollowing(Postgres primary) {
+    return isStreamingFrom(primary) && postgres.timeline().equals(primary.timeline());
+  }
+
+  /** Returns whether this standby streams from that server, which may be on a later timeline. */
+  public boolean isStreamingFrom(Postgres source) {
+    return postgres
+        .server()
+        .flatMap(found -> found.replication().receiver())
+        .filter(stream -> stream.source().equals(source.node()))
+        .isPresent();
+  }
+
+  /** Returns the rules that release commits now. There are two during a reload. */
+  public List<SyncRule> rulesInForce() {
+    return postgres.server().map(found -> found.commits().inForce()).orElse(List.of());
+  }
+
+  /** Returns those of the given rows that are not flushed here. */
+  public BitSet unflushed(BitSet rows) {
+    BitSet missing = (BitSet) rows.clone();
+    postgres
+        .directory()
+        .or(postgres.upgrade()::incoming)
+        .ifPresent(found -> missing.andNot(found.wal.flushedRows()));
+    return missing;
+  }
+
+  /** Returns whether a WAL receiver runs here, or would run after a restart. */
+  public boolean isReceiving() {
+    return postgres.server().flatMap(found -> found.replication().receiver()).isPresent()
+        || postgres.directory().flatMap(found -> found.upstream).isPresent();
+  }
+
+  /** Returns the end of the last flushed record. */
+  public WalPosition flushed() {
+    return postgres.directory().map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
+  }
+}
