@@ -67,8 +67,13 @@ final class ArchivingPair implements BeforeEachCallback, AfterEachCallback {
     RealisticDatabase.on(a).build();
   }
 
+  /** Bundles the small files, which makes the backups of the tests faster. */
   void startEmpty(Object place, String options) throws Exception {
-    Repository repository = Repository.of("" + place, "orders", "repo1-bundle=y\n" + options);
+    startWithOnly(place, "repo1-bundle=y\n" + options);
+  }
+
+  void startWithOnly(Object place, String options) throws Exception {
+    Repository repository = Repository.of("" + place, "orders", options);
     tool = PgBackRest.inForce(a.settings, repository);
     PgBackRest.inForce(b.settings, repository);
     bootstrap(a, tool, "stanza-create");

@@ -33,7 +33,7 @@ class RepairSpeedTest {
   private static final int ACCOUNTS_PER_PAGE = 61;
 
   /** The options of the repository, with spaces between them. */
-  private static final String OPTIONS = System.getProperty("regent.repository", "repo1-block=y");
+  private static final String OPTIONS = System.getProperty("regent.repository", "");
 
   /** The update changes the newest accounts, or else those on every tenth page. */
   private static final String CHANGED =
@@ -66,7 +66,7 @@ class RepairSpeedTest {
   }
 
   private void prepare(Path outdated) throws Exception {
-    pair.startEmpty(pair.directory("repository"), OPTIONS.replace(' ', '\n'));
+    pair.startWithOnly(pair.directory("repository"), OPTIONS.replace(' ', '\n'));
     // Nothing needs the WAL from before the backup.
     pair.run("ALTER SYSTEM SET archive_command = 'true'");
     pair.a.must(new Job.Reload(pair.a.next()));
