@@ -4,7 +4,7 @@
  * <ul>
  *   <li>A <b>node</b> is a machine that runs the daemon. A <b>data node</b> runs PostgreSQL, and a
  *       <b>witness</b> does not.
- *   <li>A <b>cell</b> is a cluster: the nodes that vote together.
+ *   <li>A <b>cluster</b> is the nodes that vote together. Some stored names still say "cell".
  *   <li>A <b>database</b> is one primary and its standbys under one name.
  *   <li>The <b>ledger</b> is the replicated record of every node's role. Each <b>voter</b> has a
  *       replica of it.

@@ -36,7 +36,7 @@ public final class AgentActor {
   private AgentState state;
   private int quickProbes;
 
-  /** When the timer rings next. Most steps do not change that, and need not set it again. */
+  /** When the timer expires next. Most steps do not change that, and need not set it again. */
   private Optional<MonotonicTime> alarm = Optional.empty();
 
   private AgentActor(

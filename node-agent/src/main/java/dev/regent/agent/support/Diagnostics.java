@@ -90,7 +90,7 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
     return sources;
   }
 
-  /** It runs as a program, because closing a lock file in the daemon would release the lock. */
+  /** Runs doctor in its own process, because closing a lock file here would release the lock. */
   private String doctor() throws IOException {
     return Commands.output(
         List.of(

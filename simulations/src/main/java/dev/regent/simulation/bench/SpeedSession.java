@@ -28,7 +28,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** {@code regent bench speed}: one run that compares two packages with Patroni and the floor. */
+/**
+ * {@code regent bench speed}: one run that compares two packages with Patroni and plain PostgreSQL.
+ */
 final class SpeedSession {
   private final BenchPlace desk;
   private final int runs;

@@ -193,7 +193,7 @@ final class Steps {
         .map(SchemeHost::id)
         .filter(id -> id.name().equals(cast.getOrDefault(word, word)))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("this cell has no " + word));
+        .orElseThrow(() -> new IllegalArgumentException("this cluster has no " + word));
   }
 
   private SchemeHost host(Step step) {

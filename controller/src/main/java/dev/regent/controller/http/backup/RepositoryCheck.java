@@ -16,7 +16,7 @@ public record RepositoryCheck(Step step, String id, String place, String stanza,
     OTHER,
     /** The primary removes the marker, and creates the stanza. */
     CREATE,
-    /** In place of that, every node removes the marker and forgets the secrets. */
+    /** After a failure, every node removes the marker and forgets the secrets. */
     CANCEL
   }
 

@@ -59,7 +59,7 @@ public final class RegentCluster implements Contender {
         cluster.start(true);
       }
     } catch (IOException failed) {
-      throw new CannotStart("a file of Regent's cell: " + failed.getMessage(), failed);
+      throw new CannotStart("a file of Regent's cluster: " + failed.getMessage(), failed);
     }
     cluster.awaitReady();
   }

@@ -163,7 +163,8 @@ public final class SetupCommand extends ParsedCommand {
     Optional<String> vip = questions.vip();
     InetAddress address = questions.address();
     List<DistributionCluster> others = questions.displaced(root);
-    boolean isDialog = !arguments.has(SetupQuestions.VIP.name()) && !arguments.has(FromBackup.FLAG.name());
+    boolean isDialog =
+        !arguments.has(SetupQuestions.VIP.name()) && !arguments.has(FromBackup.FLAG.name());
     var pooler =
         FirstPooler.of(arguments, vip, Optional.of(answers).filter(_ -> isDialog), terminal);
     var machine =

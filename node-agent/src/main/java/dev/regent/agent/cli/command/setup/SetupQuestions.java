@@ -63,8 +63,7 @@ record SetupQuestions(Prompt answers, Arguments arguments, Terminal terminal) {
     return Optional.of(address).filter(given -> !given.equals(NONE));
   }
 
-  InetAddress address()
-      throws IOException, Prompt.Missing, SetupRefused {
+  InetAddress address() throws IOException, Prompt.Missing, SetupRefused {
     List<InetAddress> own = MachineDefaults.addresses();
     if (own.isEmpty() && !arguments.has(HOST.name())) {
       throw new SetupRefused(
@@ -103,8 +102,7 @@ record SetupQuestions(Prompt answers, Arguments arguments, Terminal terminal) {
    * Returns the distribution's servers that must be disabled, after asking the user. They would
    * compete with Regent's server for its port.
    */
-  List<DistributionCluster> displaced(Path root)
-      throws SetupRefused, Prompt.Missing {
+  List<DistributionCluster> displaced(Path root) throws SetupRefused, Prompt.Missing {
     List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);
     for (DistributionCluster other : others) {
       String question =
