@@ -147,8 +147,8 @@ public sealed interface Job {
   /**
    * Runs a CHECKPOINT, so that a later stop or a rewind is quick.
    *
-   * @param afterPromotion whether the checkpoint is only for a rewind, and is left out if no rewind
-   *     would need it
+   * @param afterPromotion whether it is the first on a new timeline, and is left out if PostgreSQL
+   *     has already finished that one
    */
   record Checkpoint(boolean afterPromotion) implements Job {
     public Checkpoint() {

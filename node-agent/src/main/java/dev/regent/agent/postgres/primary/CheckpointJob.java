@@ -3,7 +3,6 @@ package dev.regent.agent.postgres.primary;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
-import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.process.Tool;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.postgres.server.TimelineStart;
@@ -14,14 +13,12 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Runs a checkpoint. After a promotion, PostgreSQL spreads one over minutes by itself, and this job
- * hurries it only for the sake of a rewind (docs/internals/postgres.md).
+ * Runs a checkpoint. After a promotion, PostgreSQL spreads one over minutes by itself. This job
+ * hurries it for the sake of a rewind, and because crash recovery would until then begin at the
+ * standby's last restartpoint (docs/internals/postgres.md).
  */
 public record CheckpointJob(ServerContext server) {
   private static final Duration LIMIT = Duration.ofDays(1);
-
-  /** Earlier versions of pg_rewind take a server's timeline from its last checkpoint. */
-  private static final int FIRST_REWOUND_WITHOUT_CHECKPOINT = 16;
 
   /** The checkpointer reads no settings once it is hurried, and does not show when it has. */
   private static final Duration RELOAD_TIME = Duration.ofMillis(200);
@@ -32,7 +29,7 @@ public record CheckpointJob(ServerContext server) {
 
   public void run(Job.Checkpoint job) throws JobFailed, IOException {
     if (job.afterPromotion()) {
-      prepareForRewind();
+      hurryFirstCheckpoint();
       // If the job ends early, the next synchronous rule, start or attempt restores the setting.
       if (server.config().allowRecycling(true)) {
         server.reload();
@@ -42,7 +39,7 @@ public record CheckpointJob(ServerContext server) {
     }
   }
 
-  private void prepareForRewind() throws JobFailed, IOException {
+  private void hurryFirstCheckpoint() throws JobFailed, IOException {
     SqlSession session = server.sql();
     TimelineHistory history = TimelineHistory.ofPrimary(session);
     if (session
@@ -51,17 +48,14 @@ public record CheckpointJob(ServerContext server) {
       return;
     }
     TimelineStart start = new TimelineStart(server, Tool.other("timeline-start"));
-    if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))) {
-      // pg_rewind copies every file in this server's pg_wal, even the recycled ones.
-      if (session.isTrue(HAS_SPARE_WAL) && server.config().allowRecycling(false)) {
-        server.reload();
-        Waits.pause(RELOAD_TIME);
-      }
-      checkpoint();
-    } else if (Versions.of(server.layout()) < FIRST_REWOUND_WITHOUT_CHECKPOINT) {
-      // No node has diverged, but this one could not be rewound if it failed before a checkpoint.
-      checkpoint();
+    // A former primary that has diverged copies every file in pg_wal, even the recycled ones.
+    if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))
+        && session.isTrue(HAS_SPARE_WAL)
+        && server.config().allowRecycling(false)) {
+      server.reload();
+      Waits.pause(RELOAD_TIME);
     }
+    checkpoint();
   }
 
   private void checkpoint() throws JobFailed {

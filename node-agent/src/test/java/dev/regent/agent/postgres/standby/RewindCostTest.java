@@ -8,8 +8,6 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.postgres.Programs;
 import dev.regent.agent.postgres.TestCluster;
 import dev.regent.agent.postgres.TestNode;
-import dev.regent.agent.postgres.layout.Layout;
-import dev.regent.agent.postgres.layout.Versions;
 import dev.regent.agent.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SyncRule;
@@ -26,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A rewind copies no recycled WAL, and a new primary hurries a checkpoint only for a rewind. */
+/** A rewind copies no recycled WAL, and a new primary soon has a checkpoint of its own. */
 @Tag("process")
 class RewindCostTest {
   private static final String RECYCLED =
@@ -89,7 +87,6 @@ class RewindCostTest {
       TestNode a = cluster.get(0);
       TestNode b = cluster.get(1);
       a.becomeFirstPrimary();
-      execute(a, "ALTER SYSTEM SET log_checkpoints = on");
       a.insert(1);
       b.follow(a, Remedy.NONE);
       dirtyBuffers(a, b);
@@ -100,11 +97,7 @@ class RewindCostTest {
 
       b.must(new Job.Checkpoint(true));
 
-      boolean isNeeded = Versions.of(Layout.of(b.settings)) < 16;
-      assertThat(
-              Files.readAllLines(b.settings.logFile()).stream()
-                  .filter(line -> line.matches(".*checkpoint starting: .*force wait.*")))
-          .hasSize(isNeeded ? 1 : 0);
+      assertThat(b.query(CHECKPOINTED)).as("the timeline of the last checkpoint").isEqualTo("3");
       a.follow(b, Remedy.NONE);
       a.cut();
       b.insert(2);
