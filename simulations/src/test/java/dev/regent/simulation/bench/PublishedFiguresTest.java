@@ -2,6 +2,7 @@ package dev.regent.simulation.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.simulation.bench.loaded.LoadedPage;
 import dev.regent.simulation.bench.report.JsonReport;
 import dev.regent.simulation.bench.speed.SpeedPage;
 import java.io.IOException;
@@ -25,6 +26,9 @@ class PublishedFiguresTest {
   void thePagesAreGeneratedFromTheResults() throws IOException {
     assertGenerated(PAGE, run.markdown());
     assertGenerated(PAGE.resolveSibling("speed.md"), speed.markdown());
+    assertGenerated(
+        PAGE.resolveSibling("loaded.md"),
+        JsonReport.read(PAGE.resolveSibling("loaded.json"), LoadedPage.class).markdown());
   }
 
   private static void assertGenerated(Path page, String text) throws IOException {
