@@ -1,18 +1,14 @@
 package dev.regent.agent.hook;
 
+import static dev.regent.agent.service.Reports.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.service.Services;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
-import dev.regent.protocol.Term;
-import dev.regent.protocol.Token;
-import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
-import dev.regent.protocol.report.PostgresView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,40 +51,6 @@ class RoleHookTest {
             _ -> {});
     services.start(hook);
     return hook;
-  }
-
-  private static NodeReport report(PostgresStatus status, boolean open) {
-    boolean leads = status == PostgresStatus.PRIMARY;
-    return new NodeReport(
-        SESSION,
-        1,
-        Revision.NONE,
-        false,
-        PostgresView.ABSENT.with(status),
-        true,
-        open,
-        leads ? Optional.of(new Token(new Revision(new Term(1), 1))) : Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(true),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -152,8 +153,7 @@ class ServicesTest {
     services.start(ORDERS, ofOrders);
     calls.clear();
 
-    // The list passes a report on without reading it.
-    services.report(ORDERS, null);
+    services.report(ORDERS, Reports.report(PostgresStatus.PRIMARY, true));
 
     assertThat(calls).containsExactly("report orders");
     assertThat(services.find(ORDERS, Recorder.class)).containsSame(ofOrders);
