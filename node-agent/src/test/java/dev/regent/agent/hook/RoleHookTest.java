@@ -1,13 +1,14 @@
 package dev.regent.agent.hook;
 
-import static dev.regent.agent.service.Reports.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.pooler.TestReport;
 import dev.regent.agent.service.Services;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
+import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,6 +52,14 @@ class RoleHookTest {
             _ -> {});
     services.start(hook);
     return hook;
+  }
+
+  private static NodeReport report(PostgresStatus status, boolean open) {
+    TestReport report =
+        status == PostgresStatus.PRIMARY
+            ? TestReport.primary(SESSION.node(), 1)
+            : new TestReport(SESSION.node(), status);
+    return (open ? report : report.closed()).build();
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {

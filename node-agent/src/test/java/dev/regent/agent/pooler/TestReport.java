@@ -26,7 +26,7 @@ public final class TestReport {
       new PoolerReport(
           true, Optional.empty(), List.of(), List.of(), Optional.empty(), Optional.empty());
 
-  private TestReport(NodeId node, PostgresStatus status) {
+  public TestReport(NodeId node, PostgresStatus status) {
     this.node = node;
     this.status = status;
   }
@@ -41,7 +41,7 @@ public final class TestReport {
     return new TestReport(node, PostgresStatus.STANDBY);
   }
 
-  TestReport closed() {
+  public TestReport closed() {
     open = false;
     return this;
   }

@@ -3,10 +3,11 @@ package dev.regent.agent.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.regent.agent.pooler.TestReport;
 import dev.regent.agent.postgres.TestNode;
 import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;
-import dev.regent.protocol.report.PostgresStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -153,7 +154,7 @@ class ServicesTest {
     services.start(ORDERS, ofOrders);
     calls.clear();
 
-    services.report(ORDERS, Reports.report(PostgresStatus.PRIMARY, true));
+    services.report(ORDERS, TestReport.primary(new NodeId("a"), 1).build());
 
     assertThat(calls).containsExactly("report orders");
     assertThat(services.find(ORDERS, Recorder.class)).containsSame(ofOrders);
