@@ -289,6 +289,7 @@ public final class PostgresEngine implements ManagedEngine {
     observer.close();
     checks.close();
     backlog.close();
+    server.writers().close();
     server.sessions().close();
   }
 

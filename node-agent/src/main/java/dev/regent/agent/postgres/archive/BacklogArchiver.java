@@ -81,7 +81,7 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
       boolean hasFiles = kept.exists();
       isIdle = warning.isEmpty() && !hasFiles;
       if (!isBusy && isDue && hasFiles) {
-        worker = Optional.of(Thread.ofPlatform().daemon().name("wal-backlog").start(this::work));
+        worker = Optional.of(server.writers().start("wal-backlog", this::work));
       }
     }
   }

@@ -72,7 +72,7 @@ public final class DelayedReplay implements PeriodicChecks.Check {
   public void order(Duration delay) {
     if (!wanted.equals(Optional.of(delay))) {
       wanted = Optional.of(delay);
-      Thread.ofVirtual().name("delay").start(this::bringIn);
+      server.writers().start("delay", this::bringIn);
     }
   }
 

@@ -68,8 +68,7 @@ public final class LoginRepair {
       return;
     }
     tried = Optional.of(server.waits().now());
-    working =
-        Optional.of(Thread.ofPlatform().daemon().name("login").start(() -> repairAndSay(how)));
+    working = Optional.of(server.writers().start("login", () -> repairAndSay(how)));
   }
 
   private void repairAndSay(JobFailed how) {

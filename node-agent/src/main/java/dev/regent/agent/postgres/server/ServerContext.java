@@ -6,6 +6,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.NoGuard;
 import dev.regent.agent.os.PostgresFiles;
 import dev.regent.agent.postgres.hba.HostAddresses;
+import dev.regent.agent.postgres.job.FileWriters;
 import dev.regent.agent.postgres.job.JobFailed;
 import dev.regent.agent.postgres.job.Waits;
 import dev.regent.agent.postgres.layout.Layout;
@@ -56,7 +57,8 @@ public record ServerContext(
     CheckResults checks,
     AtomicBoolean needsRoom,
     CopyProgress copying,
-    StartValues startValues) {
+    StartValues startValues,
+    FileWriters writers) {
 
   /** Whether the session has read the configuration files since a point in time. */
   public static final String LOADED_SINCE = "SELECT pg_conf_load_time() >= ?::timestamptz";
@@ -98,7 +100,8 @@ public record ServerContext(
         new CheckResults(warnings, waits),
         new AtomicBoolean(),
         new CopyProgress(layout, files),
-        new StartValues());
+        new StartValues(),
+        new FileWriters());
   }
 
   /** For work outside a daemon, which starts no server that could hold a lease. */
@@ -138,7 +141,8 @@ public record ServerContext(
         new CheckResults(found, waits),
         needsRoom,
         new CopyProgress(place, own),
-        new StartValues());
+        new StartValues(),
+        writers);
   }
 
   public SqlSession sql() throws JobFailed {

@@ -78,7 +78,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
   public void use(ServerSettings settings) {
     if (!wanted.equals(Optional.of(settings))) {
       wanted = Optional.of(settings);
-      Thread.ofVirtual().name("settings").start(this::bringIn);
+      server.writers().start("settings", this::bringIn);
     }
   }
 

@@ -29,6 +29,21 @@ class SharedSettingsTest {
   private static final String RULES = "host all all 127.0.0.1/32 ";
 
   @Test
+  void closingTheEngineWaitsForSettingsThatAreBeingApplied() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+
+      a.engine.use(settings(Map.of("work_mem", "8MB")));
+      a.engine.close();
+
+      assertThat(SharedSettings.written(Layout.of(a.settings)).parameters())
+          .containsEntry("work_mem", "8MB");
+      assertThat(a.query("SHOW work_mem")).isEqualTo("8MB");
+    }
+  }
+
+  @Test
   void settingsAreValidatedByTheServerAndThenAppliedAtOnce() throws Exception {
     try (TestCluster cluster = new TestCluster("a")) {
       TestNode a = cluster.get(0);
