@@ -5,7 +5,9 @@ import dev.regent.config.settings.AccessRole;
 import dev.regent.controller.http.patroni.Probe;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.view.SettingsView;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.state.Scheduled;
 import java.util.Arrays;
@@ -80,8 +82,8 @@ final class RequiredRole {
           Command.Resume _,
           Command.SetNode _,
           Command.SetZone _,
-          Command.StartBackup _,
-          Command.StartRestoreTest _,
+          BackupCommand.StartBackup _,
+          BackupCommand.StartRestoreTest _,
           Command.RunTask _ ->
           AccessRole.OPERATOR;
       case Command.ConfirmFenced _,
@@ -89,8 +91,8 @@ final class RequiredRole {
           Command.RecordFence _,
           Command.RecordHook _,
           Command.OfRestore _,
-          Command.OfUpgrade _,
-          Command.OfBackups _,
+          MajorUpgradeCommand _,
+          BackupCommand _,
           Command.SetMode _,
           Command.SetProfile _,
           Command.SetPooler _,

@@ -2,7 +2,8 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.BackupCommand;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.Backups;
@@ -13,30 +14,30 @@ import java.util.function.Predicate;
 final class BackupRules {
   private BackupRules() {}
 
-  static Verdict decide(RoleView view, Command.OfBackups command) {
+  static Verdict decide(RoleView view, BackupCommand command) {
     return switch (command) {
-      case Command.ConfigureBackups(var plan, var by) ->
+      case BackupCommand.ConfigureBackups(var plan, var by) ->
           plan.schedule()
               .problem()
               .map(why -> CommandRules.refuse(Kind.INVALID, why))
-              .orElseGet(() -> new Verdict.Do(new LedgerEvent.BackupsConfigured(plan, by)));
-      case Command.StartBackup(var type, var by) ->
+              .orElseGet(() -> new Verdict.Do(new BackupEvent.BackupsConfigured(plan, by)));
+      case BackupCommand.StartBackup(var type, var by) ->
           view.state().backups().isPresent()
-              ? new Verdict.Do(new LedgerEvent.BackupOrdered(type, by))
+              ? new Verdict.Do(new BackupEvent.BackupOrdered(type, by))
               : notSetUp();
-      case Command.RecordBackup(var result) ->
+      case BackupCommand.RecordBackup(var result) ->
           propose(
               view,
-              new LedgerEvent.BackupEnded(result),
+              new BackupEvent.BackupEnded(result),
               backups -> backups.isOrdered(result.order()),
               "that backup has already ended");
-      case Command.RecordRepository(var id, var summary, var by) ->
+      case BackupCommand.RecordRepository(var id, var summary, var by) ->
           propose(
               view,
-              new LedgerEvent.RepositoryRead(summary, by),
+              new BackupEvent.RepositoryRead(summary, by),
               backups -> backups.plan().id().equals(id),
               "the cluster now uses another repository");
-      case Command.OfRestoreTests test ->
+      case BackupCommand.OfRestoreTests test ->
           view.state()
               .backups()
               .map(backups -> RestoreTestRules.decide(view, backups, test))

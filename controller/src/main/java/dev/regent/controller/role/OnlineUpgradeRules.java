@@ -2,7 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
-import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.function.Function;
 final class OnlineUpgradeRules {
   private OnlineUpgradeRules() {}
 
-  static Verdict startSwitch(RoleView view, Command.SwitchUpgrade order) {
+  static Verdict startSwitch(RoleView view, MajorUpgradeCommand.SwitchUpgrade order) {
     return whileReplicating(
         view,
         upgrade -> {
@@ -52,7 +52,7 @@ final class OnlineUpgradeRules {
   }
 
   /** A report from an earlier stage says nothing about the copies as they are now. */
-  static Verdict reported(RoleView view, Command.ReportUpgrade report) {
+  static Verdict reported(RoleView view, MajorUpgradeCommand.ReportUpgrade report) {
     return whileReplicating(
         view,
         upgrade -> {

@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.ProblemCode;
@@ -32,11 +33,11 @@ final class RestoreDecision {
     return switch (restore.stage()) {
       // A node that returned much later would otherwise replace the database unexpectedly.
       case Restore.Accepted _ when isQuiet(view) ->
-          silence(view, restore.node()).map(LedgerEvent.RestoreFailed::new);
+          silence(view, restore.node()).map(RestoreEvent.RestoreFailed::new);
       case Restore.Switching _ when view.state().phase() instanceof Phase.Revoked revoked ->
-          failure(view, restore.node(), revoked).map(LedgerEvent.RestoreAbandoned::new);
+          failure(view, restore.node(), revoked).map(RestoreEvent.RestoreAbandoned::new);
       case Restore.Abandoned(String why) when isUndone(view, restore) ->
-          Optional.of(new LedgerEvent.RestoreFailed(why));
+          Optional.of(new RestoreEvent.RestoreFailed(why));
       case Restore.Stage _ -> Optional.empty();
     };
   }

@@ -8,6 +8,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestoreProgress;
@@ -86,7 +87,7 @@ final class RestoreRules {
             .filter(one -> one.node().equals(node) && one.stage() instanceof Restore.Ready);
     var tablespaces = order.tablespaces().or(() -> moved.flatMap(Restore::tablespaces));
     return new Verdict.Do(
-        new LedgerEvent.RestoreOrdered(node, order.target(), timeline, order.by(), tablespaces));
+        new RestoreEvent.RestoreOrdered(node, order.target(), timeline, order.by(), tablespaces));
   }
 
   /** Prefers the node that has a copy, and then a standby, so that the primary has no more load. */
@@ -118,7 +119,7 @@ final class RestoreRules {
         .map(why -> CommandRules.refuse(Kind.UNFIT, why))
         .orElseGet(() ->
             new Verdict.Do(
-                new LedgerEvent.RestoreAccepted(ready.point(), view.nextTimeline(), order.by())));
+                new RestoreEvent.RestoreAccepted(ready.point(), view.nextTimeline(), order.by())));
   }
 
   /** A failed restore records only the reason, because the advice would soon be out of date. */
@@ -162,10 +163,10 @@ final class RestoreRules {
   private static Verdict discard(RoleView view, Restore current, Command.DiscardRestore order) {
     return switch (current.stage()) {
       case Restore.Switching _ ->
-          new Verdict.Do(new LedgerEvent.RestoreAbandoned(order.by() + " discarded it"));
+          new Verdict.Do(new RestoreEvent.RestoreAbandoned(order.by() + " discarded it"));
       case Restore.Abandoned _ -> busy(view, current);
       case Restore.Restoring _, Restore.Ready _, Restore.Accepted _, Restore.Failed _ ->
-          new Verdict.Do(new LedgerEvent.RestoreDiscarded(order.by()));
+          new Verdict.Do(new RestoreEvent.RestoreDiscarded(order.by()));
     };
   }
 
@@ -174,11 +175,11 @@ final class RestoreRules {
     boolean isBeforeAccept = stage instanceof Restore.Restoring || stage instanceof Restore.Ready;
     return switch (progress) {
       case RestoreProgress.Paused paused when isBeforeAccept ->
-          new Verdict.Do(new LedgerEvent.RestoreReady(paused));
+          new Verdict.Do(new RestoreEvent.RestoreReady(paused));
       case RestoreProgress.Prepared prepared when stage instanceof Restore.Accepted accepted ->
           new Verdict.Do(prepared(view, current.node(), accepted, prepared));
       case RestoreProgress.Failed(String why) when !current.mayBeInPlace() ->
-          new Verdict.Do(new LedgerEvent.RestoreFailed(why));
+          new Verdict.Do(new RestoreEvent.RestoreFailed(why));
       case RestoreProgress.Paused _, RestoreProgress.Prepared _, RestoreProgress.Failed _ ->
           conflict("the report does not fit the stage of the restore");
     };
@@ -193,11 +194,11 @@ final class RestoreRules {
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {
     Optional<Obstacle> unfit = unfit(view, node);
     if (unfit.isPresent()) {
-      return new LedgerEvent.RestoreFailed(unfit.get().why());
+      return new RestoreEvent.RestoreFailed(unfit.get().why());
     }
     return view.nextTimeline().equals(accepted.reserved().next())
-        ? new LedgerEvent.RestoreSwitchStarted(prepared)
-        : new LedgerEvent.RestoreAccepted(accepted.point(), view.nextTimeline(), accepted.by());
+        ? new RestoreEvent.RestoreSwitchStarted(prepared)
+        : new RestoreEvent.RestoreAccepted(accepted.point(), view.nextTimeline(), accepted.by());
   }
 
   private static Verdict conflict(String why) {

@@ -3,8 +3,8 @@ package dev.regent.controller.role;
 import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.command.Command;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.command.BackupCommand;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.state.Backups;
@@ -17,14 +17,14 @@ import java.util.Optional;
 final class RestoreTestRules {
   private RestoreTestRules() {}
 
-  static Verdict decide(RoleView view, Backups backups, Command.OfRestoreTests command) {
+  static Verdict decide(RoleView view, Backups backups, BackupCommand.OfRestoreTests command) {
     return switch (command) {
-      case Command.StartRestoreTest(var by) -> start(view, backups, by);
-      case Command.ScheduleRestoreTests(var every, var by) ->
-          new Verdict.Do(new LedgerEvent.RestoreTestsScheduled(every, by));
-      case Command.RecordRestoreTest(var result) ->
+      case BackupCommand.StartRestoreTest(var by) -> start(view, backups, by);
+      case BackupCommand.ScheduleRestoreTests(var every, var by) ->
+          new Verdict.Do(new BackupEvent.RestoreTestsScheduled(every, by));
+      case BackupCommand.RecordRestoreTest(var result) ->
           backups.tests().order().equals(Optional.of(result.order()))
-              ? new Verdict.Do(new LedgerEvent.RestoreTestEnded(result))
+              ? new Verdict.Do(new BackupEvent.RestoreTestEnded(result))
               : CommandRules.refuse(Kind.CONFLICT, "that restore test has already ended");
     };
   }
@@ -44,7 +44,7 @@ final class RestoreTestRules {
     // A standby that commits wait for is the last choice, because the test loads its disk.
     return standbys.stream()
         .min(Comparator.comparing(view.state().sync()::contains))
-        .<Verdict>map(node -> new Verdict.Do(new LedgerEvent.RestoreTestOrdered(node, by)))
+        .<Verdict>map(node -> new Verdict.Do(new BackupEvent.RestoreTestOrdered(node, by)))
         .orElseGet(() ->
             CommandRules.refuse(
                 Kind.UNFIT, "a restore test needs a running standby; see regent status"));

@@ -5,7 +5,9 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.command.ServiceCommand;
 import dev.regent.protocol.event.LedgerEvent;
@@ -57,11 +59,12 @@ public final class ScheduleRules {
     return switch (command) {
       case Command.Switchover _, Command.Pause _, Command.Resume _, Command.OfDrain _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
-      case Command.OfRestore _, Command.OfUpgrade _ -> false;
+      case Command.OfRestore _, MajorUpgradeCommand _ -> false;
       case OrderCommand order ->
           order instanceof OrderCommand.Signed signed && canWait(signed.change());
       case ServiceCommand order ->
-          order instanceof Command.StartBackup || order instanceof Command.StartRestoreTest;
+          order instanceof BackupCommand.StartBackup
+              || order instanceof BackupCommand.StartRestoreTest;
       case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
       case Command.OfSettings _, Command.Signed _, Command.RecordSite _, Command.RecordFence _ ->
           false;

@@ -5,7 +5,7 @@ import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
-import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.report.NodeReport;
@@ -20,25 +20,25 @@ import java.util.Optional;
 final class UpgradeRules {
   private UpgradeRules() {}
 
-  static Verdict decide(RoleView view, Command.OfUpgrade command) {
+  static Verdict decide(RoleView view, MajorUpgradeCommand command) {
     Optional<Upgrade> running = view.state().upgrade().filter(Upgrade::isRunning);
     if (isStuck(view)) {
       return whileStuck(running.orElseThrow(), command);
     }
     return switch (command) {
-      case Command.StartUpgrade(var plan, String by) ->
+      case MajorUpgradeCommand.StartUpgrade(var plan, String by) ->
           start(view, plan, new UpgradeEvent.Started(plan, by));
-      case Command.StartOnlineUpgrade(var plan, String by) ->
+      case MajorUpgradeCommand.StartOnlineUpgrade(var plan, String by) ->
           start(view, plan, new UpgradeEvent.StartedOnline(plan, by));
-      case Command.SwitchUpgrade order -> OnlineUpgradeRules.startSwitch(view, order);
-      case Command.KeepUpgrade(String by) -> OnlineUpgradeRules.keep(view, by);
-      case Command.ReportUpgrade report -> OnlineUpgradeRules.reported(view, report);
-      case Command.AbortUpgrade(String by) ->
+      case MajorUpgradeCommand.SwitchUpgrade order -> OnlineUpgradeRules.startSwitch(view, order);
+      case MajorUpgradeCommand.KeepUpgrade(String by) -> OnlineUpgradeRules.keep(view, by);
+      case MajorUpgradeCommand.ReportUpgrade report -> OnlineUpgradeRules.reported(view, report);
+      case MajorUpgradeCommand.AbortUpgrade(String by) ->
           running
               .map(one ->
                   one.online().isPresent() ? OnlineUpgradeRules.abort(view, by) : abort(one, by))
               .orElseGet(() -> conflict("no upgrade of PostgreSQL is under way"));
-      case Command.FinishUpgrade finish ->
+      case MajorUpgradeCommand.FinishUpgrade finish ->
           view.state()
               .upgradeIn(Upgrade.Stage.FINISHING)
               .filter(one -> one.id().equals(finish.upgrade()))
@@ -54,12 +54,12 @@ final class UpgradeRules {
   }
 
   /** The command that ends an upgrade on the version that served last undoes a failed switch. */
-  private static Verdict whileStuck(Upgrade upgrade, Command.OfUpgrade command) {
+  private static Verdict whileStuck(Upgrade upgrade, MajorUpgradeCommand command) {
     String why = "PostgreSQL %d has failed to take over".formatted(upgrade.activeVersion());
     boolean undoes =
         upgrade.isCommitted()
-            ? command instanceof Command.AbortUpgrade
-            : command instanceof Command.KeepUpgrade;
+            ? command instanceof MajorUpgradeCommand.AbortUpgrade
+            : command instanceof MajorUpgradeCommand.KeepUpgrade;
     return undoes
         ? new Verdict.Do(
             new UpgradeEvent.Aborted(

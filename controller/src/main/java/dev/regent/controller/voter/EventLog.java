@@ -2,6 +2,7 @@ package dev.regent.controller.voter;
 
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.text.MessageText;
@@ -49,7 +50,7 @@ final class EventLog {
           LedgerEvent.SiteChanged _,
           LedgerEvent.ProfileChanged _,
           OrderEvent _,
-          LedgerEvent.OfRestore _,
+          RestoreEvent _,
           ServiceEvent _ ->
           "";
     };

@@ -15,6 +15,7 @@ import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
@@ -127,7 +128,7 @@ final class Leader {
           LedgerEvent.SiteChanged _,
           LedgerEvent.ProfileChanged _,
           OrderEvent _,
-          LedgerEvent.OfRestore _,
+          RestoreEvent _,
           UpgradeEvent _,
           ServiceEvent _ ->
           Optional.empty();

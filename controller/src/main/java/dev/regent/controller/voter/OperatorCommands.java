@@ -10,6 +10,7 @@ import dev.regent.protocol.IdempotencyKey;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
@@ -177,7 +178,7 @@ final class OperatorCommands {
   private static CommandRules.Verdict decide(Turn turn, RoleView view, Command command) {
     Command plain = command instanceof Command.Try tried ? tried.command() : command;
     boolean mayUndo =
-        plain instanceof Command.OfUpgrade && UpgradeChange.canUndoSwitch(view.state());
+        plain instanceof MajorUpgradeCommand && UpgradeChange.canUndoSwitch(view.state());
     Optional<CommandRules.Verdict.Settled> refusal =
         isSigned(plain)
             ? refusal(turn, command.format(), false)

@@ -13,7 +13,9 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.report.NodeReport;
@@ -44,9 +46,9 @@ class ActivityStatusTest {
             REMOVAL,
             new LedgerEvent.VoteOrdered(Given.A, false, "ann"),
             new LedgerEvent.ModeOrdered(ProtectionMode.PERFORMANCE, 1, "ann"),
-            new LedgerEvent.BackupsConfigured(plan, "ann"),
-            new LedgerEvent.RestoreTestOrdered(Given.B, "ann"),
-            new LedgerEvent.RestoreOrdered(
+            new BackupEvent.BackupsConfigured(plan, "ann"),
+            new BackupEvent.RestoreTestOrdered(Given.B, "ann"),
+            new RestoreEvent.RestoreOrdered(
                 Given.B, new RestoreTarget.Time(Samples.AT), Given.TL2, "ann", Optional.empty()),
             new UpgradeEvent.Started(new UpgradePlan(15, 18, Given.FOREIGN), "ann"));
 

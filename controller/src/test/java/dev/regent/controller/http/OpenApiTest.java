@@ -18,6 +18,7 @@ import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.backup.RestorablePeriod;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.restore.RestoreTests;
@@ -173,19 +174,19 @@ class OpenApiTest {
     try (RunningServer other = new RunningServer()) {
       other.access.become(
           Samples.after(
-              new LedgerEvent.BackupsConfigured(plan, "ann"),
-              new LedgerEvent.BackupEnded(
+              new BackupEvent.BackupsConfigured(plan, "ann"),
+              new BackupEvent.BackupEnded(
                   new BackupResult(Samples.REVISION, Samples.A, Samples.AT, false, "no room")),
-              new LedgerEvent.RepositoryRead(
+              new BackupEvent.RepositoryRead(
                   new BackupSummary(1, List.of(finished), Optional.empty(), List.of(period)), "a"),
-              new LedgerEvent.RestoreTestEnded(
+              new BackupEvent.RestoreTestEnded(
                   new RestoreTests.Result(
                       new RestoreTests.Order(Samples.REVISION, Samples.B),
                       Samples.AT,
                       Duration.ofSeconds(9),
                       Optional.of(Duration.ofSeconds(7)),
                       "checked")),
-              new LedgerEvent.BackupOrdered(BackupType.FULL, "ann")));
+              new BackupEvent.BackupOrdered(BackupType.FULL, "ann")));
 
       JsonNode status = other.get("/api/v1/databases/orders").json();
 

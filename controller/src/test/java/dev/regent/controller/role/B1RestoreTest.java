@@ -12,7 +12,9 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.restore.Restore;
@@ -40,7 +42,7 @@ class B1RestoreTest extends LedgerSteps {
   void setUpBackups() {
     assertThat(refusal(start(Optional.empty()))).contains("regent backup setup");
     var plan = new BackupPlan("0".repeat(32), "/b", "main", BackupSchedule.standard(Given.WALL));
-    commit(new LedgerEvent.BackupsConfigured(plan, "ann"));
+    commit(new BackupEvent.BackupsConfigured(plan, "ann"));
   }
 
   @Test
@@ -92,7 +94,7 @@ class B1RestoreTest extends LedgerSteps {
 
     entry = accepted;
     loseStandby();
-    assertThat(decided()).isInstanceOf(LedgerEvent.RestoreFailed.class);
+    assertThat(decided()).isInstanceOf(RestoreEvent.RestoreFailed.class);
   }
 
   @Test
@@ -108,7 +110,7 @@ class B1RestoreTest extends LedgerSteps {
     assertThat(restore().stage()).isInstanceOf(Restore.Abandoned.class);
     assertThat(refusal(new Command.DiscardRestore("ann"))).contains("has yet to undo");
     assertThat(refusal(start(Optional.empty()))).contains("has yet to undo");
-    assertThatThrownBy(() -> commit(new LedgerEvent.RestoreDiscarded("ann")))
+    assertThatThrownBy(() -> commit(new RestoreEvent.RestoreDiscarded("ann")))
         .hasMessageContaining("B4");
   }
 

@@ -9,7 +9,10 @@ import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.SyncReason;
 import dev.regent.protocol.event.UpgradeEvent;
@@ -30,12 +33,12 @@ class OperationOutcomeTest extends OperationSteps {
   @CsvSource({"true, done", "false, failed: detail"})
   void aRestoreTestEndsWithItsResultAlsoOnAnotherStandby(boolean passes, String expected) {
     begin(RESTORE_TEST, "running: restore-test");
-    commit(new LedgerEvent.RestoreTestOrdered(Given.C, "the schedule"));
+    commit(new BackupEvent.RestoreTestOrdered(Given.C, "the schedule"));
     expect("running: restore-test");
     var order = new RestoreTests.Order(entry.revision(), Given.C);
     Optional<Duration> took = Optional.of(Duration.ZERO).filter(_ -> passes);
     give(
-        new Command.RecordRestoreTest(
+        new BackupCommand.RecordRestoreTest(
             new RestoreTests.Result(order, Given.WALL, Duration.ZERO, took, "detail")));
     expect(expected);
   }
@@ -66,12 +69,12 @@ class OperationOutcomeTest extends OperationSteps {
   @Test
   void anOnlineSwitchIsDoneOnlyWhenTheOtherVersionServes() {
     replicate();
-    begin(new Command.SwitchUpgrade(18, BY), "running: stopping");
+    begin(new MajorUpgradeCommand.SwitchUpgrade(18, BY), "running: stopping");
     commit(new UpgradeEvent.SwitchCanceled("b is lost", true));
     expect("failed: b is lost");
 
     commit(new UpgradeEvent.Synchronized());
-    begin(new Command.SwitchUpgrade(18, BY), "running: stopping");
+    begin(new MajorUpgradeCommand.SwitchUpgrade(18, BY), "running: stopping");
     commit(new UpgradeEvent.Committed());
     expect("running: revoked");
     promote(Given.A);
@@ -80,14 +83,14 @@ class OperationOutcomeTest extends OperationSteps {
 
   @Test
   void anUpgradeThatIsAbortedHasFailed() {
-    begin(new Command.StartUpgrade(UPGRADE, BY), "running: stopping");
-    give(new Command.AbortUpgrade(BY));
+    begin(new MajorUpgradeCommand.StartUpgrade(UPGRADE, BY), "running: stopping");
+    give(new MajorUpgradeCommand.AbortUpgrade(BY));
     expect("failed: ann aborted it");
   }
 
   @Test
   void aFailoverFailsAnOnlineUpgrade() {
-    begin(new Command.StartOnlineUpgrade(UPGRADE, BY), "running: synchronizing");
+    begin(new MajorUpgradeCommand.StartOnlineUpgrade(UPGRADE, BY), "running: synchronizing");
     promote(Given.B);
     expect("failed: b became the primary");
   }

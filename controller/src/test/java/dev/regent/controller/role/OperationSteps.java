@@ -15,7 +15,9 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -37,8 +39,8 @@ abstract class OperationSteps extends LedgerSteps {
   static final String BY = "ann";
   static final UpgradePlan UPGRADE = new UpgradePlan(15, 18, new SystemId("18"));
   static final Command SWITCHOVER = new Command.Switchover(Optional.of(Given.B), false, BY);
-  static final Command BACKUP = new Command.StartBackup(BackupType.FULL, BY);
-  static final Command RESTORE_TEST = new Command.StartRestoreTest(BY);
+  static final Command BACKUP = new BackupCommand.StartBackup(BackupType.FULL, BY);
+  static final Command RESTORE_TEST = new BackupCommand.StartRestoreTest(BY);
   static final Command RESTORE =
       new Command.StartRestore(
           new RestoreTarget.Time(Given.WALL), Optional.of(Given.C), Optional.empty(), BY);
@@ -78,7 +80,7 @@ abstract class OperationSteps extends LedgerSteps {
   }
 
   static Command repository(String digit) {
-    return new Command.ConfigureBackups(
+    return new BackupCommand.ConfigureBackups(
         new BackupPlan(digit.repeat(32), "/" + digit, "main", BackupSchedule.standard(Given.WALL)),
         BY);
   }
@@ -94,7 +96,7 @@ abstract class OperationSteps extends LedgerSteps {
   final void endBackup(boolean succeeded) {
     Revision order = entry.state().backups().flatMap(Backups::order).orElseThrow().id();
     give(
-        new Command.RecordBackup(
+        new BackupCommand.RecordBackup(
             new BackupResult(order, Given.A, Given.WALL, succeeded, "detail")));
   }
 
@@ -109,7 +111,7 @@ abstract class OperationSteps extends LedgerSteps {
   }
 
   final void replicate() {
-    give(new Command.StartOnlineUpgrade(UPGRADE, BY));
+    give(new MajorUpgradeCommand.StartOnlineUpgrade(UPGRADE, BY));
     commit(new UpgradeEvent.Synchronized());
   }
 

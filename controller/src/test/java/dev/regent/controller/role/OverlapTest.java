@@ -9,7 +9,8 @@ import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.command.MajorUpgradeCommand;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestoreProgress;
@@ -67,7 +68,7 @@ class OverlapTest extends OperationSteps {
                   assertThat(Outcome.refused(view(), command))
                       .as("%s: %s", activity, name)
                       .isEqualTo(
-                          isBusy && command instanceof Command.OfUpgrade
+                          isBusy && command instanceof MajorUpgradeCommand
                               ? CommandResult.Kind.UNFIT
                               : CommandResult.Kind.CONFLICT);
                 }
@@ -117,7 +118,7 @@ class OverlapTest extends OperationSteps {
     restoreCopy();
     give(new Command.AcceptRestore(Optional.empty(), BY));
     reportRestore(new RestoreProgress.Prepared(Given.WALL));
-    commit(new LedgerEvent.RestoreAbandoned("c is lost"));
+    commit(new RestoreEvent.RestoreAbandoned("c is lost"));
     promote(Given.A);
     give(new Command.RemoveNode(Given.C, BY));
   }
@@ -137,12 +138,14 @@ class OverlapTest extends OperationSteps {
     all.put("A restore on `c`", () -> give(RESTORE));
     all.put("A restored copy that serves on `c`", this::restoreCopy);
     all.put("An online upgrade", this::replicate);
-    all.put("The write pause of an upgrade", () -> give(new Command.StartUpgrade(UPGRADE, BY)));
+    all.put(
+        "The write pause of an upgrade",
+        () -> give(new MajorUpgradeCommand.StartUpgrade(UPGRADE, BY)));
     all.put(
         "The last steps of an upgrade",
         () -> {
           replicate();
-          give(new Command.AbortUpgrade(BY));
+          give(new MajorUpgradeCommand.AbortUpgrade(BY));
         });
     return all;
   }
@@ -180,7 +183,7 @@ class OverlapTest extends OperationSteps {
     all.put("backup now", BACKUP);
     all.put("backup test", RESTORE_TEST);
     all.put("restore", RESTORE);
-    all.put("upgrade-postgres --to", new Command.StartUpgrade(UPGRADE, BY));
+    all.put("upgrade-postgres --to", new MajorUpgradeCommand.StartUpgrade(UPGRADE, BY));
     return all;
   }
 

@@ -6,6 +6,7 @@ import dev.regent.controller.role.CommandRules.Verdict;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -21,14 +22,17 @@ import org.junit.jupiter.api.Test;
 @DisplayName("U1 to U5: the commands and the steps of a major upgrade")
 class U1UpgradeTest extends LedgerSteps {
   private static final UpgradePlan PLAN = new UpgradePlan(15, 18, new SystemId("18"));
-  private static final Command START = new Command.StartUpgrade(PLAN, "ann");
-  private static final Command ABORT = new Command.AbortUpgrade("ann");
+  private static final Command START = new MajorUpgradeCommand.StartUpgrade(PLAN, "ann");
+  private static final Command ABORT = new MajorUpgradeCommand.AbortUpgrade("ann");
   private static final long END = 5000;
 
   @Test
   @DisplayName("U1: a downgrade, an absent standby and a second upgrade are refused")
   void aDowngradeAnAbsentStandbyAndASecondUpgradeAreRefused() {
-    assertThat(refusal(new Command.StartUpgrade(new UpgradePlan(15, 13, PLAN.systemId()), "ann")))
+    assertThat(
+            refusal(
+                new MajorUpgradeCommand.StartUpgrade(
+                    new UpgradePlan(15, 13, PLAN.systemId()), "ann")))
         .contains("cannot downgrade");
     ViewBuilder both = reports;
     reports = ViewBuilder.in(Given.primary()).report(primary());

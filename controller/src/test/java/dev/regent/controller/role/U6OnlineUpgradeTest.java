@@ -12,6 +12,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
@@ -32,14 +33,14 @@ import org.junit.jupiter.api.Test;
 @DisplayName("U6 to U9: the commands and the steps of an online upgrade")
 class U6OnlineUpgradeTest extends LedgerSteps {
   private static final UpgradePlan PLAN = new UpgradePlan(15, 18, new SystemId("18"));
-  private static final Command FORWARD = new Command.SwitchUpgrade(18, "ann");
-  private static final Command ABORT = new Command.AbortUpgrade("ann");
-  private static final Command KEEP = new Command.KeepUpgrade("ann");
+  private static final Command FORWARD = new MajorUpgradeCommand.SwitchUpgrade(18, "ann");
+  private static final Command ABORT = new MajorUpgradeCommand.AbortUpgrade("ann");
+  private static final Command KEEP = new MajorUpgradeCommand.KeepUpgrade("ann");
   private static final Command SWITCHOVER = new Command.Switchover(Optional.empty(), false, "ann");
 
   @BeforeEach
   void start() {
-    give(new Command.StartOnlineUpgrade(PLAN, "ann"));
+    give(new MajorUpgradeCommand.StartOnlineUpgrade(PLAN, "ann"));
   }
 
   @Test
@@ -49,7 +50,8 @@ class U6OnlineUpgradeTest extends LedgerSteps {
     assertThat(entry.state().format()).isEqualTo(Format.ONLINE_UPGRADES);
     assertThat(refusal(FORWARD)).contains("not synchronized");
     assertThat(refusal(SWITCHOVER)).contains("an online upgrade");
-    assertThat(refusal(new Command.StartUpgrade(PLAN, "ann"))).contains("an online upgrade");
+    assertThat(refusal(new MajorUpgradeCommand.StartUpgrade(PLAN, "ann")))
+        .contains("an online upgrade");
     assertThat(refusal(KEEP)).contains("the old version is serving");
   }
 
@@ -62,7 +64,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
     promote(Given.B);
     assertThat(upgrade().online().flatMap(OnlineProgress::failure))
         .contains("b became the primary");
-    give(new Command.FinishUpgrade(upgrade().id(), "done", "b"));
+    give(new MajorUpgradeCommand.FinishUpgrade(upgrade().id(), "done", "b"));
     assertThat(upgrade().stage()).isEqualTo(Stage.ABORTED);
   }
 
@@ -70,7 +72,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
   @DisplayName("U8: the switch is committed only when the source has reported its stop")
   void theSwitchIsCommittedOnlyAfterTheSourceHasStopped() {
     give(report(Optional.empty()));
-    assertThat(refusal(new Command.SwitchUpgrade(15, "ann"))).contains("15 is serving");
+    assertThat(refusal(new MajorUpgradeCommand.SwitchUpgrade(15, "ann"))).contains("15 is serving");
     give(FORWARD);
     assertThat(FailoverDecision.decide(view())).isEqualTo(new RoleDecision.Hold(Reason.UPGRADING));
     assertThat(refusal(ABORT)).contains("is switching");
@@ -135,7 +137,7 @@ class U6OnlineUpgradeTest extends LedgerSteps {
   }
 
   private Command report(Optional<String> failure) {
-    return new Command.ReportUpgrade(upgrade().since(), failure, "a");
+    return new MajorUpgradeCommand.ReportUpgrade(upgrade().since(), failure, "a");
   }
 
   private void promote(NodeId node) {

@@ -19,6 +19,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Zone;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
@@ -58,7 +59,7 @@ class FormatMigrationTest {
   @Test
   void aJournalOfEachOlderFormatCanTakeUpBackups() throws IOException {
     var plan = new BackupPlan("id", "/mnt", "orders", BackupSchedule.standard(Instant.EPOCH));
-    var event = new LedgerEvent.BackupsConfigured(plan, "ann");
+    var event = new BackupEvent.BackupsConfigured(plan, "ann");
     for (Entry entry : entriesToMigrate(Format.BACKUPS, state -> state.backups().isEmpty())) {
       DatabaseState next = StateChange.apply(entry.state(), entry.revision(), event);
       assertThat(next.format()).isEqualTo(Format.BACKUPS);

@@ -13,6 +13,7 @@ import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.CommandResult;
@@ -35,8 +36,8 @@ import org.junit.jupiter.api.Test;
 class BackupLedgerTest {
   private static final BackupPlan PLAN =
       new BackupPlan("one", "/mnt/backups", "orders", BackupSchedule.standard(Given.WALL));
-  private static final Command CONFIGURE = new Command.ConfigureBackups(PLAN, "ann");
-  private static final Command START = new Command.StartBackup(BackupType.INCREMENTAL, "ann");
+  private static final Command CONFIGURE = new BackupCommand.ConfigureBackups(PLAN, "ann");
+  private static final Command START = new BackupCommand.StartBackup(BackupType.INCREMENTAL, "ann");
 
   private final VoterCluster cluster = VoterCluster.formed();
 
@@ -62,12 +63,12 @@ class BackupLedgerTest {
 
   @Test
   void aRestoreTestRunsOnAStandbyAndAFailureKeepsTheLastRestoreTime() {
-    Command test = new Command.StartRestoreTest("ann");
+    Command test = new BackupCommand.StartRestoreTest("ann");
     assertThat(refusal(test)).contains("regent backup setup");
     agree(CONFIGURE);
     assertThat(refusal(test)).contains("first backup");
     agree(
-        new Command.RecordBackup(
+        new BackupCommand.RecordBackup(
             new BackupResult(
                 backups().order().orElseThrow().id(), Given.A, Given.WALL, true, "F")));
     Duration took = Duration.ofSeconds(7);
@@ -78,7 +79,7 @@ class BackupLedgerTest {
       assertThat(order.node()).isEqualTo(Given.B);
       assertThat(refusal(test)).contains("already running on b");
       Command end =
-          new Command.RecordRestoreTest(
+          new BackupCommand.RecordRestoreTest(
               new RestoreTests.Result(order, Given.WALL, took, restoreTime, ""));
       agree(end);
       assertThat(refusal(end)).contains("already ended");
@@ -101,7 +102,8 @@ class BackupLedgerTest {
     assertThat(refusal(START)).contains("already running");
 
     Command end =
-        new Command.RecordBackup(new BackupResult(first.id(), Given.A, Given.WALL, true, "F"));
+        new BackupCommand.RecordBackup(
+            new BackupResult(first.id(), Given.A, Given.WALL, true, "F"));
     agree(end);
     agree(START);
 
@@ -113,14 +115,15 @@ class BackupLedgerTest {
   void newKeysKeepWhatIsKnownAndAnotherRepositoryDoesNot() {
     BackupSummary summary = new BackupSummary(3, List.of(), Optional.empty(), List.of());
     agree(CONFIGURE);
-    agree(new Command.RecordRepository("one", summary, "a"));
+    agree(new BackupCommand.RecordRepository("one", summary, "a"));
 
     agree(configure("two", PLAN.place()));
     assertThat(backups().summary()).contains(summary);
 
     agree(configure("three", "/mnt/other"));
     assertThat(backups().summary()).isEmpty();
-    assertThat(refusal(new Command.RecordRepository("two", summary, "a"))).contains("another");
+    assertThat(refusal(new BackupCommand.RecordRepository("two", summary, "a")))
+        .contains("another");
   }
 
   @Test
@@ -134,7 +137,8 @@ class BackupLedgerTest {
     Revision order = before.order().orElseThrow().id();
     assertThat(
             refusal(
-                new Command.RecordBackup(new BackupResult(order, Given.A, Given.WALL, false, ""))))
+                new BackupCommand.RecordBackup(
+                    new BackupResult(order, Given.A, Given.WALL, false, ""))))
         .contains("wait until a primary serves");
   }
 
@@ -192,7 +196,7 @@ class BackupLedgerTest {
   }
 
   private static Command configure(String id, String place) {
-    return new Command.ConfigureBackups(
+    return new BackupCommand.ConfigureBackups(
         new BackupPlan(id, place, PLAN.stanza(), PLAN.schedule()), "ann");
   }
 

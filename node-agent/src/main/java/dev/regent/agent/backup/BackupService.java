@@ -13,6 +13,7 @@ import dev.regent.controller.http.backup.RepositoryCheck;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
@@ -184,11 +185,12 @@ public final class BackupService implements Service, BackupAccess {
         run.flatMap(BackupRun::result).filter(ended -> backups.isOrdered(ended.order()));
     String self = server.settings().node().name();
     return news(backups, primary)
-        .<Command>map(summary -> new Command.RecordRepository(backups.plan().id(), summary, self))
-        .or(() -> result.map(Command.RecordBackup::new))
+        .<Command>map(
+            summary -> new BackupCommand.RecordRepository(backups.plan().id(), summary, self))
+        .or(() -> result.map(BackupCommand.RecordBackup::new))
         .or(() ->
             BackupScheduler.due(backups, Instant.now())
-                .map(type -> new Command.StartBackup(type, "the schedule")));
+                .map(type -> new BackupCommand.StartBackup(type, "the schedule")));
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.regent.agent.postgres.restore.RestoredCopy;
 import dev.regent.agent.postgres.server.ServerContext;
 import dev.regent.agent.process.Failure;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.state.Backups;
@@ -56,7 +57,7 @@ final class RestoreTester {
     if (order.isPresent() && order.equals(abandoned)) {
       follow(Optional.empty());
       return Optional.of(
-          new Command.RecordRestoreTest(
+          new BackupCommand.RecordRestoreTest(
               new RestoreTests.Result(
                   order.get(),
                   Instant.now().truncatedTo(ChronoUnit.SECONDS),
@@ -65,7 +66,7 @@ final class RestoreTester {
                   "the test was abandoned, because this node is short of disk space")));
     }
     follow(order.flatMap(one -> primary.map(it -> new RestoreTestRun(server, one, it, tool))));
-    return isPrimary ? nextOrder(backups) : result.map(Command.RecordRestoreTest::new);
+    return isPrimary ? nextOrder(backups) : result.map(BackupCommand.RecordRestoreTest::new);
   }
 
   /** The first call also deletes a copy that an earlier daemon has left. */
@@ -114,7 +115,7 @@ final class RestoreTester {
       return Optional.empty();
     }
     orderedAt = Optional.of(server.waits().now());
-    return Optional.of(new Command.StartRestoreTest("the schedule"));
+    return Optional.of(new BackupCommand.StartRestoreTest("the schedule"));
   }
 
   /** Ends a running test without waiting for it. */

@@ -39,6 +39,7 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.backup.BackupPlan;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
@@ -216,11 +217,11 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
     if (continuesBackups()) {
       Repository to = source.repository();
       var plan = new BackupPlan(to.id(), to.place(), to.stanza(), record.orElseThrow().schedule());
-      events.add(new LedgerEvent.BackupsConfigured(plan, source.by()));
+      events.add(new BackupEvent.BackupsConfigured(plan, source.by()));
       record
           .flatMap(ClusterRecord::restoreTestsEvery)
           .ifPresent(
-              every -> events.add(new LedgerEvent.RestoreTestsScheduled(every, source.by())));
+              every -> events.add(new BackupEvent.RestoreTestsScheduled(every, source.by())));
     }
     record
         .flatMap(ClusterRecord::profile)

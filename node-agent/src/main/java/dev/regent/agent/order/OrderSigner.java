@@ -5,6 +5,7 @@ import dev.regent.controller.role.PoolerRules;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.notify.Notifications;
@@ -51,7 +52,7 @@ record OrderSigner(
     boolean confirms =
         accepted.refused(ledger).contains(subject)
             && signed.order().equals(OrderChange.current(ledger, subject))
-            && !(change instanceof Command.ConfigureBackups);
+            && !(change instanceof BackupCommand.ConfigureBackups);
     return confirms
         ? new OrderCommand.Restate(signed, seen(subject), change.by())
         : new OrderCommand.Signed(change, signed, seen(subject));
@@ -104,7 +105,7 @@ record OrderSigner(
                   .map(plan ->
                       PoolerRules.merged(plan, set.removesAddress().orElse(false), own.pooler())));
       case Command.SetWitnessWal set -> new Order.WalOnWitness(set.plan());
-      case Command.ConfigureBackups set ->
+      case BackupCommand.ConfigureBackups set ->
           new Order.Retention(Optional.of(set.plan().schedule().retention()));
       case Command _ ->
           throw new IllegalArgumentException("not an order: " + MessageText.kind(change));

@@ -7,7 +7,7 @@ import dev.regent.agent.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.agent.process.Failure;
 import dev.regent.agent.service.ServiceContext;
 import dev.regent.controller.task.Periodic;
-import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
@@ -56,7 +56,8 @@ final class CopyWorker implements Runnable {
   private Duration maintain(Upgrade upgrade) {
     if (failure.isPresent() || isSynchronized(upgrade)) {
       context.ask(
-          new Command.ReportUpgrade(upgrade.since(), failure, server.settings().node().name()));
+          new MajorUpgradeCommand.ReportUpgrade(
+              upgrade.since(), failure, server.settings().node().name()));
     }
     return upgrade.stage() == Upgrade.Stage.SYNCHRONIZING ? WHILE_SYNCHRONIZING : WHILE_REPLICATING;
   }

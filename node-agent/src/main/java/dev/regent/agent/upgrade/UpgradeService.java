@@ -20,6 +20,7 @@ import dev.regent.controller.http.upgrade.UpgradeCheck.Answer;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.state.DatabaseState;
@@ -61,7 +62,7 @@ public final class UpgradeService implements Service, UpgradeAccess {
   private CompletableFuture<Answer> work = CompletableFuture.completedFuture(Answer.PENDING);
 
   /** Belongs to the periodic thread. */
-  private Optional<Command.FinishUpgrade> finished = Optional.empty();
+  private Optional<MajorUpgradeCommand.FinishUpgrade> finished = Optional.empty();
 
   private Optional<Thread> worker = Optional.empty();
   private boolean hasStarted;
@@ -291,7 +292,8 @@ public final class UpgradeService implements Service, UpgradeAccess {
       String text = MessageText.forReaders(String.join("; ", report));
       finished =
           Optional.of(
-              new Command.FinishUpgrade(upgrade.id(), text, server.settings().node().name()));
+              new MajorUpgradeCommand.FinishUpgrade(
+                  upgrade.id(), text, server.settings().node().name()));
     }
     context.ask(finished.orElseThrow());
   }

@@ -19,7 +19,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Voter;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.restore.RestoreTarget;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.StateChange;
@@ -85,7 +85,7 @@ class UncommittedStateTest {
         assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))
             .hasMessageContaining("has not read its journal");
         var restore =
-            new LedgerEvent.RestoreOrdered(
+            new RestoreEvent.RestoreOrdered(
                 node.id, new RestoreTarget.End(), new TimelineId(1), "ann", Optional.empty());
         accepted.set(Optional.of(StateChange.apply(IDLE, node.next(), restore)));
         assertThatThrownBy(() -> service.keptFiles(Optional.of(kept.toString()), "ann"))

@@ -22,6 +22,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.notify.Notifications;
@@ -212,7 +213,7 @@ class W3SignedOrdersTest {
         new BackupSchedule(Duration.ofDays(1), Duration.ofDays(1), NOW, Duration.ofDays(days));
     return after(
         FORMED,
-        new LedgerEvent.BackupsConfigured(new BackupPlan("id", "/mnt", "orders", schedule), "ann"));
+        new BackupEvent.BackupsConfigured(new BackupPlan("id", "/mnt", "orders", schedule), "ann"));
   }
 
   private static DatabaseState after(DatabaseState ledger, LedgerEvent event) {

@@ -13,19 +13,13 @@ import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Zone;
-import dev.regent.protocol.backup.BackupPlan;
-import dev.regent.protocol.backup.BackupResult;
-import dev.regent.protocol.backup.BackupSummary;
-import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.pooler.PoolerPlan;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.restore.RestoreTarget;
-import dev.regent.protocol.restore.RestoreTests;
 import dev.regent.protocol.restore.TablespaceMap;
 import dev.regent.protocol.site.SiteReport;
 import dev.regent.protocol.text.Limit;
-import dev.regent.protocol.upgrade.UpgradePlan;
 import dev.regent.protocol.witness.WitnessPlan;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,13 +56,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = Command.AcceptRestore.class, name = "accept-restore"),
   @JsonSubTypes.Type(value = Command.DiscardRestore.class, name = "discard-restore"),
   @JsonSubTypes.Type(value = Command.RecordRestore.class, name = "record-restore"),
-  @JsonSubTypes.Type(value = Command.StartUpgrade.class, name = "start-upgrade"),
-  @JsonSubTypes.Type(value = Command.AbortUpgrade.class, name = "abort-upgrade"),
-  @JsonSubTypes.Type(value = Command.FinishUpgrade.class, name = "finish-upgrade"),
-  @JsonSubTypes.Type(value = Command.StartOnlineUpgrade.class, name = "start-online-upgrade"),
-  @JsonSubTypes.Type(value = Command.SwitchUpgrade.class, name = "switch-upgrade"),
-  @JsonSubTypes.Type(value = Command.KeepUpgrade.class, name = "keep-upgrade"),
-  @JsonSubTypes.Type(value = Command.ReportUpgrade.class, name = "report-upgrade"),
+  @JsonSubTypes.Type(MajorUpgradeCommand.class),
   @JsonSubTypes.Type(OrderCommand.class),
   @JsonSubTypes.Type(DrainCommand.class),
   @JsonSubTypes.Type(ServiceCommand.class),
@@ -263,43 +251,6 @@ public sealed interface Command {
   /** A daemon whose file names a second site reports what it has heard from there, if anything. */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
-  /** Concerns the backups. */
-  sealed interface OfBackups extends ServiceCommand {}
-
-  /** Sets the repository and the schedule. */
-  record ConfigureBackups(BackupPlan plan, String by) implements OfBackups {}
-
-  /** Orders a backup from the primary. */
-  record StartBackup(BackupType type, String by) implements OfBackups {}
-
-  /** The primary's daemon reports the end of a backup. */
-  record RecordBackup(BackupResult result) implements OfBackups {
-    @Override
-    public String by() {
-      return result.node().name();
-    }
-  }
-
-  /** The primary's daemon reports what is in the repository of the plan {@code id}. */
-  record RecordRepository(String id, BackupSummary summary, String by) implements OfBackups {}
-
-  /** Concerns the restore tests. */
-  sealed interface OfRestoreTests extends OfBackups {}
-
-  /** Sets the time between restore tests; zero turns the schedule off. */
-  record ScheduleRestoreTests(Duration every, String by) implements OfRestoreTests {}
-
-  /** Orders a restore test from a standby. */
-  record StartRestoreTest(String by) implements OfRestoreTests {}
-
-  /** The standby's daemon reports the end of a restore test. */
-  record RecordRestoreTest(RestoreTests.Result result) implements OfRestoreTests {
-    @Override
-    public String by() {
-      return result.order().node().name();
-    }
-  }
-
   /** Concerns a restore. */
   sealed interface OfRestore extends Command {}
 
@@ -331,40 +282,8 @@ public sealed interface Command {
   /** The restoring node reports on the stage that began at the revision {@code stage}. */
   record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
 
-  /** Concerns an upgrade of PostgreSQL's major version. */
-  sealed interface OfUpgrade extends Command {}
-
-  /** Starts an upgrade for which every data node has been prepared. */
-  record StartUpgrade(UpgradePlan plan, String by) implements OfUpgrade {}
-
-  /** Ends an upgrade on the old version, unless the point of no return has passed. */
-  record AbortUpgrade(String by) implements OfUpgrade {}
-
-  /** The new primary reports that it has updated statistics and extensions. */
-  record FinishUpgrade(
-      Revision upgrade, @Limit(bytes = Limit.MESSAGE_BYTES) String report, String by)
-      implements OfUpgrade {}
-
-  /** Concerns only the online method of an upgrade. */
-  sealed interface OfOnlineUpgrade extends OfUpgrade {}
-
-  /** Starts an online upgrade for which every data node has been prepared. */
-  record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
-
-  /** Lets the copies take over, which must have this major version. */
-  record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
-
-  /** Ends an online upgrade on the new version, and with it the way back. */
-  record KeepUpgrade(String by) implements OfOnlineUpgrade {}
-
-  /**
-   * A data node reports that the copies are synchronized, or why they never will be.
-   *
-   * @param since the beginning of the stage in which the node has found that
-   */
-  record ReportUpgrade(
-      Revision since, @Limit(bytes = Limit.MESSAGE_BYTES) Optional<String> failure, String by)
-      implements OfOnlineUpgrade {}
+  /** The commands of a major upgrade have a file of their own. */
+  sealed interface OfUpgrade extends Command permits MajorUpgradeCommand {}
 
   /** The commands with a signed order have a file of their own. */
   sealed interface OfOrders extends Command permits OrderCommand {}

@@ -28,9 +28,9 @@ final class CommandFormat {
       case Command.AddNode _, Command.RemoveNode _, Command.SetVote _ -> Format.MEMBERS;
       case Command.SetProfile order -> order.profile().format();
       case ServiceCommand order -> order.format();
-      case Command.OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
+      case MajorUpgradeCommand.OfOnlineUpgrade _ -> Format.ONLINE_UPGRADES;
       case OrderCommand _ -> Format.SIGNED_ORDERS;
-      case Command.OfUpgrade _ -> Format.UPGRADES;
+      case MajorUpgradeCommand _ -> Format.UPGRADES;
       case Command.SetMode _ -> Format.MODE_ORDERS;
       case Command.Switchover _, Command.Failover _, Command.Pause _, Command.Resume _ ->
           Format.FIRST;

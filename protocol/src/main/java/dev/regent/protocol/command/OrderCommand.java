@@ -23,7 +23,7 @@ public sealed interface OrderCommand extends Command.OfOrders {
       case Command.Notify _ -> Optional.of(Order.Subject.WEBHOOKS);
       case Command.SetPooler _ -> Optional.of(Order.Subject.POOLER);
       case Command.SetWitnessWal _ -> Optional.of(Order.Subject.WITNESS_WAL);
-      case Command.ConfigureBackups _ -> Optional.of(Order.Subject.RETENTION);
+      case BackupCommand.ConfigureBackups _ -> Optional.of(Order.Subject.RETENTION);
       case Command _ -> Optional.empty();
     };
   }

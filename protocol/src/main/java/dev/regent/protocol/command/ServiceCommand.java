@@ -13,20 +13,14 @@ import dev.regent.protocol.pooler.PoolerPlan;
   @JsonSubTypes.Type(value = Command.SetWitnessWal.class, name = "set-witness-wal"),
   @JsonSubTypes.Type(value = Command.Notify.class, name = "notify"),
   @JsonSubTypes.Type(value = Command.RecordHook.class, name = "record-hook"),
-  @JsonSubTypes.Type(value = Command.ConfigureBackups.class, name = "configure-backups"),
-  @JsonSubTypes.Type(value = Command.StartBackup.class, name = "start-backup"),
-  @JsonSubTypes.Type(value = Command.RecordBackup.class, name = "record-backup"),
-  @JsonSubTypes.Type(value = Command.RecordRepository.class, name = "record-repository"),
-  @JsonSubTypes.Type(value = Command.ScheduleRestoreTests.class, name = "schedule-restore-tests"),
-  @JsonSubTypes.Type(value = Command.StartRestoreTest.class, name = "start-restore-test"),
-  @JsonSubTypes.Type(value = Command.RecordRestoreTest.class, name = "record-restore-test")
+  @JsonSubTypes.Type(BackupCommand.class)
 })
 public sealed interface ServiceCommand extends Command.OfService
     permits Command.SetPooler,
         Command.SetWitnessWal,
         Command.Notify,
         Command.RecordHook,
-        Command.OfBackups {
+        BackupCommand {
   @Override
   default int format() {
     return switch (this) {
@@ -35,7 +29,7 @@ public sealed interface ServiceCommand extends Command.OfService
       case SetWitnessWal _ -> Format.WITNESS_WAL;
       case Notify _ -> Format.NOTIFICATIONS;
       case RecordHook _ -> Format.SCHEDULE;
-      case OfBackups _ -> Format.BACKUPS;
+      case BackupCommand _ -> Format.BACKUPS;
     };
   }
 }

@@ -22,18 +22,9 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.Zone;
-import dev.regent.protocol.backup.BackupPlan;
-import dev.regent.protocol.backup.BackupResult;
-import dev.regent.protocol.backup.BackupSummary;
-import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.notify.Notifications;
 import dev.regent.protocol.pooler.PoolerPlan;
-import dev.regent.protocol.restore.RestorePoint;
-import dev.regent.protocol.restore.RestoreProgress;
-import dev.regent.protocol.restore.RestoreTarget;
-import dev.regent.protocol.restore.RestoreTests;
-import dev.regent.protocol.restore.TablespaceMap;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.witness.StoreMark;
@@ -85,15 +76,7 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(value = LedgerEvent.ScheduleEnded.class, name = "schedule-ended"),
   @JsonSubTypes.Type(value = LedgerEvent.SettingsSigned.class, name = "settings-signed"),
   @JsonSubTypes.Type(value = LedgerEvent.SiteChanged.class, name = "site-changed"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreOrdered.class, name = "restore-ordered"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreReady.class, name = "restore-ready"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreAccepted.class, name = "restore-accepted"),
-  @JsonSubTypes.Type(
-      value = LedgerEvent.RestoreSwitchStarted.class,
-      name = "restore-switch-started"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreAbandoned.class, name = "restore-abandoned"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreFailed.class, name = "restore-failed"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreDiscarded.class, name = "restore-discarded"),
+  @JsonSubTypes.Type(RestoreEvent.class),
   @JsonSubTypes.Type(UpgradeEvent.class),
   @JsonSubTypes.Type(OrderEvent.class),
   @JsonSubTypes.Type(DrainEvent.class),
@@ -305,62 +288,8 @@ public sealed interface LedgerEvent {
       Optional<Revision> given)
       implements OfSchedule {}
 
-  /** The state of the backups changes, and nothing else. */
-  sealed interface OfBackups extends ServiceEvent {}
-
-  /** An administrator set the repository and the schedule. */
-  record BackupsConfigured(BackupPlan plan, String by) implements OfBackups {}
-
-  /** An operator or the schedule ordered a backup. */
-  record BackupOrdered(BackupType type, String by) implements OfBackups {}
-
-  /** The ordered backup succeeded or failed. */
-  record BackupEnded(BackupResult result) implements OfBackups {}
-
-  /** The primary found that the repository's backups or gaps have changed. */
-  record RepositoryRead(BackupSummary summary, String by) implements OfBackups {}
-
-  /** The state of the restore tests changes. */
-  sealed interface OfRestoreTests extends OfBackups {}
-
-  /** An administrator set the time between restore tests; zero turns the schedule off. */
-  record RestoreTestsScheduled(Duration every, String by) implements OfRestoreTests {}
-
-  /** An operator or the schedule ordered a restore test, which this standby is to run. */
-  record RestoreTestOrdered(NodeId node, String by) implements OfRestoreTests {}
-
-  /** The ordered restore test passed or failed. */
-  record RestoreTestEnded(RestoreTests.Result result) implements OfRestoreTests {}
-
-  /** A restore moves on (B1 to B5). */
-  sealed interface OfRestore extends LedgerEvent {}
-
-  /** An administrator ordered a copy beside this node's data directory, or moved its target. */
-  record RestoreOrdered(
-      NodeId node,
-      RestoreTarget target,
-      TimelineId timeline,
-      String by,
-      Optional<TablespaceMap> tablespaces)
-      implements OfRestore {}
-
-  /** The copy has paused at its target and can be inspected. */
-  record RestoreReady(RestoreProgress.Paused paused) implements OfRestore {}
-
-  /** A named administrator accepted the loss of all later writes; reserves a timeline (B2). */
-  record RestoreAccepted(RestorePoint point, TimelineId timeline, String by) implements OfRestore {}
-
-  /** Revokes the primary, and makes the copy the only candidate (B3). */
-  record RestoreSwitchStarted(RestoreProgress.Prepared prepared) implements OfRestore {}
-
-  /** The copy will not be promoted, and the old history's nodes are candidates again (B4). */
-  record RestoreAbandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements OfRestore {}
-
-  /** The restore has ended, and every node has its own data directory. */
-  record RestoreFailed(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements OfRestore {}
-
-  /** An administrator ended the restore. */
-  record RestoreDiscarded(String by) implements OfRestore {}
+  /** The events of a restore have a file of their own. */
+  sealed interface OfRestore extends LedgerEvent permits RestoreEvent {}
 
   /** An upgrade of PostgreSQL moves on. The events have a file of their own. */
   sealed interface OfUpgrade extends LedgerEvent permits UpgradeEvent {}

@@ -13,20 +13,14 @@ import dev.regent.protocol.Format;
   @JsonSubTypes.Type(value = LedgerEvent.WitnessWalChanged.class, name = "witness-wal-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.NotifyChanged.class, name = "notify-changed"),
   @JsonSubTypes.Type(value = LedgerEvent.HookRan.class, name = "hook-ran"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupsConfigured.class, name = "backups-configured"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupOrdered.class, name = "backup-ordered"),
-  @JsonSubTypes.Type(value = LedgerEvent.BackupEnded.class, name = "backup-ended"),
-  @JsonSubTypes.Type(value = LedgerEvent.RepositoryRead.class, name = "repository-read"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestsScheduled.class, name = "tests-scheduled"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestOrdered.class, name = "test-ordered"),
-  @JsonSubTypes.Type(value = LedgerEvent.RestoreTestEnded.class, name = "test-ended")
+  @JsonSubTypes.Type(BackupEvent.class)
 })
 public sealed interface ServiceEvent extends LedgerEvent.OfService
     permits LedgerEvent.PoolerChanged,
         LedgerEvent.WitnessWalChanged,
         LedgerEvent.NotifyChanged,
         LedgerEvent.HookRan,
-        LedgerEvent.OfBackups {
+        BackupEvent {
   /** Returns the format that a node must know to read this event, whatever the state is (M17). */
   default int format() {
     return switch (this) {
@@ -34,7 +28,7 @@ public sealed interface ServiceEvent extends LedgerEvent.OfService
       case WitnessWalChanged _ -> Format.WITNESS_WAL;
       case NotifyChanged _ -> Format.NOTIFICATIONS;
       case HookRan _ -> Format.SCHEDULE;
-      case OfBackups _ -> Format.BACKUPS;
+      case BackupEvent _ -> Format.BACKUPS;
     };
   }
 }

@@ -4,27 +4,26 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupType;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.restore.RestoreTests;
 
 /** How the state of the backups changes. These events change nothing else. */
 final class BackupChange {
   private BackupChange() {}
 
-  static DatabaseState changed(
-      DatabaseState state, Revision revision, LedgerEvent.OfBackups event) {
+  static DatabaseState changed(DatabaseState state, Revision revision, BackupEvent event) {
     return state.with(
         switch (event) {
-          case LedgerEvent.BackupsConfigured(var plan, var _) -> configured(state, revision, plan);
-          case LedgerEvent.BackupOrdered(var type, var _) ->
+          case BackupEvent.BackupsConfigured(var plan, var _) -> configured(state, revision, plan);
+          case BackupEvent.BackupOrdered(var type, var _) ->
               existing(state).with(new Backups.Order(revision, type));
-          case LedgerEvent.BackupEnded(var result) -> {
+          case BackupEvent.BackupEnded(var result) -> {
             Invariants.require(
                 existing(state).isOrdered(result.order()), "only the ordered backup ends");
             yield existing(state).with(result);
           }
-          case LedgerEvent.RepositoryRead(var summary, var _) -> existing(state).with(summary);
-          case LedgerEvent.OfRestoreTests test ->
+          case BackupEvent.RepositoryRead(var summary, var _) -> existing(state).with(summary);
+          case BackupEvent.OfRestoreTests test ->
               existing(state).with(tested(existing(state).tests(), revision, test));
         });
   }
@@ -61,12 +60,12 @@ final class BackupChange {
   }
 
   private static RestoreTests tested(
-      RestoreTests tests, Revision revision, LedgerEvent.OfRestoreTests event) {
+      RestoreTests tests, Revision revision, BackupEvent.OfRestoreTests event) {
     return switch (event) {
-      case LedgerEvent.RestoreTestsScheduled(var every, var _) -> tests.withInterval(every);
-      case LedgerEvent.RestoreTestOrdered(var node, var _) ->
+      case BackupEvent.RestoreTestsScheduled(var every, var _) -> tests.withInterval(every);
+      case BackupEvent.RestoreTestOrdered(var node, var _) ->
           tests.with(new RestoreTests.Order(revision, node));
-      case LedgerEvent.RestoreTestEnded(var result) -> tests.with(result);
+      case BackupEvent.RestoreTestEnded(var result) -> tests.with(result);
     };
   }
 

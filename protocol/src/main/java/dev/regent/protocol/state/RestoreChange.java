@@ -4,7 +4,9 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
@@ -14,18 +16,17 @@ import java.util.Optional;
 final class RestoreChange {
   private RestoreChange() {}
 
-  static DatabaseState changed(
-      DatabaseState state, Revision revision, LedgerEvent.OfRestore event) {
+  static DatabaseState changed(DatabaseState state, Revision revision, RestoreEvent event) {
     return switch (event) {
-      case LedgerEvent.RestoreOrdered order -> ordered(state, revision, order);
-      case LedgerEvent.RestoreReady(var paused) ->
+      case RestoreEvent.RestoreOrdered order -> ordered(state, revision, order);
+      case RestoreEvent.RestoreReady(var paused) ->
           beside(state, new Restore.Ready(paused.point(), paused.port()), revision)
               .with(paused.archived());
-      case LedgerEvent.RestoreAccepted accepted -> accepted(state, revision, accepted);
-      case LedgerEvent.RestoreSwitchStarted started -> switching(state, revision, started);
-      case LedgerEvent.RestoreAbandoned(String why) -> abandoned(state, revision, why);
-      case LedgerEvent.RestoreFailed(String why) -> failed(state, revision, why);
-      case LedgerEvent.RestoreDiscarded _ -> {
+      case RestoreEvent.RestoreAccepted accepted -> accepted(state, revision, accepted);
+      case RestoreEvent.RestoreSwitchStarted started -> switching(state, revision, started);
+      case RestoreEvent.RestoreAbandoned(String why) -> abandoned(state, revision, why);
+      case RestoreEvent.RestoreFailed(String why) -> failed(state, revision, why);
+      case RestoreEvent.RestoreDiscarded _ -> {
         requireBeside(state);
         yield with(state, Optional.empty());
       }
@@ -33,7 +34,7 @@ final class RestoreChange {
   }
 
   private static DatabaseState ordered(
-      DatabaseState state, Revision revision, LedgerEvent.RestoreOrdered order) {
+      DatabaseState state, Revision revision, RestoreEvent.RestoreOrdered order) {
     requireBeside(state);
     Restore.Stage stage = new Restore.Restoring();
     return with(
@@ -50,7 +51,7 @@ final class RestoreChange {
   }
 
   private static DatabaseState accepted(
-      DatabaseState state, Revision revision, LedgerEvent.RestoreAccepted accepted) {
+      DatabaseState state, Revision revision, RestoreEvent.RestoreAccepted accepted) {
     Invariants.require(
         accepted.timeline().compareTo(state.highestTimeline()) > 0,
         "a restore reserves a timeline above all (S5)");
@@ -60,7 +61,7 @@ final class RestoreChange {
 
   /** Ends the primary's token. S and the last promotion stay, in case the switch is abandoned. */
   private static DatabaseState switching(
-      DatabaseState state, Revision revision, LedgerEvent.RestoreSwitchStarted started) {
+      DatabaseState state, Revision revision, RestoreEvent.RestoreSwitchStarted started) {
     Restore restore = state.restore().orElseThrow();
     Invariants.require(
         restore.stage() instanceof Restore.Accepted,
@@ -99,7 +100,7 @@ final class RestoreChange {
     return BackupChange.changed(
         state.with(state.restores().orElseThrow().completing(completed)),
         revision,
-        new LedgerEvent.BackupOrdered(BackupType.FULL, "the restore"));
+        new BackupEvent.BackupOrdered(BackupType.FULL, "the restore"));
   }
 
   /** Ends a restore when the majority is lost. The survivor keeps the history that is in place. */

@@ -6,9 +6,11 @@ import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.event.RunningPrimary;
 import dev.regent.protocol.event.UpgradeEvent;
@@ -61,9 +63,9 @@ public final class StateChange {
       case LedgerEvent.OfMembers change -> members(state, revision, change);
       case LedgerEvent.SiteChanged changed -> SiteChange.changed(state, changed);
       case LedgerEvent.OfSchedule change -> ScheduleChange.changed(state, revision, change);
-      case LedgerEvent.OfRestore change -> RestoreChange.changed(state, revision, change);
+      case RestoreEvent change -> RestoreChange.changed(state, revision, change);
       case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
-      case LedgerEvent.OfBackups change -> BackupChange.changed(state, revision, change);
+      case BackupEvent change -> BackupChange.changed(state, revision, change);
       // The state names the format, and an older release cannot read this event.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);

@@ -7,6 +7,7 @@ import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestorePoint;
@@ -48,7 +49,7 @@ final class RestoreServices {
   void backUp(Node leader) {
     takesBackups = true;
     setUp(leader);
-    leader.ask(new Command.StartBackup(BackupType.FULL, BY));
+    leader.ask(new BackupCommand.StartBackup(BackupType.FULL, BY));
   }
 
   private void setUp(Node leader) {
@@ -60,7 +61,7 @@ final class RestoreServices {
       var plan =
           new BackupPlan(
               "0".repeat(32), "/backups", "main", BackupSchedule.standard(Instant.EPOCH));
-      leader.ask(new Command.ConfigureBackups(plan, BY));
+      leader.ask(new BackupCommand.ConfigureBackups(plan, BY));
     }
   }
 
@@ -110,7 +111,7 @@ final class RestoreServices {
         .filter(order ->
             takesBackups && server.isOpenPrimary() && isOver(server, LongStep.BACKUP, order.id()))
         .map(order -> new BackupResult(order.id(), node.id(), Instant.EPOCH, true, "full"))
-        .ifPresent(result -> node.ask(new Command.RecordBackup(result)));
+        .ifPresent(result -> node.ask(new BackupCommand.RecordBackup(result)));
   }
 
   private boolean isOver(Postgres server, LongStep step, Revision order) {

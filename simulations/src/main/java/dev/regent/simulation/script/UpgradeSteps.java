@@ -3,6 +3,7 @@ package dev.regent.simulation.script;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.protocol.upgrade.UpgradePlan;
@@ -23,13 +24,13 @@ public final class UpgradeSteps {
 
   /** Orders an upgrade to the next major version. */
   public static void start(World world) {
-    ask(world, new Command.StartUpgrade(nextPlan(world), BY));
+    ask(world, new MajorUpgradeCommand.StartUpgrade(nextPlan(world), BY));
     reportLater(world);
   }
 
   /** Orders an online upgrade to the next major version. */
   public static void startOnline(World world) {
-    ask(world, new Command.StartOnlineUpgrade(nextPlan(world), BY));
+    ask(world, new MajorUpgradeCommand.StartOnlineUpgrade(nextPlan(world), BY));
     reportLater(world);
   }
 
@@ -40,7 +41,7 @@ public final class UpgradeSteps {
           Optional.of(world.node(upgrade.source()))
               .flatMap(Node::postgres)
               .ifPresent(source -> source.upgrade().copiesAreOn(dataNodes(world)));
-          ask(world, new Command.SwitchUpgrade(upgrade.inactiveVersion(), BY));
+          ask(world, new MajorUpgradeCommand.SwitchUpgrade(upgrade.inactiveVersion(), BY));
         });
   }
 
@@ -57,7 +58,7 @@ public final class UpgradeSteps {
 
   /** Ends an online upgrade on the new version. */
   public static void keep(World world) {
-    ask(world, new Command.KeepUpgrade(BY));
+    ask(world, new MajorUpgradeCommand.KeepUpgrade(BY));
   }
 
   /** Returns what an operator can do next with an online upgrade. */
@@ -79,7 +80,7 @@ public final class UpgradeSteps {
   }
 
   static void abort(World world) {
-    ask(world, new Command.AbortUpgrade(BY));
+    ask(world, new MajorUpgradeCommand.AbortUpgrade(BY));
   }
 
   private static void ask(World world, Command command) {
@@ -98,9 +99,13 @@ public final class UpgradeSteps {
     running(world)
         .ifPresent(upgrade -> {
           if (upgrade.stage() == Upgrade.Stage.SYNCHRONIZING) {
-            ask(world, new Command.ReportUpgrade(upgrade.since(), Optional.empty(), BY));
+            ask(
+                world,
+                new MajorUpgradeCommand.ReportUpgrade(upgrade.since(), Optional.empty(), BY));
           } else if (upgrade.stage() == Upgrade.Stage.FINISHING) {
-            ask(world, new Command.FinishUpgrade(upgrade.id(), "nothing was left to do", BY));
+            ask(
+                world,
+                new MajorUpgradeCommand.FinishUpgrade(upgrade.id(), "nothing was left to do", BY));
           }
           reportLater(world);
         });

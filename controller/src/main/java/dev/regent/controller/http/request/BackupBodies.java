@@ -4,6 +4,7 @@ import dev.regent.controller.http.backup.RepositoryCheck;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,7 @@ public final class BackupBodies {
   private BackupBodies() {}
 
   static Command start(BodyFields fields) {
-    return new Command.StartBackup(
+    return new BackupCommand.StartBackup(
         fields.word("type", BackupType.class).orElse(BackupType.INCREMENTAL), fields.by());
   }
 
@@ -33,15 +34,15 @@ public final class BackupBodies {
             fields.time("fullEvery", BackupSchedule.LONGEST).orElse(usual.fullEvery()),
             fields.instant("startAt").orElse(usual.anchor()),
             fields.time("retention", BackupSchedule.LONGEST).orElse(usual.retention()));
-    return new Command.ConfigureBackups(
+    return new BackupCommand.ConfigureBackups(
         new BackupPlan(id(fields), place(fields), stanza(fields), schedule), fields.by());
   }
 
   static Command test(BodyFields fields) {
     Optional<Duration> every = fields.time("every", BackupSchedule.LONGEST);
     return every.isPresent()
-        ? new Command.ScheduleRestoreTests(every.get(), fields.by())
-        : new Command.StartRestoreTest(fields.by());
+        ? new BackupCommand.ScheduleRestoreTests(every.get(), fields.by())
+        : new BackupCommand.StartRestoreTest(fields.by());
   }
 
   public static RepositoryCheck check(BodyFields fields) {

@@ -3,6 +3,7 @@ package dev.regent.controller.http.request;
 import dev.regent.controller.http.upgrade.UpgradeCheck;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -24,12 +25,12 @@ public final class UpgradeBodies {
             version(fields, "to"),
             new SystemId(systemId.isEmpty() ? "0" : systemId));
     return fields.flag("online")
-        ? new Command.StartOnlineUpgrade(plan, fields.by())
-        : new Command.StartUpgrade(plan, fields.by());
+        ? new MajorUpgradeCommand.StartOnlineUpgrade(plan, fields.by())
+        : new MajorUpgradeCommand.StartUpgrade(plan, fields.by());
   }
 
   static Command startSwitch(BodyFields fields) {
-    return new Command.SwitchUpgrade(version(fields, "to"), fields.by());
+    return new MajorUpgradeCommand.SwitchUpgrade(version(fields, "to"), fields.by());
   }
 
   public static UpgradeCheck check(BodyFields fields) {

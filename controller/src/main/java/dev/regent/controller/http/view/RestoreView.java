@@ -3,7 +3,7 @@ package dev.regent.controller.http.view;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestorePoint;
 import dev.regent.protocol.restore.Restores;
@@ -120,36 +120,36 @@ public record RestoreView(
   }
 
   /** Describes an event for the history. */
-  public static EventText of(LedgerEvent.OfRestore event) {
+  public static EventText of(RestoreEvent event) {
     return switch (event) {
-      case LedgerEvent.RestoreOrdered order ->
+      case RestoreEvent.RestoreOrdered order ->
           EventText.about(
               "restore-ordered",
               order.node(),
               "asked by " + order.by(),
               "%s restores a copy to %s, following timeline %s"
                   .formatted(order.node(), order.target().text(), order.timeline()));
-      case LedgerEvent.RestoreReady(var paused) ->
+      case RestoreEvent.RestoreReady(var paused) ->
           EventText.general(
               "restore-ready",
               "replay has reached the target",
               "the copy is at %s; %s".formatted(paused.point().position(), text(paused.point())));
-      case LedgerEvent.RestoreAccepted accepted ->
+      case RestoreEvent.RestoreAccepted accepted ->
           EventText.general(
               "restore-accepted",
               accepted.by() + " accepted the loss of all later writes",
               "the copy at %s will replace the database; timeline %s is reserved for it"
                   .formatted(accepted.point().position(), accepted.timeline()));
-      case LedgerEvent.RestoreSwitchStarted _ ->
+      case RestoreEvent.RestoreSwitchStarted _ ->
           EventText.general(
               "restore-switch-started",
               "the copy has ended its recovery",
               "the primary's lease is no longer renewed, and the copy is to be promoted");
-      case LedgerEvent.RestoreAbandoned(String why) ->
+      case RestoreEvent.RestoreAbandoned(String why) ->
           EventText.general("restore-abandoned", why, "the old history gets a primary again");
-      case LedgerEvent.RestoreFailed(String why) ->
+      case RestoreEvent.RestoreFailed(String why) ->
           EventText.general("restore-failed", why, "the restore has not changed the database");
-      case LedgerEvent.RestoreDiscarded(String by) ->
+      case RestoreEvent.RestoreDiscarded(String by) ->
           EventText.general("restore-discarded", "asked by " + by, "the copy is deleted");
     };
   }

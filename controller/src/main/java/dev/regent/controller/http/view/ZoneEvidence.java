@@ -9,6 +9,7 @@ import dev.regent.controller.voter.VoterHealthReport;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.VoterHealth;
@@ -75,7 +76,7 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
 
   /** An entry that is not known to be committed may be lost with the zone. */
   private static boolean mayMatter(LedgerEvent event) {
-    return !(event instanceof LedgerEvent.OfBackups
+    return !(event instanceof BackupEvent
         || event instanceof LedgerEvent.OfSchedule
         || event instanceof LedgerEvent.OfSettings
         || event instanceof LedgerEvent.HookRan

@@ -3,6 +3,7 @@ package dev.regent.controller.role.operation;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.state.Activity;
@@ -55,7 +56,7 @@ public final class Admission {
   private static CommandResult.Kind kind(Command command, Activity activity) {
     boolean isOfNode =
         activity instanceof Activity.NodeWork || activity instanceof Activity.Removing;
-    return isOfNode && command instanceof Command.OfUpgrade
+    return isOfNode && command instanceof MajorUpgradeCommand
         ? CommandResult.Kind.UNFIT
         : CommandResult.Kind.CONFLICT;
   }

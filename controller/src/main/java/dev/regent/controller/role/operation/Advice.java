@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -73,9 +74,9 @@ public record Advice(Function<Command, Optional<String>> refusal) {
 
   /** Advises the command that ends an online upgrade in its current stage. */
   String endUpgradeFirst() {
-    return refusal.apply(new Command.KeepUpgrade(BY)).isEmpty()
+    return refusal.apply(new MajorUpgradeCommand.KeepUpgrade(BY)).isEmpty()
         ? "run regent upgrade-postgres --finish first"
-        : first(new Command.AbortUpgrade(BY), "upgrade-postgres --abort", "ending it");
+        : first(new MajorUpgradeCommand.AbortUpgrade(BY), "upgrade-postgres --abort", "ending it");
   }
 
   /** Returns the command that lets a node be promoted again. It is accepted in every state. */

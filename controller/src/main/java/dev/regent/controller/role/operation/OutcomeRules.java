@@ -7,9 +7,11 @@ import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
@@ -67,8 +69,8 @@ final class OutcomeRules {
           serves(Optional.empty());
       case LedgerEvent.ModeOrdered order -> mode(order);
       case LedgerEvent.OfMembers event -> members(event);
-      case LedgerEvent.OfBackups event -> backups(event);
-      case LedgerEvent.OfRestore event -> restore(event);
+      case BackupEvent event -> backups(event);
+      case RestoreEvent event -> restore(event);
       case UpgradeEvent event -> upgrade(event, now.upgrade().orElseThrow());
       // The entry that the command becomes at its time is judged in its place.
       case LedgerEvent.CommandScheduled _ -> new Running("scheduled");
@@ -198,26 +200,26 @@ final class OutcomeRules {
         "a later command for %s has replaced it".formatted(node));
   }
 
-  private OperationOutcome backups(LedgerEvent.OfBackups event) {
+  private OperationOutcome backups(BackupEvent event) {
     return switch (event) {
-      case LedgerEvent.BackupsConfigured _ ->
+      case BackupEvent.BackupsConfigured _ ->
           begun.state().backups().orElseThrow().isOrdered(begun.revision()) ? backup() : DONE;
-      case LedgerEvent.BackupOrdered _, LedgerEvent.BackupEnded _ -> backup();
-      case LedgerEvent.RestoreTestOrdered _, LedgerEvent.RestoreTestEnded _ -> restoreTest();
-      case LedgerEvent.RepositoryRead _, LedgerEvent.RestoreTestsScheduled _ -> DONE;
+      case BackupEvent.BackupOrdered _, BackupEvent.BackupEnded _ -> backup();
+      case BackupEvent.RestoreTestOrdered _, BackupEvent.RestoreTestEnded _ -> restoreTest();
+      case BackupEvent.RepositoryRead _, BackupEvent.RestoreTestsScheduled _ -> DONE;
     };
   }
 
   /** Only a full backup ever replaces an order, and its result then counts for both. */
   private OperationOutcome backup() {
-    return latest instanceof LedgerEvent.BackupEnded(var result)
+    return latest instanceof BackupEvent.BackupEnded(var result)
         ? doneOrFailed(result.succeeded(), result.detail())
         : new Running("backup");
   }
 
   /** A test whose standby is lost is ordered again on another one, whose result then counts. */
   private OperationOutcome restoreTest() {
-    if (latest instanceof LedgerEvent.RestoreTestEnded(var result)) {
+    if (latest instanceof BackupEvent.RestoreTestEnded(var result)) {
       return doneOrFailed(result.passed(), result.detail());
     }
     return now.backups().flatMap(backups -> backups.tests().order()).isPresent()
@@ -225,21 +227,21 @@ final class OutcomeRules {
         : new Failed("the repository or the major version changed before the test had finished");
   }
 
-  private OperationOutcome restore(LedgerEvent.OfRestore event) {
+  private OperationOutcome restore(RestoreEvent event) {
     Optional<Revision> id = begun.state().restore().map(Restore::id);
     Optional<Restore.Stage> stage =
         now.restore().filter(one -> id.equals(Optional.of(one.id()))).map(Restore::stage);
     return switch (event) {
-      case LedgerEvent.RestoreOrdered _, LedgerEvent.RestoreReady _ ->
+      case RestoreEvent.RestoreOrdered _, RestoreEvent.RestoreReady _ ->
           stage.filter(Restore.Ready.class::isInstance).isPresent() ? DONE : unfinished(stage);
-      case LedgerEvent.RestoreAccepted _, LedgerEvent.RestoreSwitchStarted _ ->
+      case RestoreEvent.RestoreAccepted _, RestoreEvent.RestoreSwitchStarted _ ->
           now.restores().flatMap(Restores::lastCompleted).equals(id) ? DONE : unfinished(stage);
-      case LedgerEvent.RestoreAbandoned _ ->
+      case RestoreEvent.RestoreAbandoned _ ->
           stage.filter(Restore.Abandoned.class::isInstance).isPresent()
               ? new Running("abandoned")
               : serves(Optional.empty());
-      case LedgerEvent.RestoreFailed(String why) -> new Failed(why);
-      case LedgerEvent.RestoreDiscarded _ -> DONE;
+      case RestoreEvent.RestoreFailed(String why) -> new Failed(why);
+      case RestoreEvent.RestoreDiscarded _ -> DONE;
     };
   }
 

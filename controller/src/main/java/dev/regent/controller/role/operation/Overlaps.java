@@ -7,8 +7,10 @@ import static dev.regent.controller.role.operation.Overlaps.Rule.YES;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.command.BackupCommand;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.DrainCommand;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.state.Activity;
 import java.time.Duration;
@@ -86,7 +88,7 @@ record Overlaps(
       case Command.Switchover _ -> view.isPrimaryStopping() ? SERVING : NO_COPIES;
       case Command.SetMode _, Command.SetProfile _, Command.SetPooler _, Command.SetWitnessWal _ ->
           SERVING;
-      case Command.SetAccessRules _, Command.StartRestoreTest _, Command.SetZone _ -> SERVING;
+      case Command.SetAccessRules _, BackupCommand.StartRestoreTest _, Command.SetZone _ -> SERVING;
       case Command.SetParameters set -> mayLowerWalLevel(set) ? NO_COPIES : SERVING;
       case Command.Signed signed -> of(view, signed.change());
       case OrderCommand.Restate _ -> SETTLED;
@@ -99,19 +101,19 @@ record Overlaps(
       // This replaces a reinitialization that waits for room.
       case Command.RunTask task when task.kind() == NodeTask.Kind.COPY_IN_PLACE -> SERVING;
       case Command.RunTask task -> task.kind() == NodeTask.Kind.COPY ? REINIT : TASK;
-      case Command.StartBackup _ -> BACKUP;
-      case Command.ConfigureBackups _, Command.ScheduleRestoreTests _ -> SETTLED;
-      case Command.RecordBackup _, Command.RecordRepository _ -> SETTLED;
-      case Command.RecordRestoreTest _, Command.RecordHook _, Command.Notify _ -> SETTLED;
+      case BackupCommand.StartBackup _ -> BACKUP;
+      case BackupCommand.ConfigureBackups _, BackupCommand.ScheduleRestoreTests _ -> SETTLED;
+      case BackupCommand.RecordBackup _, BackupCommand.RecordRepository _ -> SETTLED;
+      case BackupCommand.RecordRestoreTest _, Command.RecordHook _, Command.Notify _ -> SETTLED;
       case Command.StartRestore _, Command.AcceptRestore _ -> RESTORE;
       case Command.DiscardRestore _, Command.RecordRestore _ -> RESTORE;
-      case Command.StartUpgrade _, Command.StartOnlineUpgrade _ -> UPGRADE;
-      case Command.SwitchUpgrade _ -> SWITCH;
+      case MajorUpgradeCommand.StartUpgrade _, MajorUpgradeCommand.StartOnlineUpgrade _ -> UPGRADE;
+      case MajorUpgradeCommand.SwitchUpgrade _ -> SWITCH;
       // These are steps of a role change or an upgrade, whose rules require a particular stage.
       case Command.Failover _, Command.Pause _, Command.Resume _, Command.RecordSite _ -> ANY_TIME;
       case Command.ConfirmFenced _, Command.RecordFence _, Command.ConfirmVoterGone _ -> ANY_TIME;
-      case Command.AbortUpgrade _, Command.KeepUpgrade _ -> ANY_TIME;
-      case Command.ReportUpgrade _, Command.FinishUpgrade _ -> ANY_TIME;
+      case MajorUpgradeCommand.AbortUpgrade _, MajorUpgradeCommand.KeepUpgrade _ -> ANY_TIME;
+      case MajorUpgradeCommand.ReportUpgrade _, MajorUpgradeCommand.FinishUpgrade _ -> ANY_TIME;
       // The command inside is looked up when it is decided.
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> ANY_TIME;
       case OrderCommand.Signed _ -> ANY_TIME;

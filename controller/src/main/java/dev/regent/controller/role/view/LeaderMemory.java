@@ -6,6 +6,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
@@ -90,7 +91,7 @@ public record LeaderMemory(
           case LedgerEvent.SiteChanged changed -> !changed.site().isActive();
           case LedgerEvent.OfSchedule _, ServiceEvent _ -> false;
           case UpgradeEvent change -> changesPhase(change);
-          case LedgerEvent.OfRestore change -> change instanceof LedgerEvent.RestoreSwitchStarted;
+          case RestoreEvent change -> change instanceof RestoreEvent.RestoreSwitchStarted;
           case LedgerEvent.Genesis _,
               LedgerEvent.BootstrapStarted _,
               LedgerEvent.PrimaryGranted _,

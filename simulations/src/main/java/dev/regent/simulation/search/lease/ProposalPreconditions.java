@@ -3,6 +3,7 @@ package dev.regent.simulation.search.lease;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.ServiceEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
@@ -59,7 +60,7 @@ enum ProposalPreconditions {
           LedgerEvent.SiteChanged _,
           LedgerEvent.ProfileChanged _,
           OrderEvent _,
-          LedgerEvent.OfRestore _,
+          RestoreEvent _,
           UpgradeEvent _,
           ServiceEvent _ ->
           NONE;

@@ -6,46 +6,46 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.backup.BackupPlan;
 import dev.regent.protocol.backup.BackupSchedule;
 import dev.regent.protocol.backup.BackupSummary;
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.text.DurationFormat;
 
 /** The history's text for events about backups. */
 final class BackupTexts {
   private BackupTexts() {}
 
-  static EventText of(LedgerEvent.OfBackups event) {
+  static EventText of(BackupEvent event) {
     return switch (event) {
-      case LedgerEvent.BackupsConfigured(var plan, var by) ->
+      case BackupEvent.BackupsConfigured(var plan, var by) ->
           EventText.general("backups-configured", "asked by " + by, text(plan));
-      case LedgerEvent.BackupOrdered(var type, var by) ->
+      case BackupEvent.BackupOrdered(var type, var by) ->
           EventText.general(
               "backup-ordered",
               "asked by " + by,
               "the primary is to take a backup (%s)".formatted(Words.of(type)));
-      case LedgerEvent.BackupEnded(var result) ->
+      case BackupEvent.BackupEnded(var result) ->
           EventText.about(
               result.succeeded() ? "backup-finished" : "backup-failed",
               result.node(),
               "ordered at revision " + result.order(),
               result.error().orElse("the backup %s is complete".formatted(result.detail())));
-      case LedgerEvent.RepositoryRead(var summary, var by) ->
+      case BackupEvent.RepositoryRead(var summary, var by) ->
           EventText.general("repository-read", by + " found a change", text(summary));
-      case LedgerEvent.OfRestoreTests test -> of(test);
+      case BackupEvent.OfRestoreTests test -> of(test);
     };
   }
 
-  private static EventText of(LedgerEvent.OfRestoreTests event) {
+  private static EventText of(BackupEvent.OfRestoreTests event) {
     return switch (event) {
-      case LedgerEvent.RestoreTestsScheduled(var every, var by) ->
+      case BackupEvent.RestoreTestsScheduled(var every, var by) ->
           EventText.general(
               "restore-tests-scheduled",
               "asked by " + by,
               "restore tests run "
                   + (every.isZero() ? "on demand" : "every " + DelayText.of(every)));
-      case LedgerEvent.RestoreTestOrdered(var node, var by) ->
+      case BackupEvent.RestoreTestOrdered(var node, var by) ->
           EventText.about(
               "restore-test-ordered", node, "asked by " + by, node + " is to test a restore");
-      case LedgerEvent.RestoreTestEnded(var result) ->
+      case BackupEvent.RestoreTestEnded(var result) ->
           EventText.about(
               result.passed() ? "restore-test-passed" : "restore-test-failed",
               result.order().node(),

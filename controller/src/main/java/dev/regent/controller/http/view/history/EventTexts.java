@@ -12,8 +12,10 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.notify.Announced;
@@ -74,10 +76,10 @@ final class EventTexts {
       case LedgerEvent.OfMembers change -> MemberTexts.of(change);
       case LedgerEvent.OfSettings change -> SettingsTexts.of(change);
       case LedgerEvent.OfSchedule change -> ScheduleTexts.of(change);
-      case LedgerEvent.OfRestore change -> RestoreView.of(change);
+      case RestoreEvent change -> RestoreView.of(change);
       case OrderEvent order -> of(order, entry);
       case UpgradeEvent change -> UpgradeTexts.of(change);
-      case LedgerEvent.OfBackups change -> BackupTexts.of(change);
+      case BackupEvent change -> BackupTexts.of(change);
       case LedgerEvent.SiteChanged changed ->
           EventText.general("site-changed", changed.why(), text(changed.site()));
       case LedgerEvent.HookRan(var result) -> of(result);

@@ -4,7 +4,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.A;
 import static dev.regent.simulation.mutants.scene.SceneKit.B;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
@@ -21,7 +21,7 @@ public final class FailoverWhileAccepted implements Directed {
     cluster.killPostmaster(A, false);
     cluster.until("the restore is complete", seconds(30), restore::isCompleted).settle();
     SceneKit.require(
-        cluster.count(LedgerEvent.RestoreAccepted.class) == 2,
+        cluster.count(RestoreEvent.RestoreAccepted.class) == 2,
         "the copy moves to a timeline above the failover's");
   }
 }

@@ -6,7 +6,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.millis;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
 import dev.regent.protocol.event.UpgradeEvent;
 import dev.regent.protocol.upgrade.Upgrade;
 import dev.regent.simulation.mutants.Directed;
@@ -27,7 +27,7 @@ public final class AbortDuringSwitch implements Directed {
     UpgradeSteps.switchVersions(cluster.settle().world());
     UpgradeSteps.stepUntil(cluster, Upgrade.Stage.STOPPING);
     cluster.world().sim().network().link(A, B).cutStreams(true);
-    cluster.runFor(millis(200)).ask(new Command.AbortUpgrade("an operator"));
+    cluster.runFor(millis(200)).ask(new MajorUpgradeCommand.AbortUpgrade("an operator"));
     cluster.until(
         "the switch is canceled",
         seconds(60),

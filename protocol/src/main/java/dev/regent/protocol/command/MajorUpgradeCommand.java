@@ -1,0 +1,53 @@
+package dev.regent.protocol.command;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.upgrade.UpgradePlan;
+import java.util.Optional;
+
+/** Starts, ends or reports on an upgrade of PostgreSQL's major version. */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.StartUpgrade.class, name = "start-upgrade"),
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.AbortUpgrade.class, name = "abort-upgrade"),
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.FinishUpgrade.class, name = "finish-upgrade"),
+  @JsonSubTypes.Type(
+      value = MajorUpgradeCommand.StartOnlineUpgrade.class,
+      name = "start-online-upgrade"),
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.SwitchUpgrade.class, name = "switch-upgrade"),
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.KeepUpgrade.class, name = "keep-upgrade"),
+  @JsonSubTypes.Type(value = MajorUpgradeCommand.ReportUpgrade.class, name = "report-upgrade")
+})
+public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
+  /** Starts an upgrade for which every data node has been prepared. */
+  record StartUpgrade(UpgradePlan plan, String by) implements MajorUpgradeCommand {}
+
+  /** Ends an upgrade on the old version, unless the point of no return has passed. */
+  record AbortUpgrade(String by) implements MajorUpgradeCommand {}
+
+  /** The new primary reports that it has updated statistics and extensions. */
+  record FinishUpgrade(
+      Revision upgrade, @Limit(bytes = Limit.MESSAGE_BYTES) String report, String by)
+      implements MajorUpgradeCommand {}
+
+  /** Concerns only the online method of an upgrade. */
+  sealed interface OfOnlineUpgrade extends MajorUpgradeCommand {}
+
+  /** Starts an online upgrade for which every data node has been prepared. */
+  record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
+
+  /** Lets the copies take over, which must have this major version. */
+  record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
+
+  /** Ends an online upgrade on the new version, and with it the way back. */
+  record KeepUpgrade(String by) implements OfOnlineUpgrade {}
+
+  /**
+   * A data node reports that the copies are synchronized, or why they never will be.
+   *
+   * @param since the beginning of the stage in which the node has found that
+   */
+  record ReportUpgrade(
+      Revision since, @Limit(bytes = Limit.MESSAGE_BYTES) Optional<String> failure, String by)
+      implements OfOnlineUpgrade {}
+}

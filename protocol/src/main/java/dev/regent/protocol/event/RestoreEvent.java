@@ -1,0 +1,53 @@
+package dev.regent.protocol.event;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.restore.RestorePoint;
+import dev.regent.protocol.restore.RestoreProgress;
+import dev.regent.protocol.restore.RestoreTarget;
+import dev.regent.protocol.restore.TablespaceMap;
+import dev.regent.protocol.text.Limit;
+import java.util.Optional;
+
+/** Records a stage of a restore. */
+@JsonSubTypes({
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreOrdered.class, name = "restore-ordered"),
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreReady.class, name = "restore-ready"),
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreAccepted.class, name = "restore-accepted"),
+  @JsonSubTypes.Type(
+      value = RestoreEvent.RestoreSwitchStarted.class,
+      name = "restore-switch-started"),
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreAbandoned.class, name = "restore-abandoned"),
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreFailed.class, name = "restore-failed"),
+  @JsonSubTypes.Type(value = RestoreEvent.RestoreDiscarded.class, name = "restore-discarded")
+})
+public sealed interface RestoreEvent extends LedgerEvent.OfRestore {
+  /** An administrator ordered a copy beside this node's data directory, or moved its target. */
+  record RestoreOrdered(
+      NodeId node,
+      RestoreTarget target,
+      TimelineId timeline,
+      String by,
+      Optional<TablespaceMap> tablespaces)
+      implements RestoreEvent {}
+
+  /** The copy has paused at its target and can be inspected. */
+  record RestoreReady(RestoreProgress.Paused paused) implements RestoreEvent {}
+
+  /** A named administrator accepted the loss of all later writes; reserves a timeline (B2). */
+  record RestoreAccepted(RestorePoint point, TimelineId timeline, String by)
+      implements RestoreEvent {}
+
+  /** Revokes the primary, and makes the copy the only candidate (B3). */
+  record RestoreSwitchStarted(RestoreProgress.Prepared prepared) implements RestoreEvent {}
+
+  /** The copy will not be promoted, and the old history's nodes are candidates again (B4). */
+  record RestoreAbandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements RestoreEvent {}
+
+  /** The restore has ended, and every node has its own data directory. */
+  record RestoreFailed(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements RestoreEvent {}
+
+  /** An administrator ended the restore. */
+  record RestoreDiscarded(String by) implements RestoreEvent {}
+}
