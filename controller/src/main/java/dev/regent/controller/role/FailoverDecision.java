@@ -1,6 +1,15 @@
 package dev.regent.controller.role;
 
 import dev.regent.config.settings.timing.RoleTimings;
+import dev.regent.controller.role.choice.FirstGrant;
+import dev.regent.controller.role.choice.PauseDecision;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.choice.Succession;
+import dev.regent.controller.role.choice.UnattendedPrimary;
+import dev.regent.controller.role.command.DrainRules;
+import dev.regent.controller.role.command.SiteRules;
+import dev.regent.controller.role.sync.SyncDecision;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;

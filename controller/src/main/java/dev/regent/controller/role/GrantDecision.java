@@ -1,5 +1,10 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.choice.FetchWait;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.choice.Succession;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.role.witness.WitnessView;

@@ -1,5 +1,8 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.Cascade;
+import dev.regent.controller.role.choice.Succession;
+import dev.regent.controller.role.command.SiteRules;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
@@ -171,7 +174,7 @@ public final class Instructions {
    * so that session only stands by (H3). So does a node that has yet to undo a restore (B4).
    */
   private static Desired follow(DatabaseState state, Session holder, NodeId node) {
-    if (holder.node().equals(node) || RestoreDecision.isUndoing(state, node)) {
+    if (holder.node().equals(node) || Succession.isUndoingRestore(state, node)) {
       return new Desired.Stand();
     }
     return new Desired.Follow(

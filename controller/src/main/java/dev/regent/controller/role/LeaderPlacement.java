@@ -1,5 +1,9 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.LastChange;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.choice.UnattendedPrimary;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -36,7 +40,7 @@ public final class LeaderPlacement {
 
   /** Readmits a voter that has lost its journal, if it is still the same machine (L6, L7). */
   private static Optional<RoleDecision> replaceVoter(RoleView view) {
-    if (!mayChangeVoters(view)) {
+    if (!LastChange.mayChangeVoters(view)) {
       return Optional.empty();
     }
     for (Voter named : view.state().voters().voters()) {
@@ -48,18 +52,6 @@ public final class LeaderPlacement {
       }
     }
     return Optional.empty();
-  }
-
-  /**
-   * Returns whether the voters may change. One maximum TTL after the last change, no lease is
-   * counted in an earlier voter set (L7).
-   */
-  static boolean mayChangeVoters(RoleView view) {
-    return !view.state().voters().isOpen() && isLongSince(view);
-  }
-
-  static boolean isLongSince(RoleView view) {
-    return view.now().since(view.leaderMemory().committedAt()).compareTo(view.ttl()) >= 0;
   }
 
   /**

@@ -1,5 +1,9 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.LastChange;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.MemberRules;
+import dev.regent.controller.role.command.PlannedChanges;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Member;
@@ -72,7 +76,7 @@ final class MemberChangeDecision {
   /** Removes a new voter that lost its journal before it voted, and so can never arrive (M2). */
   private static Optional<LedgerEvent> takeBack(RoleView view) {
     return view.state().voters().voters().stream()
-        .filter(voter -> view.state().voters().isOpen() && LeaderPlacement.isLongSince(view))
+        .filter(voter -> view.state().voters().isOpen() && LastChange.isLongAgo(view))
         .filter(voter -> view.state().voters().mayLeave(voter.node()))
         .filter(voter -> hello(view, voter.node()).filter(now -> !now.isSame(voter)).isPresent())
         .findFirst()
@@ -87,7 +91,7 @@ final class MemberChangeDecision {
 
   /** Adds a voter whose announced incarnation has stored the newest entry (M3). */
   private static Optional<LedgerEvent> addVoter(RoleView view, List<Member> members) {
-    if (!LeaderPlacement.mayChangeVoters(view)) {
+    if (!LastChange.mayChangeVoters(view)) {
       return Optional.empty();
     }
     return members.stream()
@@ -117,7 +121,7 @@ final class MemberChangeDecision {
    * Removes a voter. A new voter that never arrived may be removed while its own change is open.
    */
   private static Optional<LedgerEvent> removeVoter(RoleView view, List<Member> members) {
-    if (!LeaderPlacement.isLongSince(view)
+    if (!LastChange.isLongAgo(view)
         || view.state().voters().voters().size() <= MemberRules.FEWEST_VOTERS) {
       return Optional.empty();
     }

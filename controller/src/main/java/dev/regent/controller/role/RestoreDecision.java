@@ -1,5 +1,10 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.choice.Succession;
+import dev.regent.controller.role.command.RestoreRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;
@@ -32,7 +37,7 @@ final class RestoreDecision {
   private static Optional<LedgerEvent> giveUp(RoleView view, Restore restore) {
     return switch (restore.stage()) {
       // A node that returned much later would otherwise replace the database unexpectedly.
-      case Restore.Accepted _ when isQuiet(view) ->
+      case Restore.Accepted _ when RestoreRules.isQuiet(view) ->
           silence(view, restore.node()).map(RestoreEvent.RestoreFailed::new);
       case Restore.Switching _ when view.state().phase() instanceof Phase.Revoked revoked ->
           failure(view, restore.node(), revoked).map(RestoreEvent.RestoreAbandoned::new);
@@ -95,18 +100,10 @@ final class RestoreDecision {
             Long.MAX_VALUE));
   }
 
-  /** Returns whether the node may still have an abandoned copy in place of its own data (B4). */
-  static boolean isUndoing(DatabaseState state, NodeId node) {
-    return state
-        .restore()
-        .filter(one -> one.node().equals(node) && one.stage() instanceof Restore.Abandoned)
-        .isPresent();
-  }
-
   /** Returns what the restore needs this node to do to its data directory now. */
   static Optional<NodeTask> task(DatabaseState state, NodeId node) {
     Optional<NodeTask.Kind> kind = Optional.empty();
-    if (isUndoing(state, node)) {
+    if (Succession.isUndoingRestore(state, node)) {
       kind = Optional.of(NodeTask.Kind.UNDO_RESTORE);
     } else if (state.isSwitchingToRestore() && state.phase() instanceof Phase.Revoked) {
       boolean hasCopy = state.restore().orElseThrow().node().equals(node);
@@ -114,16 +111,5 @@ final class RestoreDecision {
     }
     return kind.map(
         what -> new NodeTask(what, state.restore().orElseThrow().since(), Optional.empty()));
-  }
-
-  /**
-   * Returns whether another ledger entry would delay no failover. That includes a failover that has
-   * found no candidate, because a restore may be the only way out of it.
-   */
-  static boolean isQuiet(RoleView view) {
-    Duration waited = view.now().since(view.leaderMemory().phaseSince());
-    return ScheduleRules.isSettled(view)
-        || (view.state().phase() instanceof Phase.Revoked
-            && waited.compareTo(view.ttl().multipliedBy(2)) > 0);
   }
 }

@@ -1,5 +1,7 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.FetchWait;
+import dev.regent.controller.role.choice.Succession;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;

@@ -1,5 +1,9 @@
 package dev.regent.controller.role;
 
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.SiteRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;

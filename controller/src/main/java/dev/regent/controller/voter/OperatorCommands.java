@@ -1,9 +1,9 @@
 package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.CommandRules;
-import dev.regent.controller.role.PlannedChanges;
-import dev.regent.controller.role.SettingsRules;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.PlannedChanges;
+import dev.regent.controller.role.command.SettingsRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.IdempotencyKey;

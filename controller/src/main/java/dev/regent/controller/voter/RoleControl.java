@@ -2,11 +2,11 @@ package dev.regent.controller.voter;
 
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.AnchorRestart;
-import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.FailoverDecision;
 import dev.regent.controller.role.LeaderPlacement;
-import dev.regent.controller.role.RoleDecision;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.AnchorRestart;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.RoleView;

@@ -1,9 +1,9 @@
 package dev.regent.controller.voter;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.CommandRules;
-import dev.regent.controller.role.PlannedChanges;
-import dev.regent.controller.role.ScheduleRules;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.PlannedChanges;
+import dev.regent.controller.role.command.ScheduleRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.command.Command;

@@ -1,6 +1,6 @@
 package dev.regent.controller.voter;
 
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.command.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.regent.controller.http.OpenApiTest.Operation;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.serialization.WireFormat;
 import dev.regent.controller.voter.VoterState;

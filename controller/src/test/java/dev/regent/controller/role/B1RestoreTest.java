@@ -3,7 +3,10 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.CommandRules.Verdict;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTask;

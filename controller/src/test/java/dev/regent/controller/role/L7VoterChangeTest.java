@@ -4,6 +4,7 @@ import static dev.regent.controller.role.Outcome.accepted;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.MonotonicTime;

@@ -3,7 +3,9 @@ package dev.regent.controller.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.controller.ledger.Ballot;
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.CommandRules.Verdict;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;

@@ -6,6 +6,8 @@ import static dev.regent.controller.role.Outcome.proposed;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncRule;

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeTask;

@@ -2,6 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.message.CommandResult;

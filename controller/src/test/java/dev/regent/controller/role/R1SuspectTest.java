@@ -4,6 +4,7 @@ import static dev.regent.controller.role.Outcome.assertRevoked;
 import static dev.regent.controller.role.Outcome.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.PostgresStatus;

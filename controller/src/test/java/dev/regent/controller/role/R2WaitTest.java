@@ -3,6 +3,8 @@ package dev.regent.controller.role;
 import static dev.regent.controller.role.Outcome.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.protocol.MonotonicTime;

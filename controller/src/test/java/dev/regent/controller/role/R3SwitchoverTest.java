@@ -7,6 +7,8 @@ import static dev.regent.controller.role.Outcome.proposed;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.command.SwitchoverRules;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;

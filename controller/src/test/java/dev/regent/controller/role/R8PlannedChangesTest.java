@@ -6,6 +6,9 @@ import static dev.regent.controller.role.view.Membership.State.UNREACHABLE;
 import static dev.regent.controller.role.view.Membership.State.UP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.PlannedChanges;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeTask;

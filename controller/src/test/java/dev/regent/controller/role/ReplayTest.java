@@ -5,6 +5,8 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;

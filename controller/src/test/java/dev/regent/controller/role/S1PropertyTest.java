@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

@@ -4,6 +4,7 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.proposed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Revision;

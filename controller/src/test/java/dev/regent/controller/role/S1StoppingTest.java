@@ -2,6 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.command.Command;

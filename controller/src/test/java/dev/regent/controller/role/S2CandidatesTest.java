@@ -4,6 +4,8 @@ import static dev.regent.controller.role.Outcome.granted;
 import static dev.regent.controller.role.Outcome.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.GrantReason;

@@ -4,6 +4,9 @@ import static dev.regent.controller.role.Outcome.granted;
 import static dev.regent.controller.role.Outcome.hold;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

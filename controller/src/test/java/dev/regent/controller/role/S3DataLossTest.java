@@ -6,6 +6,7 @@ import static dev.regent.controller.role.Outcome.hold;
 import static dev.regent.controller.role.Outcome.refused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.SyncSet;

@@ -2,7 +2,10 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.CommandRules.Verdict;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.command.Command;

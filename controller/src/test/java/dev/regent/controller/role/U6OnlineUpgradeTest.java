@@ -2,6 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.Format;
 import dev.regent.protocol.Lsn;

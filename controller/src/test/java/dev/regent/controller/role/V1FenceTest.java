@@ -2,6 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.FenceRules;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.SyncSet;

@@ -3,6 +3,7 @@ package dev.regent.controller.role;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SiteSettings;
 import dev.regent.config.settings.timing.RoleTimings;
+import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.role.view.Observations;

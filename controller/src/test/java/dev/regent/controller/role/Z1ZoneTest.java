@@ -2,7 +2,8 @@ package dev.regent.controller.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.CommandRules.Verdict;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;

@@ -6,7 +6,10 @@ import static dev.regent.controller.role.Given.C;
 import static dev.regent.controller.role.Given.W;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.role.CommandRules.Verdict;
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.command.CommandRules;
+import dev.regent.controller.role.command.CommandRules.Verdict;
+import dev.regent.controller.role.command.SwitchoverRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;

@@ -6,7 +6,7 @@ import dev.regent.agent.postgres.PostgresEngine;
 import dev.regent.agent.postgres.settings.SignedSettings;
 import dev.regent.agent.trust.MemberCommands;
 import dev.regent.config.settings.ClusterSecurity;
-import dev.regent.controller.role.PoolerRules;
+import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.command.OrderCommand;

@@ -10,7 +10,7 @@ import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.http.view.ReadersAddressOwner;
-import dev.regent.controller.role.PoolerRules;
+import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.protocol.pooler.AddressReport;
 import dev.regent.protocol.report.WarningCode;
 import java.util.ArrayList;

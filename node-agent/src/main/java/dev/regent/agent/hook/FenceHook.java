@@ -1,7 +1,7 @@
 package dev.regent.agent.hook;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.FenceRules;
+import dev.regent.controller.role.command.FenceRules;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.HookResult;
 import dev.regent.protocol.MonotonicTime;

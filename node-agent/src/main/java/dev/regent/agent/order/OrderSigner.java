@@ -1,7 +1,7 @@
 package dev.regent.agent.order;
 
 import dev.regent.config.settings.DatabaseSettings;
-import dev.regent.controller.role.PoolerRules;
+import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.controller.tls.Authority;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;

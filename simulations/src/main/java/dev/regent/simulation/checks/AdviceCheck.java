@@ -3,7 +3,7 @@ package dev.regent.simulation.checks;
 import dev.regent.controller.http.view.StatusView;
 import dev.regent.controller.http.view.StatusViews;
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.controller.voter.Effect;
 import dev.regent.controller.voter.VoterInput;

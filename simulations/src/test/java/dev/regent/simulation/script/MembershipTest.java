@@ -2,7 +2,7 @@ package dev.regent.simulation.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.controller.role.PlannedChanges;
+import dev.regent.controller.role.command.PlannedChanges;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;

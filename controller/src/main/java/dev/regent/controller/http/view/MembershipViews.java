@@ -1,7 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.http.view.text.Words;
-import dev.regent.controller.role.PlannedChanges;
+import dev.regent.controller.role.command.PlannedChanges;
 import dev.regent.controller.role.view.Membership;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;

@@ -9,7 +9,7 @@ import dev.regent.controller.http.view.StatusView.NodeView;
 import dev.regent.controller.http.view.StatusView.PlannedSync;
 import dev.regent.controller.http.view.StatusView.SyncView;
 import dev.regent.controller.http.view.text.Words;
-import dev.regent.controller.role.Reason;
+import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.outlook.ZoneOutlook;
 import dev.regent.controller.voter.VoterHealthReport;
 import dev.regent.controller.voter.VoterState;

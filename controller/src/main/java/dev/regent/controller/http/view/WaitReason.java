@@ -1,10 +1,10 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.ledger.Leadership;
-import dev.regent.controller.role.CommandRules;
 import dev.regent.controller.role.FailoverDecision;
-import dev.regent.controller.role.Reason;
-import dev.regent.controller.role.RoleDecision;
+import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RoleDecision;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.witness.WitnessView;

@@ -1,6 +1,6 @@
 package dev.regent.controller.role.outlook;
 
-import dev.regent.controller.role.CommandRules;
+import dev.regent.controller.role.command.CommandRules;
 import dev.regent.controller.role.view.RoleView;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ProtectionMode;

@@ -3,7 +3,7 @@ package dev.regent.agent.postgres.settings;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.regent.agent.postgres.layout.Layout;
 import dev.regent.agent.postgres.layout.ServerSecurity;
-import dev.regent.controller.role.SettingsRules;
+import dev.regent.controller.role.command.SettingsRules;
 import dev.regent.controller.tls.Authority;
 import dev.regent.files.AtomicFile;
 import dev.regent.files.Durability;

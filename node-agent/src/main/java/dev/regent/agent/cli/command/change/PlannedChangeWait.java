@@ -4,7 +4,7 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.Waiter;
 import dev.regent.agent.cli.terminal.Units;
-import dev.regent.controller.role.PlannedChanges;
+import dev.regent.controller.role.command.PlannedChanges;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

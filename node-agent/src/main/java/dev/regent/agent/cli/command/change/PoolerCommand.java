@@ -11,7 +11,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.controller.role.PoolerRules;
+import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.protocol.report.WarningCode;
 import java.time.Duration;
 import java.util.ArrayList;

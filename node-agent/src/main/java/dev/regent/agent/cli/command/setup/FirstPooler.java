@@ -9,7 +9,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.pooler.PgBouncerProgram;
 import dev.regent.config.settings.VipSettings;
-import dev.regent.controller.role.PoolerRules;
+import dev.regent.controller.role.command.PoolerRules;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.cli.Cli;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.command.status.Explanations.Explanation;
-import dev.regent.controller.role.Reason;
+import dev.regent.controller.role.choice.Reason;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.report.WarningCode;

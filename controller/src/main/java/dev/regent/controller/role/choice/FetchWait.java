@@ -1,0 +1,67 @@
+package dev.regent.controller.role.choice;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.witness.WitnessOrders;
+import dev.regent.controller.role.witness.WitnessView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides whether a failover waits for a node that is fetching the witness's WAL (N4). */
+public final class FetchWait {
+  private FetchWait() {}
+
+  /**
+   * Returns whether an operator's failover waits. Otherwise the old primary would be granted again,
+   * or an accepted loss would discard commits that the witness has. The wait ends when the fetch
+   * fails, or when its node is silent or has not received its Instruction within the suspect time.
+   */
+  public static boolean isWorthwhile(
+      RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
+    if (revoked.reason() != RevokeReason.OPERATOR
+        || Succession.candidates(view, revoked.holder().node(), answers).stream()
+            .anyMatch(report -> isWanted(revoked, report))) {
+      return false;
+    }
+    Duration waited = view.now().since(view.leaderMemory().round().orElseThrow().startedAt());
+    boolean isEarly = waited.compareTo(view.lease().patience()) < 0;
+    return fetching(view)
+        .anyMatch(report -> isWanted(revoked, report) && (isEarly || hasBegun(view, report)));
+  }
+
+  /**
+   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so it is
+   * over only when a probe has seen that server again.
+   */
+  public static Stream<NodeReport> fetching(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node -> view.fresh(node).stream())
+        .filter(report -> WitnessOrders.fetches(view.state(), report.session().node()))
+        .filter(report ->
+            Candidates.isFit(report)
+                ? !WitnessView.hasFetched(view.state(), report)
+                : hasBegun(view, report))
+        .filter(report -> !hasFailed(view, report));
+  }
+
+  /** A node reports a failure until an attempt succeeds, but a long attempt reports progress. */
+  private static boolean hasFailed(RoleView view, NodeReport report) {
+    return report.copying().isEmpty()
+        && report.problem().filter(one -> one.revision().equals(view.revision())).isPresent();
+  }
+
+  private static boolean hasBegun(RoleView view, NodeReport report) {
+    return report.directoryIntact()
+        && report.cut().filter(cut -> cut.revision().equals(view.revision())).isPresent();
+  }
+
+  /** Returns whether the operator asked for this node, or for any node but the old primary. */
+  private static boolean isWanted(Phase.Revoked revoked, NodeReport report) {
+    NodeId node = report.session().node();
+    return revoked.preferred().map(node::equals).orElse(!node.equals(revoked.holder().node()));
+  }
+}

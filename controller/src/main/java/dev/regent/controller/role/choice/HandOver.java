@@ -1,0 +1,39 @@
+package dev.regent.controller.role.choice;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.site.SiteState;
+import dev.regent.protocol.state.Phase;
+
+/** Which nodes may continue the WAL that the other site has handed over. */
+public final class HandOver {
+  private HandOver() {}
+
+  /** Returns whether the node has all the WAL that the other site handed over (X2). */
+  public static boolean hasAll(RoleView view, NodeReport report) {
+    WalPosition rank = report.postgres().rank();
+    return view.state().site().flatMap(SiteState::handOver).stream()
+        .allMatch(end ->
+            rank.lsn().isAtLeast(end.lsn())
+                && (rank.timeline().equals(end.timeline()) || wasGranted(view, report)));
+  }
+
+  /** Returns whether the node is on a timeline that a forced move has given up. */
+  public static boolean isAbandoned(RoleView view, NodeReport report) {
+    return !wasGranted(view, report)
+        && view.state()
+            .site()
+            .filter(site -> site.isAbandoned(report.postgres().rank().timeline()))
+            .isPresent();
+  }
+
+  /**
+   * Returns whether this node held the revoked grant. Its uncommitted promotion started from the
+   * end of the handed-over WAL.
+   */
+  private static boolean wasGranted(RoleView view, NodeReport report) {
+    return view.state().phase() instanceof Phase.Revoked revoked
+        && revoked.holder().node().equals(report.session().node());
+  }
+}

@@ -1,0 +1,132 @@
+package dev.regent.controller.role.choice;
+
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides how a pause ends (H6). */
+public final class PauseDecision {
+  private PauseDecision() {}
+
+  /**
+   * Returns the grant that ends a pause. It goes to the node with the only writable server, or
+   * otherwise to the last promoted node.
+   */
+  public static Optional<LedgerEvent.ResumeRequested> request(RoleView view) {
+    List<NodeReport> writable =
+        view.dataNodes().stream()
+            .flatMap(node -> view.fresh(node).stream())
+            .filter(report -> report.postgres().status().isOutOfRecovery())
+            .toList();
+    if (writable.size() > 1 || writable.stream().anyMatch(report -> isDeposed(view, report))) {
+      return Optional.empty();
+    }
+    Optional<NodeReport> holder =
+        writable.isEmpty()
+            ? view.state().lastPromoted().flatMap(last -> view.fresh(last.node()))
+            : Optional.of(writable.getFirst());
+    return holder.map(report ->
+        new LedgerEvent.ResumeRequested(
+            report.session(), timeline(view, report), report.postgres().rank().lsn(), ttl(view)));
+  }
+
+  /**
+   * Returns whether a node is writable on a timeline older than the last promotion, and so lacks
+   * the writes that were acknowledged since.
+   *
+   * <p>Without this check, those writes could be lost. Suppose that a's machine freezes, and b is
+   * promoted and acknowledges writes. During a pause, b's server stops. Node a wakes up and reports
+   * before it is fenced, and a resume grants a.
+   */
+  private static boolean isDeposed(RoleView view, NodeReport writable) {
+    return view.state()
+        .lastPromoted()
+        .filter(last -> !last.node().equals(writable.session().node()))
+        .filter(last -> writable.postgres().flushed().timeline().compareTo(last.timeline()) < 0)
+        .isPresent();
+  }
+
+  /**
+   * Names a node whose data directory awaits point-in-time recovery. That node will not start, so a
+   * resume would promote a standby that has everything the restore is meant to undo.
+   */
+  public static Optional<String> restoredNode(RoleView view) {
+    return view.dataNodes().stream()
+        .flatMap(node ->
+            view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
+                .filter(warning -> warning.is(WarningCode.RECOVERY_TARGET))
+                .map(warning -> "cannot resume: on %s, %s".formatted(node, warning.message())))
+        .findFirst();
+  }
+
+  /**
+   * Returns whether a different maximum TTL may take effect (V3). No lease under the old TTL may be
+   * left: a majority has granted none since the pause, and the earlier ones must have expired.
+   */
+  public static boolean mayTakeTtl(RoleView view) {
+    return nextTtl(view).equals(view.ttl()) || isLeaseOver(view);
+  }
+
+  /**
+   * A guard that has not heard of the pause keeps renewing, and its slots are then not free (G1).
+   */
+  private static boolean isLeaseOver(RoleView view) {
+    return LastChange.isLongAgo(view) && view.areSlotsFree();
+  }
+
+  /** A profile works under any higher maximum TTL, so an early resume keeps the maximum (V8). */
+  private static Duration nextTtl(RoleView view) {
+    return view.state().profile().isPresent() && !isLeaseOver(view)
+        ? view.ttl()
+        : view.lease().ttl();
+  }
+
+  private static Optional<Duration> ttl(RoleView view) {
+    return view.state().phase() instanceof Phase.Paused
+        ? Optional.of(nextTtl(view))
+        : view.state().ttl();
+  }
+
+  private static TimelineId timeline(RoleView view, NodeReport report) {
+    TimelineId reported = report.postgres().flushed().timeline();
+    return reported.equals(TimelineId.NONE)
+        ? view.state().lastPromoted().map(Promotion::timeline).orElse(TimelineId.NONE)
+        : reported;
+  }
+
+  /**
+   * Completes the resume once the holder has its lease and an armed guard. If the holder's session
+   * or token has ended, the resume is requested again (trace T30).
+   */
+  public static RoleDecision whileResuming(RoleView view, Phase.Resuming resuming) {
+    Optional<NodeReport> report = view.fresh(resuming.holder().node());
+    boolean replaced =
+        report.filter(known -> known.session().compareTo(resuming.holder()) > 0).isPresent()
+            || report
+                .flatMap(NodeReport::dead)
+                .filter(dead -> dead.compareTo(resuming.token()) >= 0)
+                .isPresent();
+    if (replaced) {
+      return request(view)
+          .<RoleDecision>map(RoleDecision.Propose::new)
+          .orElseGet(() -> new RoleDecision.Hold(Reason.RESUMING));
+    }
+    boolean armed =
+        report
+            .filter(known -> known.session().equals(resuming.holder()))
+            .filter(known -> known.lease().equals(Optional.of(resuming.token())))
+            .filter(known -> !known.paused())
+            .isPresent();
+    return armed
+        ? new RoleDecision.Propose(
+            new LedgerEvent.Resumed(view.state().lastPromoted().orElseThrow().timeline()))
+        : new RoleDecision.Hold(Reason.RESUMING);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.regent.controller.role.choice;
+
+import dev.regent.controller.role.view.Membership;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Voter;
+import java.time.Duration;
+
+/** Decides about a primary whose guard renews the lease while its daemon is away (G6, G7). */
+public final class UnattendedPrimary {
+  /**
+   * How long the primary may serve without reports once Akka Cluster has downed its daemon. A
+   * daemon can need 30 s to restart on an overloaded machine.
+   */
+  static final Duration GRACE = Duration.ofSeconds(60);
+
+  private UnattendedPrimary() {}
+
+  /** Returns whether a majority of the voters hears the holder's guard, but not its daemon. */
+  public static boolean isUnattended(RoleView view) {
+    Duration missed = view.lease().oneRenewalLost();
+    return view.state()
+        .voters()
+        .isMajority((Voter voter) ->
+            view.observations()
+                .slot(voter.node())
+                .filter(heard -> heard.isWithin(view.election().electionTimeout(), view.now()))
+                .map(heard -> heard.what().slot())
+                .filter(slot ->
+                    slot.daemonSilence().minusMillis(slot.silentMillis()).compareTo(missed) > 0)
+                .filter(slot -> !slot.free())
+                .isPresent());
+  }
+
+  /**
+   * Returns whether the holder has not reported for so long that a standby should replace it. No
+   * process would notice if its PostgreSQL hung. A leader that has just thawed has no contacts, so
+   * it does not blame the primary for its own pause.
+   */
+  public static boolean isOverdue(RoleView view, NodeId holder) {
+    boolean downed = view.observations().membership().state(holder) == Membership.State.DOWNED;
+    MonotonicTime leadingSince = view.leaderMemory().leadingSince();
+    MonotonicTime since =
+        view.observations()
+            .report(holder)
+            .map(heard -> MonotonicTime.max(heard.at(), leadingSince))
+            .orElse(leadingSince);
+    return view.now().isAtLeast(since.plus(downed ? GRACE : GRACE.multipliedBy(2)))
+        && !view.contacts().isEmpty()
+        && isUnattended(view)
+        && Succession.isPossible(view, holder);
+  }
+}

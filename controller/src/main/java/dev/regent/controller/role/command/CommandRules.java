@@ -1,0 +1,280 @@
+package dev.regent.controller.role.command;
+
+import dev.regent.controller.role.choice.LastChange;
+import dev.regent.controller.role.choice.PauseDecision;
+import dev.regent.controller.role.choice.Succession;
+import dev.regent.controller.role.operation.Admission;
+import dev.regent.controller.role.operation.Advice;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Format;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.Voter;
+import dev.regent.protocol.command.BackupCommand;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.DrainCommand;
+import dev.regent.protocol.command.MajorUpgradeCommand;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.RevokeReason;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.MessageText;
+import java.util.Optional;
+
+/** Turns an operator's command into an event to propose, or into a refusal that says why. */
+public final class CommandRules {
+  private CommandRules() {}
+
+  /** The decision about a command. */
+  public sealed interface Verdict {
+    /** A verdict that needs no answer from the data nodes. */
+    sealed interface Settled extends Verdict {}
+
+    /** The leader proposes this event. */
+    record Do(LedgerEvent event) implements Settled {}
+
+    /** Nothing is changed; the refusal says why. */
+    record Refuse(CommandResult.Refused refusal) implements Settled {}
+
+    /** The leader first records the current members, and then decides the command again (M8). */
+    record RecordFirst(LedgerEvent then) implements Settled {}
+
+    /** The leader proposes this event unless a data node rejects the settings (M14). */
+    record AskNodes(ServerSettings settings, LedgerEvent event) implements Verdict {}
+  }
+
+  /** Decides a command against the committed state, without changing anything. */
+  public static Verdict decide(RoleView view, Command command) {
+    return Admission.check(view, command, advice(view))
+        .<Verdict>map(Verdict.Refuse::new)
+        .orElseGet(() -> admitted(view, command));
+  }
+
+  /** Returns the advice that holds in this state. */
+  public static Advice advice(RoleView view) {
+    return new Advice(command ->
+        decide(view, command) instanceof Verdict.Refuse(var refusal)
+            ? Optional.of(refusal.message())
+            : unconfirmedFormat(view, command));
+  }
+
+  /** A silent node may not have told the leader that it can read a newer format (M17). */
+  private static Optional<String> unconfirmedFormat(RoleView view, Command command) {
+    boolean isNew = command.format() >= Format.SCHEDULE && command.format() > view.state().format();
+    return view.settings().nodes().stream()
+        .filter(node -> isNew && !node.equals(view.self()) && !view.contacts().contains(node))
+        .findFirst()
+        .map(node -> node + " does not answer; start its daemon first");
+  }
+
+  private static Verdict admitted(RoleView view, Command command) {
+    return switch (command) {
+      case Command.Switchover switchover -> SwitchoverRules.decide(view, switchover);
+      case Command.Failover failover when view.state().phase() instanceof Phase.Standby ->
+          SiteRules.force(view, failover);
+      case Command.RecordSite told -> SiteRules.heard(view, told);
+      case Command.Failover failover -> failover(view, failover);
+      case Command.Pause pause -> pause(view, pause);
+      case Command.Resume resume -> resume(view);
+      case Command.ConfirmFenced confirm -> confirmFenced(view, confirm);
+      case Command.ConfirmVoterGone confirm -> confirmVoterGone(view, confirm);
+      case Command.SetMode order -> ModeRules.decide(view, order);
+      case Command.SetProfile order -> ProfileRules.decide(view, order);
+      case Command.SetPooler order -> PoolerRules.decide(view, order);
+      case Command.SetWitnessWal order -> WitnessRules.decide(view, order);
+      case Command.Notify order -> WebhookRules.decide(view, order);
+      case Command.OfMembers order -> MemberRules.decide(view, order);
+      case DrainCommand order -> DrainRules.decide(view, order);
+      case Command.RunTask order -> TaskRules.decide(view, order);
+      case Command.OfSettings order -> SettingsRules.decide(view, order);
+      case Command.Schedule order ->
+          ScheduleRules.schedule(view, LedgerEvent.CommandScheduled.of(order));
+      case Command.Signed order -> SettingsRules.decide(view, order);
+      case OrderCommand order -> OrderRules.decide(view, order);
+      case Command.Cancel order -> ScheduleRules.cancel(view, order);
+      case Command.RecordHook hook -> new Verdict.Do(new LedgerEvent.HookRan(hook.result()));
+      case Command.OfRestore order -> RestoreRules.decide(view, order);
+      case MajorUpgradeCommand order -> UpgradeRules.decide(view, order);
+      case BackupCommand order -> BackupRules.decide(view, order);
+      case Command.RecordFence fence -> FenceRules.done(view, fence);
+      case Command.Once once -> decide(view, once.command());
+      case Command.Try tried -> decide(view, tried.command());
+    };
+  }
+
+  private static Verdict failover(RoleView view, Command.Failover failover) {
+    Optional<Verdict> unfit =
+        failover
+            .target()
+            .flatMap(target -> unknownNode(view, target).or(() -> halfWritten(view, target)));
+    if (unfit.isPresent()) {
+      return unfit.get();
+    }
+    Optional<Token> token =
+        view.state().phase() instanceof Phase.Revoked revoked
+            ? Optional.of(revoked.token())
+            : view.state().phase().leasable();
+    if (view.state().phase() instanceof Phase.Resuming resuming) {
+      return conflict(
+          view,
+          "the resume is not finished; if its node is permanently off, first run regent"
+              + " confirm-fenced --node "
+              + resuming.holder().node());
+    }
+    if (token.isEmpty()) {
+      return conflict(view, "there is no primary to fail over from");
+    }
+    boolean safe =
+        failover.acceptDataLoss()
+            || view.state().phase() instanceof Phase.Revoked
+            || Succession.isPossible(view, view.state().phase().lastHolder().orElseThrow().node());
+    if (!safe) {
+      return refuse(
+          Kind.UNFIT,
+          "no standby is known to have every acknowledged write; bring one back, or accept the"
+              + " loss with --accept-data-loss");
+    }
+    return new Verdict.Do(
+        new LedgerEvent.PrimaryRevoked(
+            token.get(), RevokeReason.OPERATOR, failover.target(), failover.acceptDataLoss()));
+  }
+
+  /** No accepted loss makes such a node a candidate (S2). */
+  private static Optional<Verdict> halfWritten(RoleView view, NodeId target) {
+    String why = " cannot be promoted, because a rewind or a new copy of its data is unfinished";
+    return view.fresh(target)
+        .filter(report -> !report.directoryIntact())
+        .map(_ -> refuse(Kind.UNFIT, target + why));
+  }
+
+  private static Verdict pause(RoleView view, Command.Pause pause) {
+    return switch (view.state().phase()) {
+      case Phase.Primary primary -> new Verdict.Do(new LedgerEvent.Paused(pause.by()));
+      case Phase.Resuming resuming -> new Verdict.Do(new LedgerEvent.Paused(pause.by()));
+      case Phase.Paused paused -> conflict(view, "it is paused already");
+      case Phase.Standby _ -> conflict(view, "the other site has the primary");
+      case Phase.Vacant vacant -> conflict(view, "there is no primary yet");
+      case Phase.Bootstrapping running -> conflict(view, "wait until the database is created");
+      case Phase.Granted granted -> conflict(view, "wait until the promotion is finished");
+      case Phase.SwitchingOver switching -> conflict(view, "wait until the switchover is finished");
+      case Phase.Revoked revoked -> conflict(view, "wait until the failover is finished");
+    };
+  }
+
+  private static Verdict resume(RoleView view) {
+    if (!(view.state().phase() instanceof Phase.Paused)) {
+      return conflict(view, "it is not paused");
+    }
+    if (!PauseDecision.mayTakeTtl(view)) {
+      return conflict(
+          view,
+          "lease.ttl changes from %s to %s: wait %s after the last change"
+              .formatted(
+                  DurationFormat.of(view.ttl()),
+                  DurationFormat.of(view.lease().ttl()),
+                  DurationFormat.of(view.ttl())));
+    }
+    Optional<String> restored = PauseDecision.restoredNode(view);
+    if (restored.isPresent()) {
+      return refuse(Kind.UNFIT, restored.get());
+    }
+    return PauseDecision.request(view)
+        .<Verdict>map(Verdict.Do::new)
+        .orElseGet(() ->
+            refuse(
+                Kind.UNFIT,
+                "resume needs exactly one writable PostgreSQL, or the last primary's node; stop"
+                    + " every other writable server first, and any that is on an older timeline"
+                    + " than the last primary's: it lacks acknowledged writes"));
+  }
+
+  private static Verdict confirmFenced(RoleView view, Command.ConfirmFenced confirm) {
+    return awaited(view.state().phase(), confirm.node())
+        .<Verdict>map(token -> new Verdict.Do(new LedgerEvent.PrimaryFenced(token, confirm.by())))
+        .orElseGet(() ->
+            conflict(
+                view,
+                confirm.node() + " is not an old or resuming primary that Regent is waiting for"));
+  }
+
+  /**
+   * Returns the token that the cluster is waiting for this node to release. A resuming primary is
+   * never revoked automatically (H6), so only an operator can end the resume of a node that died.
+   */
+  private static Optional<Token> awaited(Phase phase, NodeId node) {
+    return switch (phase) {
+      case Phase.Revoked revoked when revoked.holder().node().equals(node) ->
+          Optional.of(revoked.token());
+      case Phase.Resuming resuming when resuming.holder().node().equals(node) ->
+          Optional.of(resuming.token());
+      case Phase.Revoked _, Phase.Resuming _ -> Optional.empty();
+      case Phase.Vacant _, Phase.Standby _, Phase.Bootstrapping _, Phase.Paused _ ->
+          Optional.empty();
+      case Phase.Granted _, Phase.Primary _, Phase.SwitchingOver _ -> Optional.empty();
+    };
+  }
+
+  /** Accepts a voter's new journal, which needs an operator if it is on another machine (L6). */
+  private static Verdict confirmVoterGone(RoleView view, Command.ConfirmVoterGone confirm) {
+    if (!LastChange.mayChangeVoters(view)) {
+      return conflict(view, "wait " + DurationFormat.of(view.ttl()) + " after the last change");
+    }
+    return newcomer(view, confirm.node())
+        .<Verdict>map(voter -> new Verdict.Do(new LedgerEvent.VoterReplaced(voter)))
+        .orElseGet(() ->
+            refuse(
+                Kind.UNFIT,
+                confirm.node() + " has not connected with a new journal; start its daemon first"));
+  }
+
+  /** Returns the voter that has recently announced itself in place of the recorded one. */
+  public static Optional<Voter> newcomer(RoleView view, NodeId node) {
+    return Optional.ofNullable(view.observations().hellos().get(node))
+        .filter(heard -> isAnother(view, voter(node, heard.what())))
+        .filter(
+            heard -> heard.isWithin(view.election().electionTimeout().multipliedBy(3), view.now()))
+        .map(heard -> voter(node, heard.what()));
+  }
+
+  private static Voter voter(NodeId node, Message.Hello hello) {
+    return new Voter(node, hello.incarnation(), hello.machine());
+  }
+
+  /** Returns whether the state records a different incarnation of the voter's node. */
+  private static boolean isAnother(RoleView view, Voter voter) {
+    return view.state().voters().of(voter.node()).filter(old -> !old.isSame(voter)).isPresent();
+  }
+
+  /** Proposes a change to a member. The ledger must record the members first (M8). */
+  static Verdict ofMember(RoleView view, LedgerEvent event) {
+    return view.state().members().isEmpty()
+        ? new Verdict.RecordFirst(event)
+        : new Verdict.Do(event);
+  }
+
+  static Optional<Verdict> unknownNode(RoleView view, NodeId node) {
+    return view.dataNodes().contains(node)
+        ? Optional.empty()
+        : Optional.of(
+            refuse(
+                Kind.UNKNOWN,
+                "%s is not a data node of %s; the data nodes are %s"
+                    .formatted(node, view.settings().name(), view.dataNodes())));
+  }
+
+  static Verdict conflict(RoleView view, String why) {
+    return refuse(
+        Kind.CONFLICT,
+        "%s; %s is in the phase %s"
+            .formatted(why, view.settings().name(), MessageText.kind(view.state().phase())));
+  }
+
+  static Verdict refuse(Kind kind, String message) {
+    return new Verdict.Refuse(new CommandResult.Refused(kind, message));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.regent.controller.role.command;
+
+import dev.regent.controller.role.command.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.event.OrderEvent;
+import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.state.OrderChange;
+
+/** Decides a command with a signed order (W3). Each data node verifies the signature itself. */
+final class OrderRules {
+  private OrderRules() {}
+
+  /** A signed order replaces the last one, so it must not undo a change that its signer missed. */
+  static Verdict decide(RoleView view, OrderCommand command) {
+    long stored = OrderChange.lastNumber(view.state(), command.signed().order().subject());
+    if (command.seen().filter(seen -> seen != stored).isPresent()) {
+      return CommandRules.refuse(
+          CommandResult.Kind.CONFLICT, "another command has just changed this; try again");
+    }
+    return switch (command) {
+      case OrderCommand.Restate restate ->
+          new Verdict.Do(new OrderEvent.Restated(restate.signed(), restate.by()));
+      case OrderCommand.Signed signed -> {
+        Verdict verdict = CommandRules.decide(view, signed.change());
+        yield verdict instanceof Verdict.Do(var event)
+            ? new Verdict.Do(new OrderEvent.Signed(event, signed.signed()))
+            : verdict;
+      }
+    };
+  }
+}

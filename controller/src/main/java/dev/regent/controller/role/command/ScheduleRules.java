@@ -1,0 +1,111 @@
+package dev.regent.controller.role.command;
+
+import dev.regent.controller.role.command.CommandRules.Verdict;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.command.BackupCommand;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.MajorUpgradeCommand;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.command.ServiceCommand;
+import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.ScheduleEnd;
+import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.state.Scheduled;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which commands may be scheduled or canceled, and whether a due command should run. */
+public final class ScheduleRules {
+  /** The limit on scheduled commands. It is low because every ledger entry contains all of them. */
+  private static final int MOST = 8;
+
+  private ScheduleRules() {}
+
+  /** Returns whether no change of primary is under way, which an additional entry would delay. */
+  public static boolean isSettled(RoleView view) {
+    return view.state().phase() instanceof Phase.Primary
+        || view.state().phase() instanceof Phase.Paused;
+  }
+
+  static Verdict whenSettled(RoleView view, LedgerEvent event) {
+    return isSettled(view)
+        ? new Verdict.Do(event)
+        : CommandRules.conflict(view, "wait until a primary serves");
+  }
+
+  /** Schedules a command. Only errors that cannot go away with time are refused now. */
+  static Verdict schedule(RoleView view, LedgerEvent.CommandScheduled wanted) {
+    if (!canWait(wanted.command())) {
+      return CommandRules.refuse(
+          Kind.INVALID,
+          "a failover, a confirmation, a restore, an upgrade, settings and a cancellation cannot"
+              + " be scheduled");
+    }
+    if (CommandRules.decide(view, wanted.command()) instanceof Verdict.Refuse refuse
+        && List.of(Kind.INVALID, Kind.UNKNOWN).contains(refuse.refusal().kind())) {
+      return refuse;
+    }
+    return view.state().scheduled().size() < MOST
+        ? whenSettled(view, wanted)
+        : CommandRules.refuse(Kind.CONFLICT, MOST + " commands are scheduled already; cancel one");
+  }
+
+  private static boolean canWait(Command command) {
+    return switch (command) {
+      case Command.Switchover _, Command.Pause _, Command.Resume _, Command.OfDrain _ -> true;
+      case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
+      case Command.OfRestore _, MajorUpgradeCommand _ -> false;
+      case OrderCommand order ->
+          order instanceof OrderCommand.Signed signed && canWait(signed.change());
+      case ServiceCommand order ->
+          order instanceof BackupCommand.StartBackup
+              || order instanceof BackupCommand.StartRestoreTest;
+      case Command.Failover _, Command.ConfirmFenced _, Command.ConfirmVoterGone _ -> false;
+      case Command.OfSettings _, Command.Signed _, Command.RecordSite _, Command.RecordFence _ ->
+          false;
+      case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> false;
+    };
+  }
+
+  static Verdict cancel(RoleView view, Command.Cancel cancel) {
+    List<Revision> waiting = view.entry().waiting().stream().map(Scheduled::operation).toList();
+    return waiting.contains(cancel.operation())
+        ? whenSettled(
+            view,
+            new LedgerEvent.ScheduleEnded(
+                cancel.operation(),
+                ScheduleEnd.CANCELLED,
+                "asked by " + cancel.by(),
+                Optional.empty()))
+        : CommandRules.refuse(
+            Kind.UNKNOWN,
+            "operation %s is not scheduled; the scheduled operations are %s"
+                .formatted(cancel.operation(), waiting));
+  }
+
+  /**
+   * Checks a command that is due. It is refused if it would stop a node that has become the primary
+   * since it was scheduled.
+   */
+  public static Verdict due(RoleView view, Scheduled scheduled) {
+    Optional<NodeId> primary = view.state().lastPromoted().map(Promotion::node);
+    boolean stopsPrimary =
+        switch (scheduled.command()) {
+          case Command.Switchover switchover ->
+              switchover.target().isEmpty() && switchover.zone().isEmpty();
+          case Command.RunTask task ->
+              task.kind() == NodeTask.Kind.RESTART && task.node().equals(primary);
+          case Command _ -> false;
+        };
+    return stopsPrimary && !primary.equals(scheduled.primary())
+        ? CommandRules.refuse(
+            Kind.CONFLICT,
+            "it would stop a node that has become the primary since it was scheduled")
+        : CommandRules.decide(view, scheduled.command());
+  }
+}

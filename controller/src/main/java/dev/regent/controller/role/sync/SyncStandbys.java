@@ -1,0 +1,163 @@
+package dev.regent.controller.role.sync;
+
+import dev.regent.controller.role.choice.Candidates;
+import dev.regent.controller.role.view.RoleView;
+import dev.regent.controller.role.view.StandbyHealth;
+import dev.regent.controller.role.witness.WitnessView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.SyncSet;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.witness.RelayReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Judges which standbys the synchronous set has lost, and which may join it (S1). */
+final class SyncStandbys {
+  /** How long after the first promotion of an upgrade a standby may take to connect (U5). */
+  private static final Duration UPGRADE_GRACE = Duration.ofSeconds(10);
+
+  private SyncStandbys() {}
+
+  static List<NodeId> alive(RoleView view) {
+    List<NodeId> alive = new ArrayList<>();
+    for (NodeId node : view.state().sync().members()) {
+      if (!isLost(view, node)) {
+        alive.add(node);
+      }
+    }
+    return alive;
+  }
+
+  /** Standbys join an empty S one at a time, because ANY 1 (b, c) would then break S1. */
+  static List<NodeId> joining(RoleView view, Phase.Primary primary) {
+    SyncSet sync = view.state().sync();
+    List<NodeId> joining = new ArrayList<>();
+    for (NodeId node : view.dataNodes()) {
+      boolean mayJoin = joining.isEmpty() || !sync.isAlone();
+      boolean another =
+          !node.equals(primary.holder().node())
+              && !sync.contains(node)
+              && view.state().mayConfirm(node)
+              && !isSpared(view, node);
+      if (mayJoin && another && isKeepingUp(view, node, primary.timeline())) {
+        joining.add(node);
+      }
+    }
+    return joining;
+  }
+
+  static boolean hasStandby(RoleView view) {
+    return view.state().sync().members().stream()
+        .anyMatch(node -> !view.state().keepsWal(node) && !isLost(view, node));
+  }
+
+  /**
+   * Returns whether a member has stopped confirming commits: its agent reports it down, the primary
+   * has no WAL sender for it, or its flush position does not advance. The last case gets as much
+   * time as a silent primary (R1), so writes stall for no longer than a failover would take.
+   */
+  static boolean isLost(RoleView view, NodeId node) {
+    if (isAboutToStop(view, node) || isRelieved(view, node) || isSpared(view, node)) {
+      return true;
+    }
+    if (isConnectingAfterUpgrade(view, node)) {
+      return false;
+    }
+    boolean down =
+        view.fresh(node)
+            .filter(report -> !report.postgres().status().answers() || !report.directoryIntact())
+            .isPresent();
+    boolean grace =
+        view.leaderMemory()
+            .health(node)
+            .filter(health ->
+                health.isLost(
+                    view.settings().timings().standbyGrace(), stall(view, node), view.now()))
+            .isPresent();
+    boolean missing =
+        view.leaderMemory()
+            .health(node)
+            .filter(health -> health.missingSince().isPresent())
+            .isPresent();
+    return grace || (down && missing) || !view.state().mayConfirm(node);
+  }
+
+  /**
+   * Returns how long probes must show a standby stuck. They notice that up to two probes late, so
+   * the loss of a zone of standbys would cost more than a failover. A daemon that has been silent
+   * for the whole time makes up for half of it (Z3).
+   */
+  private static Duration stall(RoleView view, NodeId node) {
+    boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();
+    return view.lease()
+        .patience()
+        .dividedBy(isSilent && view.state().zone(node).isPresent() ? 2 : 1);
+  }
+
+  /** The witness leaves S like a lost member once the standbys confirm steadily again (N2). */
+  private static boolean isRelieved(RoleView view, NodeId node) {
+    return WitnessView.of(view)
+        .filter(witness -> witness.node().equals(node))
+        .filter(witness ->
+            !witness.isWanted()
+                || (witness.standbysAre(RelayReport.Standbys.STEADY) && hasStandby(view)))
+        .isPresent();
+  }
+
+  /**
+   * Returns whether a drained standby can be done without (Z6). In protection mode it confirms
+   * commits for as long as they would otherwise wait.
+   */
+  static boolean isSpared(RoleView view, NodeId node) {
+    DatabaseState state = view.state();
+    if (!state.isDrained(node) || state.keepsWal(node)) {
+      return false;
+    }
+    long others =
+        view.dataNodes().stream()
+            .filter(other -> !state.isDrained(other) && state.mayConfirm(other))
+            .filter(other ->
+                state.sync().contains(other)
+                    ? !isLost(view, other)
+                    : isKeepingUp(view, other, view.serving().timeline()))
+            .count();
+    return state.wantedMode() != ProtectionMode.PROTECTION
+        || others >= view.wantedConfirmations()
+        || WitnessView.of(view)
+            .filter(witness -> !state.isDrained(witness.node()) && witness.canConfirm())
+            .isPresent();
+  }
+
+  /** Every server has only just started, so a standby that reports is given more time. */
+  private static boolean isConnectingAfterUpgrade(RoleView view, NodeId node) {
+    return view.state().upgrade().filter(one -> one.isRunning() && one.switches() > 0).isPresent()
+        && view.fresh(node).isPresent()
+        && view.now().since(view.leaderMemory().phaseSince()).compareTo(UPGRADE_GRACE) < 0;
+  }
+
+  /**
+   * A standby leaves S before it stops, so that no commit waits for it. It stays if the primary is
+   * stopping too, because it can then take over should the primary not come back.
+   */
+  private static boolean isAboutToStop(RoleView view, NodeId node) {
+    return view.fresh(node).filter(NodeReport::announcesStop).isPresent()
+        && !view.isPrimaryStopping();
+  }
+
+  static boolean isKeepingUp(RoleView view, NodeId node, TimelineId timeline) {
+    boolean streams =
+        view.fresh(node)
+            .filter(Candidates::isFit)
+            .filter(report -> !report.announcesStop())
+            .flatMap(report -> report.postgres().receiver())
+            .filter(receiver -> receiver.streaming() && receiver.timeline().equals(timeline))
+            .isPresent();
+    return streams
+        && view.leaderMemory().health(node).filter(StandbyHealth::isConfirming).isPresent();
+  }
+}
