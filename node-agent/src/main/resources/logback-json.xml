@@ -1,6 +1,6 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <appender name="stdout" class="dev.regent.agent.systemd.JournalAppender">
+  <appender name="stdout" class="dev.regent.agent.linux.systemd.JournalAppender">
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
       <withSequenceNumber>false</withSequenceNumber>
       <withNanoseconds>false</withNanoseconds>

@@ -66,14 +66,14 @@ class ArchitectureTest {
     "dev.regent.controller.role..",
     "dev.regent.controller.voter..",
     "dev.regent.agent.holder..",
-    "dev.regent.agent.address.clients.core..",
+    "dev.regent.agent.linux.address.clients.core..",
     "dev.regent.agent.guard.core..",
-    "dev.regent.agent.health.core..",
-    "dev.regent.agent.pooler.address.core..",
-    "dev.regent.agent.witness.core..",
-    "dev.regent.agent.notify.core..",
-    "dev.regent.agent.pooler.core..",
-    "dev.regent.agent.postgres.health.core..",
+    "dev.regent.agent.service.health.core..",
+    "dev.regent.agent.service.pooler.address.core..",
+    "dev.regent.agent.engine.witness.core..",
+    "dev.regent.agent.service.notify.core..",
+    "dev.regent.agent.service.pooler.core..",
+    "dev.regent.agent.engine.postgres.health.core..",
   };
 
   /** The other packages that the pure ones may use. */
@@ -87,7 +87,7 @@ class ArchitectureTest {
     "com.fasterxml.jackson.annotation",
     "org.jspecify..",
     "dev.regent.config.settings..",
-    "dev.regent.agent.engine..",
+    "dev.regent.agent.engine",
   };
 
   /** A hash is a function of its input. */
@@ -274,10 +274,22 @@ class ArchitectureTest {
   @Test
   void subPackagesOfTheEngineTheSettingsAndTheActorsHaveNoCycles() {
     for (String parent :
-        List.of("agent.postgres", "config.settings", "controller.actor", "controller.role")) {
+        List.of(
+            "agent.engine.postgres", "config.settings", "controller.actor", "controller.role")) {
       String name = "dev.regent." + parent;
       check(slices().matching(name + ".(*)..").should().beFreeOfCycles());
     }
+  }
+
+  @Test
+  void theSubPackagesOfTheRolesDoNotKnowTheAutomaticDecisions() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage("dev.regent.controller.role.*..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("dev.regent.controller.role"));
   }
 
   @Test
@@ -339,16 +351,15 @@ class ArchitectureTest {
 
   /**
    * A slice is a module's root package, or one of its direct subpackages with everything below it.
+   * Each service, engine, tool and kind of access to Linux is a slice of its own.
    */
   private static final class TopPackages implements SliceAssignment {
-    private static final int DEPTH = 4;
+    private static final String TOP =
+        "(dev\\.regent\\.(?:agent\\.(?:service|engine|linux|tool)|\\w+)(?:\\.\\w+)?).*";
 
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
-      return SliceIdentifier.of(
-          type.getPackageName().split("\\.").length <= DEPTH
-              ? type.getPackageName()
-              : String.join(".", List.of(type.getPackageName().split("\\.")).subList(0, DEPTH)));
+      return SliceIdentifier.of(type.getPackageName().replaceFirst(TOP, "$1"));
     }
 
     @Override

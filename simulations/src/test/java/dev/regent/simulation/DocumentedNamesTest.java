@@ -2,7 +2,7 @@ package dev.regent.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.Layout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the manual's lists of packages, directories and settings with the source code. */
 class DocumentedNamesTest {
-  /** The text of each source file, by a name such as {@code agent.postgres.layout.Layout}. */
+  /** The text of each source file, by a name such as {@code controller.role.Instructions}. */
   private static final Map<String, String> SOURCES = new TreeMap<>();
 
   private static final String MAPPED_PACKAGE =
-      "files|(?:protocol|config|controller|agent|agent\\.postgres|simulation)\\.\\w+";
+      "files|(?:protocol|config|controller|controller\\.role|simulation"
+          + "|agent|agent\\.(?:service|engine|engine\\.postgres|linux|tool))\\.\\w+";
 
   /** Matches the calls that name something beside the data directory by a literal or a constant. */
   private static final String SUFFIX_ARGUMENT =

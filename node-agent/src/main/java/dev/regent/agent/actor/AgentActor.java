@@ -10,7 +10,7 @@ import dev.regent.agent.holder.Agent;
 import dev.regent.agent.holder.AgentInput;
 import dev.regent.agent.holder.AgentState;
 import dev.regent.agent.holder.AgentStep;
-import dev.regent.agent.silence.SilenceWatch;
+import dev.regent.agent.service.silence.SilenceWatch;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.message.Instruction;
 import java.time.Duration;

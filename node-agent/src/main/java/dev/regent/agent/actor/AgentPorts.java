@@ -5,7 +5,7 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.AgentSetup;
-import dev.regent.agent.silence.SilenceLog;
+import dev.regent.agent.service.silence.SilenceLog;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;

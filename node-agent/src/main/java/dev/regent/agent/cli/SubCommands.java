@@ -50,7 +50,7 @@ import dev.regent.agent.cli.command.status.StatusCommand;
 import dev.regent.agent.cli.command.status.TopologyCommand;
 import dev.regent.agent.cli.command.status.WatchCommand;
 import dev.regent.agent.cli.terminal.TtyKeyboard;
-import dev.regent.agent.setup.MachineService;
+import dev.regent.agent.tool.setup.MachineService;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

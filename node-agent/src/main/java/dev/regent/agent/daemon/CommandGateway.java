@@ -1,10 +1,10 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.pooler.PoolerService;
-import dev.regent.agent.pooler.address.PoolerAddress;
-import dev.regent.agent.postgres.PostgresEngine;
-import dev.regent.agent.postgres.settings.SignedSettings;
-import dev.regent.agent.trust.MemberCommands;
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.settings.SignedSettings;
+import dev.regent.agent.service.pooler.PoolerService;
+import dev.regent.agent.service.pooler.address.PoolerAddress;
+import dev.regent.agent.service.trust.MemberCommands;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.controller.role.command.PoolerRules;
 import dev.regent.protocol.ServerSettings;

@@ -1,6 +1,5 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.daemon.security.RootSocket;
 import dev.regent.agent.daemon.startup.DeferredStart;
 import dev.regent.agent.daemon.startup.DirectoryLock;
@@ -10,14 +9,15 @@ import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.daemon.watch.AddressWatch;
 import dev.regent.agent.daemon.watch.DiskCheck;
 import dev.regent.agent.daemon.watch.TaskWatch;
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Priority;
-import dev.regent.agent.process.Supervisor;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Priority;
+import dev.regent.agent.linux.process.Supervisor;
 import dev.regent.agent.service.Services;
+import dev.regent.agent.service.support.Diagnostics;
 import dev.regent.agent.shutdown.NodeShutdown;
-import dev.regent.agent.support.Diagnostics;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.NodeSettings;

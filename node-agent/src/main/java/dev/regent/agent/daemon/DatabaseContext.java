@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.order.OrderGuard;
-import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.PostgresEngine;
 import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.order.OrderGuard;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.protocol.DatabaseName;

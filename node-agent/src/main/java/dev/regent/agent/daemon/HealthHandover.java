@@ -1,9 +1,9 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.core.HealthNotice;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.Tasks;
 import dev.regent.controller.http.DatabaseAccess;

@@ -2,7 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.daemon.security.LocalHttpProxy;
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.pooler.PoolerService;
+import dev.regent.agent.service.pooler.PoolerService;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.config.settings.local.LocalSettings;

@@ -1,14 +1,14 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.daemon.startup.Refused;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.keeper.KeeperSocket;
 import dev.regent.agent.keeper.PermitFile;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.TraversableDirectories;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.TraversableDirectories;
 import dev.regent.agent.service.Service;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;

@@ -1,12 +1,12 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.container.Container;
-import dev.regent.agent.hook.DatabaseHooks;
-import dev.regent.agent.notify.Notifier;
-import dev.regent.agent.postgres.PostgresEngine;
-import dev.regent.agent.sizing.Resources;
-import dev.regent.agent.support.Diagnostics;
-import dev.regent.agent.trust.TrustService;
+import dev.regent.agent.engine.container.Container;
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.service.hook.DatabaseHooks;
+import dev.regent.agent.service.notify.Notifier;
+import dev.regent.agent.service.support.Diagnostics;
+import dev.regent.agent.service.trust.TrustService;
+import dev.regent.agent.tool.sizing.Resources;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.actor.metrics.VoterMetrics;

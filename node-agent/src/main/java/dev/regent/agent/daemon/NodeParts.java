@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.agent.service.Services;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSettings;

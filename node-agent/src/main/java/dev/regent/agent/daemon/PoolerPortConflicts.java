@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.postgres.restore.RestoredCopy;
-import dev.regent.agent.postgres.upgrade.online.CopyServer;
-import dev.regent.agent.setup.InvitingMachine;
+import dev.regent.agent.engine.postgres.restore.RestoredCopy;
+import dev.regent.agent.engine.postgres.upgrade.online.CopyServer;
+import dev.regent.agent.tool.setup.InvitingMachine;
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.NodeSettings;

@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.address.DuplicateAddressProbe;
-import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.linux.address.DuplicateAddressProbe;
+import dev.regent.agent.linux.address.VirtualAddress;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.Tasks;
 import dev.regent.config.settings.VipSettings;

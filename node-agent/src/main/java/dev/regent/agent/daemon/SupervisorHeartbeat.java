@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.process.Supervisor;
+import dev.regent.agent.linux.process.Supervisor;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.Tasks;
 import java.util.concurrent.Executor;

@@ -2,8 +2,8 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.daemon.security.CertificateWatch;
 import dev.regent.agent.service.ServiceContext;
-import dev.regent.agent.trust.TrustService;
-import dev.regent.agent.trust.TrustedNode;
+import dev.regent.agent.service.trust.TrustService;
+import dev.regent.agent.service.trust.TrustedNode;
 import dev.regent.controller.tls.Authority;
 import dev.regent.controller.tls.MemberKey;
 import dev.regent.protocol.report.WarningCode;

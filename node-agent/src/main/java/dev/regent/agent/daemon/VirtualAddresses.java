@@ -1,13 +1,13 @@
 package dev.regent.agent.daemon;
 
-import dev.regent.agent.address.clients.ClientTracker;
 import dev.regent.agent.daemon.watch.VipWatch;
 import dev.regent.agent.guard.Guard;
-import dev.regent.agent.pooler.PoolerService;
-import dev.regent.agent.pooler.address.PoolerAddress;
+import dev.regent.agent.linux.address.clients.ClientTracker;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.service.Tasks;
+import dev.regent.agent.service.pooler.PoolerService;
+import dev.regent.agent.service.pooler.address.PoolerAddress;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.http.view.ReadersAddressOwner;
 import dev.regent.controller.role.command.PoolerRules;

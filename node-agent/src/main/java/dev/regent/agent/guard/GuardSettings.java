@@ -1,7 +1,7 @@
 package dev.regent.agent.guard;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.PostgresFiles;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;

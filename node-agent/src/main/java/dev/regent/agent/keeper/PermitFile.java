@@ -1,6 +1,6 @@
 package dev.regent.agent.keeper;
 
-import dev.regent.agent.os.Account;
+import dev.regent.agent.linux.files.Account;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;

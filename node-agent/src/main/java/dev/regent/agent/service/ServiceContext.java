@@ -1,6 +1,6 @@
 package dev.regent.agent.service;
 
-import dev.regent.agent.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.PostgresEngine;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.actor.voter.VoterView;

@@ -1,4 +1,7 @@
-/** What the daemon's services have in common: their interface, their context and their list. */
+/**
+ * What the daemon's services have in common: their interface, their context and their list. Each
+ * service has a subpackage.
+ */
 @NullMarked
 package dev.regent.agent.service;
 

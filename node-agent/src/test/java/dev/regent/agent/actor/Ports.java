@@ -5,7 +5,7 @@ import dev.regent.agent.guard.Guard;
 import dev.regent.agent.holder.Agent;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
-import dev.regent.agent.silence.SilenceLog;
+import dev.regent.agent.service.silence.SilenceLog;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.timing.Profile;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.command.status.Explanations;
 import dev.regent.agent.cli.terminal.Styled;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.postgres.layout.ServerSecurity;
+import dev.regent.agent.engine.postgres.layout.ServerSecurity;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.controller.tls.Authority;

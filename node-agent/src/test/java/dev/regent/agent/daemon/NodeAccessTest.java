@@ -2,10 +2,10 @@ package dev.regent.agent.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.clock.BootClock;
-import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.engine.postgres.TestCluster;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.agent.service.Services;
-import dev.regent.agent.support.Diagnostics;
+import dev.regent.agent.service.support.Diagnostics;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.SettingsHash;

@@ -3,8 +3,8 @@ package dev.regent.agent.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.postgres.TestCluster;
-import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.TestCluster;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;

@@ -3,7 +3,7 @@ package dev.regent.agent.holder;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
-import dev.regent.agent.silence.SilenceWatch;
+import dev.regent.agent.service.silence.SilenceWatch;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.VipSettings;

@@ -2,8 +2,8 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.silence.SilenceLog;
-import dev.regent.agent.silence.SilenceWatch;
+import dev.regent.agent.service.silence.SilenceLog;
+import dev.regent.agent.service.silence.SilenceWatch;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.PostgresStatus;

@@ -3,7 +3,7 @@ package dev.regent.agent.keeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.agent.os.Account;
+import dev.regent.agent.linux.files.Account;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Revision;

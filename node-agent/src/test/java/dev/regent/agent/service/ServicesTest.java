@@ -3,8 +3,8 @@ package dev.regent.agent.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.pooler.TestReport;
-import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.engine.postgres.TestNode;
+import dev.regent.agent.service.pooler.TestReport;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;

@@ -6,7 +6,7 @@ import dev.regent.agent.actor.AgentCommand;
 import dev.regent.agent.actor.AgentPorts;
 import dev.regent.agent.holder.AgentSetup;
 import dev.regent.agent.holder.AgentState;
-import dev.regent.agent.silence.SilenceLog;
+import dev.regent.agent.service.silence.SilenceLog;
 import dev.regent.controller.actor.metrics.VoterMetrics;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Envelope;

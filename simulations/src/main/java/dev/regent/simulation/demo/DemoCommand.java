@@ -5,7 +5,7 @@ import dev.regent.agent.cli.SubCommand;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.HelpText;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.simulation.command.CommandWords;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;

@@ -1,7 +1,7 @@
 package dev.regent.simulation.demo;
 
 import dev.regent.agent.cli.ExitCodes;
-import dev.regent.agent.pooler.PgBouncerProgram;
+import dev.regent.agent.service.pooler.PgBouncerProgram;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;

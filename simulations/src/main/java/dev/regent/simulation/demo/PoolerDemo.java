@@ -3,7 +3,7 @@ package dev.regent.simulation.demo;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.SubCommands;
 import dev.regent.agent.cli.Terminal;
-import dev.regent.agent.pooler.PgBouncerProgram;
+import dev.regent.agent.service.pooler.PgBouncerProgram;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;

@@ -87,7 +87,7 @@ final class DumpReader {
   private static boolean isLeftOut(String event) {
     boolean isOfService =
         Arrays.stream(ServiceEvent.class.getAnnotation(JsonSubTypes.class).value())
-            .anyMatch(type -> type.name().equals(event));
+            .anyMatch(type -> !event.isEmpty() && type.name().equals(event));
     return event.matches("(backups?|repository|restore)-.*")
         || (isOfService && TransitionKind.named(event).isEmpty());
   }

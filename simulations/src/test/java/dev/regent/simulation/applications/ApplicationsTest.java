@@ -3,7 +3,7 @@ package dev.regent.simulation.applications;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.agent.pooler.PgBouncerProgram;
+import dev.regent.agent.service.pooler.PgBouncerProgram;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.hosts.CheckoutHosts;

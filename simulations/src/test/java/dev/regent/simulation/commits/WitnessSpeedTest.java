@@ -2,7 +2,7 @@ package dev.regent.simulation.commits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.backup.NewMachines;
 import dev.regent.simulation.demo.ArchivedClasses;

@@ -3,7 +3,7 @@ package dev.regent.simulation.commits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.cli.client.JsonObject;
-import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.linux.files.PostgresFiles;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.backup.NewMachines;
 import dev.regent.simulation.demo.ArchivedClasses;

@@ -3,9 +3,9 @@ package dev.regent.simulation.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.process.Commands;
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.Commands;
+import dev.regent.agent.linux.process.Processes;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.drill.DrillResult;
 import dev.regent.simulation.drill.Drills;

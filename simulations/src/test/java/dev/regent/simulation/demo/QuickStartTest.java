@@ -2,7 +2,7 @@ package dev.regent.simulation.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.process.Processes;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.NodeFiles;

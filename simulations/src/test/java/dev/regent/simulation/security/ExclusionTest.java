@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.regent.agent.process.Commands;
+import dev.regent.agent.linux.process.Commands;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.backup.NewMachines;
 import dev.regent.simulation.demo.ArchivedClasses;

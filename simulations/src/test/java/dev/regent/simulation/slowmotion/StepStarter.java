@@ -2,7 +2,7 @@ package dev.regent.simulation.slowmotion;
 
 import static dev.regent.simulation.slowmotion.SlowCluster.WITNESS;
 
-import dev.regent.agent.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.faults.HostOperation;

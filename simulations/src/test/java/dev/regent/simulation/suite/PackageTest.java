@@ -2,7 +2,7 @@ package dev.regent.simulation.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.Shell;
 import dev.regent.simulation.systemd.Packages;

@@ -1,7 +1,7 @@
 package dev.regent.agent.cli.client;
 
 import dev.regent.agent.cli.client.IdleConnections.Connection;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.settings.NodeSettings;
 import java.io.IOException;
 import java.io.OutputStream;

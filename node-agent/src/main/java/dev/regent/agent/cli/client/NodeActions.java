@@ -2,7 +2,7 @@ package dev.regent.agent.cli.client;
 
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.Arguments;
-import dev.regent.agent.trust.SecurityView;
+import dev.regent.agent.service.trust.SecurityView;
 import dev.regent.controller.http.security.NodeAction;
 import dev.regent.controller.http.security.NodeJson;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.InputFile;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HttpAddresses;
 import dev.regent.config.load.LoadResult;

@@ -1,7 +1,7 @@
 package dev.regent.agent.cli.command;
 
 import dev.regent.agent.cli.command.change.ChangeDefinition;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.ProcessStat;
 import java.io.Console;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package dev.regent.agent.cli.connect;
 
-import dev.regent.agent.sql.Quote;
+import dev.regent.agent.engine.sql.Quote;
 import dev.regent.config.settings.check.IpAddresses;
 import dev.regent.protocol.Endpoint;
 import java.net.InetAddress;

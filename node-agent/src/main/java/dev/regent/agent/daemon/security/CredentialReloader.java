@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon.security;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.FileWatch;
-import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.FileWatch;
+import dev.regent.agent.linux.files.PostgresFiles;
 import dev.regent.agent.service.Service;
 import dev.regent.config.load.ConfigLoader;
 import dev.regent.config.load.HoconFile;

@@ -1,12 +1,12 @@
 package dev.regent.agent.daemon.security;
 
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.postgres.layout.Authorities;
-import dev.regent.agent.postgres.layout.Passwords;
-import dev.regent.agent.postgres.layout.PgBouncerAccess;
-import dev.regent.agent.postgres.layout.RolePasswords;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.trust.secrets.RotationFile;
+import dev.regent.agent.engine.postgres.layout.Authorities;
+import dev.regent.agent.engine.postgres.layout.Passwords;
+import dev.regent.agent.engine.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.service.trust.secrets.RotationFile;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.ClusterSecurity;
 import dev.regent.config.settings.local.PgBouncer;

@@ -1,9 +1,9 @@
 package dev.regent.agent.daemon.startup;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.LockFile;
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.layout.DataLocation;
+import dev.regent.agent.engine.postgres.layout.DataLocation;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.LockFile;
+import dev.regent.agent.linux.files.PostgresFiles;
 import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;

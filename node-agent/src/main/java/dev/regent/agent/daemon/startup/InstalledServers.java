@@ -1,6 +1,6 @@
 package dev.regent.agent.daemon.startup;
 
-import dev.regent.agent.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.layout.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

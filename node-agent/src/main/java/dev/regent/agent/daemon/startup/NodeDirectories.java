@@ -1,8 +1,8 @@
 package dev.regent.agent.daemon.startup;
 
 import dev.regent.agent.guard.GuardFiles;
-import dev.regent.agent.process.TraversableDirectories;
-import dev.regent.agent.systemd.ServiceUnit;
+import dev.regent.agent.linux.process.TraversableDirectories;
+import dev.regent.agent.linux.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.local.LocalSettings;

@@ -1,12 +1,12 @@
 package dev.regent.agent.daemon.startup;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.postgres.layout.Binaries;
-import dev.regent.agent.postgres.layout.DataLocation;
-import dev.regent.agent.postgres.layout.Versions;
-import dev.regent.agent.process.Commands;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.engine.postgres.layout.Binaries;
+import dev.regent.agent.engine.postgres.layout.DataLocation;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Commands;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.settings.local.EngineKind;
 import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;

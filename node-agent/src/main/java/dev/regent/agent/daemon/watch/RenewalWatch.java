@@ -7,7 +7,7 @@ import dev.regent.agent.guard.core.renewal.RenewalGaps;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.service.Tasks;
-import dev.regent.agent.silence.SilenceLog;
+import dev.regent.agent.service.silence.SilenceLog;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.NodeReport;

@@ -1,7 +1,7 @@
 package dev.regent.agent.daemon.watch;
 
-import dev.regent.agent.postgres.PostgresEngine;
-import dev.regent.agent.postgres.SiteChannel;
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.SiteChannel;
 import dev.regent.agent.service.Service;
 import dev.regent.agent.service.ServiceContext;
 import dev.regent.agent.service.Tasks;

@@ -6,7 +6,7 @@ import dev.regent.agent.guard.core.HealthNotice;
 import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;

@@ -2,7 +2,7 @@ package dev.regent.agent.guard.client;
 
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.GuardSettings;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

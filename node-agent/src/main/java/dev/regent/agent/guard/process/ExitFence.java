@@ -1,9 +1,9 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardFiles;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Killer;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Killer;
+import dev.regent.agent.linux.process.Libc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardSettings;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Killer;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Killer;
+import dev.regent.agent.linux.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.HealthNotice;
 import dev.regent.agent.guard.core.HealthNotice.Passing;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;

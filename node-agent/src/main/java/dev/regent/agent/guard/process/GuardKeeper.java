@@ -1,13 +1,13 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.keeper.KeeperSocket;
 import dev.regent.agent.keeper.PermitFile;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.permit.PermitStore;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
@@ -13,7 +12,8 @@ import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
 import dev.regent.agent.keeper.KeeperSocket;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.process.Failure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;

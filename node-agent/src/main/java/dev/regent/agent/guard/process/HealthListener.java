@@ -3,7 +3,7 @@ package dev.regent.agent.guard.process;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.regent.agent.guard.core.HealthNotice.Passing;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import java.io.IOException;

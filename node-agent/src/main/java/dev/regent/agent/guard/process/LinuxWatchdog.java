@@ -1,7 +1,7 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.process.Device;
-import dev.regent.agent.process.DeviceFile;
+import dev.regent.agent.linux.process.Device;
+import dev.regent.agent.linux.process.DeviceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,7 +1,7 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardSettings;
+import dev.regent.agent.linux.clock.BootClock;
 import java.io.IOException;
 import java.util.Optional;
 

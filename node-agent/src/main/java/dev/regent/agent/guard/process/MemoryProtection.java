@@ -1,7 +1,7 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.Libc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardRules;
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.process.Failure;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Libc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

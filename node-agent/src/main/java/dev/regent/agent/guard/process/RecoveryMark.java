@@ -1,7 +1,7 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.ServerKind;
-import dev.regent.agent.os.PostgresFiles;
+import dev.regent.agent.linux.files.PostgresFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

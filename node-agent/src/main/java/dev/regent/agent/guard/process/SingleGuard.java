@@ -1,9 +1,9 @@
 package dev.regent.agent.guard.process;
 
 import dev.regent.agent.guard.GuardFiles;
-import dev.regent.agent.os.LockFile;
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.files.LockFile;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.ProcessStat;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -1,13 +1,13 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.address.AdvanceProbe;
-import dev.regent.agent.address.DuplicateAddressProbe;
-import dev.regent.agent.address.VirtualAddress;
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
+import dev.regent.agent.linux.address.AdvanceProbe;
+import dev.regent.agent.linux.address.DuplicateAddressProbe;
+import dev.regent.agent.linux.address.VirtualAddress;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.protocol.text.MessageText;
 import java.io.IOException;
 import java.time.Duration;

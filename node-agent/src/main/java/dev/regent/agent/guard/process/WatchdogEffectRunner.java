@@ -1,9 +1,9 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardInput;
 import dev.regent.agent.guard.core.GuardRules;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.Token;
 import java.io.IOException;

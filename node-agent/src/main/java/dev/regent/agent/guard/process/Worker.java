@@ -1,6 +1,6 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 

@@ -4,7 +4,7 @@ import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
 import dev.regent.agent.guard.ServerKind;
-import dev.regent.agent.os.Account;
+import dev.regent.agent.linux.files.Account;
 import dev.regent.protocol.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;

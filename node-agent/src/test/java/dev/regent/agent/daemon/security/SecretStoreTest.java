@@ -2,7 +2,7 @@ package dev.regent.agent.daemon.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.layout.PgBouncerAccess;
+import dev.regent.agent.engine.postgres.layout.PgBouncerAccess;
 import dev.regent.config.settings.local.PgBouncer;
 import dev.regent.config.settings.local.SecretFiles;
 import java.io.IOException;

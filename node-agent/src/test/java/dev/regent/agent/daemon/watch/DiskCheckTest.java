@@ -2,7 +2,7 @@ package dev.regent.agent.daemon.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.TestNode;
+import dev.regent.agent.engine.postgres.TestNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

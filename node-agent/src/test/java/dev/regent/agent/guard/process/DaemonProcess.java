@@ -5,7 +5,7 @@ import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
 import dev.regent.agent.guard.wire.GuardArguments;
-import dev.regent.agent.os.Account;
+import dev.regent.agent.linux.files.Account;
 import dev.regent.controller.os.ChildJvm;
 import java.io.BufferedReader;
 import java.io.File;

@@ -5,7 +5,7 @@ import static dev.regent.agent.guard.process.GuardedNode.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.guard.client.GuardClient;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

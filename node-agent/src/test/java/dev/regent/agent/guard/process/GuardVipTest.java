@@ -5,12 +5,12 @@ import static dev.regent.agent.guard.process.GuardedNode.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.address.AdvanceProbe;
-import dev.regent.agent.address.Neighbour;
-import dev.regent.agent.address.VirtualAddress;
 import dev.regent.agent.guard.GuardSettings.VipSettings;
 import dev.regent.agent.guard.client.GuardClient;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.address.AdvanceProbe;
+import dev.regent.agent.linux.address.Neighbour;
+import dev.regent.agent.linux.address.VirtualAddress;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
 import dev.regent.agent.guard.client.GuardClient;
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.regent.agent.guard.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.Guard;
 import dev.regent.agent.guard.Guard.PostgresStart;
 import dev.regent.agent.guard.GuardFiles;
@@ -12,11 +11,12 @@ import dev.regent.agent.guard.GuardSettings.WatchdogSettings;
 import dev.regent.agent.guard.ServerKind;
 import dev.regent.agent.guard.client.GuardClient;
 import dev.regent.agent.guard.client.GuardLauncher;
-import dev.regent.agent.os.Account;
-import dev.regent.agent.process.Killer;
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.ProcessStat;
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.clock.BootClock;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.Killer;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.Processes;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;

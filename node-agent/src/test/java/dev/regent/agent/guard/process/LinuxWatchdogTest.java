@@ -3,8 +3,8 @@ package dev.regent.agent.guard.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.regent.agent.process.Device;
-import dev.regent.agent.process.DeviceFile;
+import dev.regent.agent.linux.process.Device;
+import dev.regent.agent.linux.process.DeviceFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package dev.regent.agent.guard.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.regent.agent.os.Account;
-import dev.regent.agent.os.TestFiles;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.TestFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.postgres.TestCluster;
+import dev.regent.agent.engine.postgres.TestCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

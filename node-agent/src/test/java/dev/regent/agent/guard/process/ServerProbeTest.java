@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.regent.agent.guard.GuardSettings;
 import dev.regent.agent.guard.ServerKind;
-import dev.regent.agent.os.Account;
+import dev.regent.agent.linux.files.Account;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.process.Device;
+import dev.regent.agent.linux.process.Device;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

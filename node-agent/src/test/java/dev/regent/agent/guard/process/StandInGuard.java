@@ -1,8 +1,8 @@
 package dev.regent.agent.guard.process;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.GuardFiles;
 import dev.regent.agent.guard.wire.GuardArguments;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.controller.os.ChildJvm;
 import java.io.File;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.regent.agent.guard.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.address.VirtualAddress;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.address.VirtualAddress;
+import dev.regent.agent.linux.process.Libc;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

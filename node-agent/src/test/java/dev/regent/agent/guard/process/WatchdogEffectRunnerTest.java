@@ -2,12 +2,12 @@ package dev.regent.agent.guard.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.clock.BootClock;
 import dev.regent.agent.guard.core.GuardEffect;
 import dev.regent.agent.guard.core.GuardState;
 import dev.regent.agent.guard.core.VipState;
 import dev.regent.agent.guard.core.Watchdog;
 import dev.regent.agent.guard.core.WatchdogPolicy;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Session;
 import java.io.IOException;

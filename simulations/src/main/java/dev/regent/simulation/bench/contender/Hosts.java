@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.agent.os.PostgresFiles;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.cluster.ClusterFiles;

@@ -1,7 +1,7 @@
 package dev.regent.simulation.bench.contender;
 
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.Processes;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.hosts.LabHosts;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.bench.cost;
 
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.ProcessStat;
 import java.util.Locale;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.regent.simulation.drill.fault;
 
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.simulation.drill.Fault;
 import dev.regent.simulation.harness.control.NodeControl;
 import dev.regent.simulation.harness.control.Scene;

@@ -1,7 +1,7 @@
 package dev.regent.simulation.harness.cluster;
 
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.ProbeClock;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.control;
 
-import dev.regent.agent.process.Killer;
+import dev.regent.agent.linux.process.Killer;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.os.NetworkNamespaces;
 import dev.regent.simulation.harness.postgres.Server;

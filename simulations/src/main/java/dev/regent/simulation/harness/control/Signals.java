@@ -1,9 +1,9 @@
 package dev.regent.simulation.harness.control;
 
-import dev.regent.agent.process.Killer;
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.ProcessStat;
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.process.Killer;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.Processes;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.os.DrillFailed;
 import dev.regent.simulation.harness.postgres.Server;

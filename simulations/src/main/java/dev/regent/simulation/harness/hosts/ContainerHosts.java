@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.hosts;
 
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.ShutdownHook;

@@ -1,7 +1,7 @@
 package dev.regent.simulation.harness.hosts;
 
-import dev.regent.agent.process.ProcessStat;
-import dev.regent.agent.process.Processes;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

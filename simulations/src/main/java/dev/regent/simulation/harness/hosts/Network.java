@@ -1,7 +1,7 @@
 package dev.regent.simulation.harness.hosts;
 
-import dev.regent.agent.process.Libc;
-import dev.regent.agent.process.ProcessStat;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.os.Await;
 import dev.regent.simulation.harness.os.CannotStart;

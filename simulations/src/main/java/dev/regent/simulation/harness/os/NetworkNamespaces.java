@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.os;
 
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

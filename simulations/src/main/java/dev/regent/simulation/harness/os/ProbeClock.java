@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.os;
 
-import dev.regent.agent.clock.BootClock;
+import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.protocol.MonotonicTime;
 
 /** The clock that all probes in this process share, so that their times can be compared. */

@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.probes;
 
-import dev.regent.agent.process.Killer;
+import dev.regent.agent.linux.process.Killer;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

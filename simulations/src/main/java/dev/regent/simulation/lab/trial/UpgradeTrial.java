@@ -3,7 +3,7 @@ package dev.regent.simulation.lab.trial;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.regent.agent.process.Libc;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.NodeControl;
 import dev.regent.simulation.harness.control.Signals;

@@ -1,11 +1,11 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
-import dev.regent.agent.witness.core.Extent;
-import dev.regent.agent.witness.core.Lineage;
-import dev.regent.agent.witness.core.Stall;
-import dev.regent.agent.witness.core.StandbyWatch;
-import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.agent.engine.witness.core.Extent;
+import dev.regent.agent.engine.witness.core.Lineage;
+import dev.regent.agent.engine.witness.core.Stall;
+import dev.regent.agent.engine.witness.core.StandbyWatch;
+import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

@@ -1,9 +1,9 @@
 package dev.regent.simulation.world.postgres;
 
-import dev.regent.agent.witness.core.Extent;
-import dev.regent.agent.witness.core.Lineage;
-import dev.regent.agent.witness.core.Seal;
-import dev.regent.agent.witness.core.StoreRules;
+import dev.regent.agent.engine.witness.core.Extent;
+import dev.regent.agent.engine.witness.core.Lineage;
+import dev.regent.agent.engine.witness.core.Seal;
+import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;

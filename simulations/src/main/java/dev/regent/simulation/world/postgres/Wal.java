@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.postgres;
 
-import dev.regent.agent.witness.core.Lineage;
+import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;

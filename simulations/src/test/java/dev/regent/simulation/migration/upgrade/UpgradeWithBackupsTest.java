@@ -2,7 +2,7 @@ package dev.regent.simulation.migration.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.regent.agent.postgres.restore.RestoredCopy;
+import dev.regent.agent.engine.postgres.restore.RestoredCopy;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.suite.RealisticDatabase;
 import java.io.IOException;

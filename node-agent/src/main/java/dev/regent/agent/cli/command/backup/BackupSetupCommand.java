@@ -11,7 +11,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.postgres.backup.BackupFailed;
+import dev.regent.agent.engine.postgres.backup.BackupFailed;
 import dev.regent.protocol.backup.BackupSchedule;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

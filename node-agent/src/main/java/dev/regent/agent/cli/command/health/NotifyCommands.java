@@ -16,7 +16,7 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

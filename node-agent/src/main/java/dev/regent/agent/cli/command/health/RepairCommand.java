@@ -12,7 +12,7 @@ import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.health.core.RepairPlan;
+import dev.regent.agent.service.health.core.RepairPlan;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.text.MessageText;
 import java.util.Comparator;

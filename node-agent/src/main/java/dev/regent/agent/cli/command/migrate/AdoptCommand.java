@@ -1,9 +1,5 @@
 package dev.regent.agent.cli.command.migrate;
 
-import dev.regent.agent.adopt.ContainerReplacement;
-import dev.regent.agent.adopt.Finding;
-import dev.regent.agent.adopt.PlannedUpgrade;
-import dev.regent.agent.adopt.Takeover;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.LocalServers;
@@ -15,8 +11,12 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.postgres.layout.Versions;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.tool.adopt.ContainerReplacement;
+import dev.regent.agent.tool.adopt.Finding;
+import dev.regent.agent.tool.adopt.PlannedUpgrade;
+import dev.regent.agent.tool.adopt.Takeover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

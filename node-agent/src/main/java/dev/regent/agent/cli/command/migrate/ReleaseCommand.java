@@ -1,6 +1,5 @@
 package dev.regent.agent.cli.command.migrate;
 
-import dev.regent.agent.adopt.Releaser;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.LocalServers;
@@ -12,7 +11,8 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.daemon.LocalServer;
 import dev.regent.agent.daemon.startup.Refused;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.tool.adopt.Releaser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

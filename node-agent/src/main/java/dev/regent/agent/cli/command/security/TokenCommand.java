@@ -7,7 +7,7 @@ import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.InputFile;
 import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.settings.AccessRole;
 import dev.regent.config.settings.AccessToken;
 import dev.regent.config.trust.TrustEntry;

@@ -9,7 +9,7 @@ import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.postgres.FileSyntaxException;
 import java.io.IOException;
 import java.util.Arrays;

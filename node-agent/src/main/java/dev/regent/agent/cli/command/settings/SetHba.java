@@ -6,7 +6,7 @@ import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.InputFile;
 import dev.regent.agent.cli.syntax.Syntax;
-import dev.regent.agent.process.Failure;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.postgres.FileSyntaxException;
 import dev.regent.config.postgres.HbaText;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package dev.regent.agent.cli.command.setup;
 
-import dev.regent.agent.address.Subnets;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.command.change.PoolerCommand;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
-import dev.regent.agent.pooler.PgBouncerProgram;
+import dev.regent.agent.linux.address.Subnets;
+import dev.regent.agent.service.pooler.PgBouncerProgram;
 import dev.regent.config.settings.VipSettings;
 import dev.regent.controller.role.command.PoolerRules;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import dev.regent.agent.cli.command.Prompt;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.InputFile;
 import dev.regent.agent.cli.syntax.Option;
-import dev.regent.agent.setup.JoinToken;
+import dev.regent.agent.tool.setup.JoinToken;
 import java.io.IOException;
 import java.util.Optional;
 

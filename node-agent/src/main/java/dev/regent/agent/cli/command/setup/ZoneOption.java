@@ -6,7 +6,7 @@ import dev.regent.agent.cli.client.NodeReply;
 import dev.regent.agent.cli.command.DatabaseCommand.Request;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.Option;
-import dev.regent.agent.setup.SetupRefused;
+import dev.regent.agent.tool.setup.SetupRefused;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;

@@ -10,7 +10,7 @@ import dev.regent.agent.cli.ScriptedNode;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.Confirmation;
 import dev.regent.agent.cli.command.Prompt;
-import dev.regent.agent.postgres.hba.SuperuserAccess;
+import dev.regent.agent.engine.postgres.hba.SuperuserAccess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;

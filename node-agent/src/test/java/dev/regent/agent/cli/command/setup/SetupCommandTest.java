@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.cli.Cli;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.command.Prompt;
-import dev.regent.agent.setup.MachineService;
+import dev.regent.agent.tool.setup.MachineService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringReader;

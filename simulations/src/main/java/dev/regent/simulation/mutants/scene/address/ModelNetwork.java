@@ -1,7 +1,7 @@
 package dev.regent.simulation.mutants.scene.address;
 
-import dev.regent.agent.pooler.address.core.AddressChoice;
-import dev.regent.agent.pooler.address.core.AddressView;
+import dev.regent.agent.service.pooler.address.core.AddressChoice;
+import dev.regent.agent.service.pooler.address.core.AddressView;
 import dev.regent.config.settings.timing.Profile;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;

@@ -1,6 +1,6 @@
 package dev.regent.simulation.mutants.scene.address;
 
-import dev.regent.agent.pooler.address.core.AddressChoice;
+import dev.regent.agent.service.pooler.address.core.AddressChoice;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.pooler.AddressReport;

@@ -5,8 +5,8 @@ import static dev.regent.simulation.mutants.scene.SceneKit.B;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.health.core.PageRecord;
-import dev.regent.agent.health.core.RepairPlan;
+import dev.regent.agent.service.health.core.PageRecord;
+import dev.regent.agent.service.health.core.RepairPlan;
 import dev.regent.protocol.NodeTask;
 import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;

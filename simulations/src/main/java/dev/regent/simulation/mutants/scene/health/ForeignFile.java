@@ -5,7 +5,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.B;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.health.core.SpaceReading;
+import dev.regent.agent.service.health.core.SpaceReading;
 import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;

@@ -3,8 +3,8 @@ package dev.regent.simulation.mutants.scene.health;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.health.core.LoginFailures;
-import dev.regent.agent.postgres.health.core.CommitWaits;
+import dev.regent.agent.engine.postgres.health.core.CommitWaits;
+import dev.regent.agent.service.health.core.LoginFailures;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.mutants.Directed;

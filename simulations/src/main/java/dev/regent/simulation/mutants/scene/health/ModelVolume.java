@@ -1,11 +1,11 @@
 package dev.regent.simulation.mutants.scene.health;
 
-import dev.regent.agent.health.core.Autonomy;
-import dev.regent.agent.health.core.ProtectiveSwitchover;
-import dev.regent.agent.health.core.SpaceReading;
-import dev.regent.agent.health.core.SpaceRules;
-import dev.regent.agent.health.core.SpaceState;
-import dev.regent.agent.health.core.SpaceUsage;
+import dev.regent.agent.service.health.core.Autonomy;
+import dev.regent.agent.service.health.core.ProtectiveSwitchover;
+import dev.regent.agent.service.health.core.SpaceReading;
+import dev.regent.agent.service.health.core.SpaceRules;
+import dev.regent.agent.service.health.core.SpaceState;
+import dev.regent.agent.service.health.core.SpaceUsage;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.health.VolumeSpace;
 import java.util.Optional;

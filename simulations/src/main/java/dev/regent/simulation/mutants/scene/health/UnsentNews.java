@@ -6,8 +6,8 @@ import static dev.regent.simulation.mutants.scene.SceneKit.W;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.notify.core.Announcer;
-import dev.regent.agent.notify.core.Notification;
+import dev.regent.agent.service.notify.core.Announcer;
+import dev.regent.agent.service.notify.core.Notification;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.health.NodeHealth;

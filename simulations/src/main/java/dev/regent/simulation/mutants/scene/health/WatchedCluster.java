@@ -5,8 +5,8 @@ import static dev.regent.simulation.mutants.scene.SceneKit.B;
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.health.core.Autonomy;
-import dev.regent.agent.health.core.ProtectiveSwitchover;
+import dev.regent.agent.service.health.core.Autonomy;
+import dev.regent.agent.service.health.core.ProtectiveSwitchover;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;

@@ -2,9 +2,9 @@ package dev.regent.simulation.mutants.scene.holder;
 
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
-import dev.regent.agent.address.clients.core.Connections;
-import dev.regent.agent.address.clients.core.KnownClients;
-import dev.regent.agent.address.clients.core.Takeover;
+import dev.regent.agent.linux.address.clients.core.Connections;
+import dev.regent.agent.linux.address.clients.core.KnownClients;
+import dev.regent.agent.linux.address.clients.core.Takeover;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.simulation.mutants.Directed;
 import java.time.Duration;

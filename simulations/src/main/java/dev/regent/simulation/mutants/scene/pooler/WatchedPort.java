@@ -3,8 +3,8 @@ package dev.regent.simulation.mutants.scene.pooler;
 import static dev.regent.simulation.mutants.scene.SceneKit.millis;
 import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
-import dev.regent.agent.pooler.core.Contact;
-import dev.regent.agent.pooler.core.PortOutage;
+import dev.regent.agent.service.pooler.core.Contact;
+import dev.regent.agent.service.pooler.core.PortOutage;
 import dev.regent.controller.http.view.Quorum;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;

@@ -2,7 +2,7 @@ package dev.regent.simulation.mutants.scene.trust;
 
 import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
-import dev.regent.agent.order.AcceptedOrders;
+import dev.regent.agent.service.order.AcceptedOrders;
 import dev.regent.controller.ledger.Genesis;
 import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.NodeId;

@@ -1,7 +1,0 @@
-/**
- * Adds and removes this machine's virtual IP addresses, and announces them to the local network.
- */
-@NullMarked
-package dev.regent.agent.address;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Adopts a running PostgreSQL server ({@code regent adopt}), and hands it back ({@code regent
- * release}).
- */
-@NullMarked
-package dev.regent.agent.adopt;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Carries out the ledger's backup plan on a data node, apart from all work on roles. */
-@NullMarked
-package dev.regent.agent.backup;
-
-import org.jspecify.annotations.NullMarked;

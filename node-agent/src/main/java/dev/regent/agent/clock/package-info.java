@@ -1,5 +1,0 @@
-/** The monotonic clock that a node uses for leases and timeouts (V5). */
-@NullMarked
-package dev.regent.agent.clock;
-
-import org.jspecify.annotations.NullMarked;

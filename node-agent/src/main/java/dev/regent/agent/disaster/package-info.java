@@ -1,8 +1,0 @@
-/**
- * Brings a database back after a disaster: from the one node that survived, or from the backup
- * repository alone.
- */
-@NullMarked
-package dev.regent.agent.disaster;
-
-import org.jspecify.annotations.NullMarked;

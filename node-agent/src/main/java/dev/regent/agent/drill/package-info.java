@@ -1,5 +1,0 @@
-/** {@code regent drill}: faults on an installed cluster, and the client that measures them. */
-@NullMarked
-package dev.regent.agent.drill;
-
-import org.jspecify.annotations.NullMarked;

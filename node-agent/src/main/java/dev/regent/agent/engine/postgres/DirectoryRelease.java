@@ -1,0 +1,92 @@
+package dev.regent.agent.engine.postgres;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.postgres.server.ServerTls;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.config.settings.parameters.ServerParameters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Prepares a data directory so that any tool can start it without Regent. A primary starts as a
+ * primary, and a standby keeps following its present upstream.
+ *
+ * <p>The settings that Regent kept elsewhere are written to {@code postgresql.auto.conf}, which
+ * applies whichever configuration file a start names. Standbys keep connecting as the role {@code
+ * regent_repl}.
+ */
+final class DirectoryRelease {
+  private final PostgresSettings settings;
+  private final Layout layout;
+  private final PostgresFiles files;
+
+  DirectoryRelease(PostgresSettings settings, PostgresFiles files) {
+    this.settings = settings;
+    this.layout = Layout.of(settings);
+    this.files = files;
+  }
+
+  /** Prepares the next start. A running server is not affected. */
+  void prepare(boolean writable) throws IOException {
+    Map<String, String> values = new TreeMap<>(settings.extraSettings());
+    values.keySet().removeIf(ServerParameters::isOwned);
+    Map<String, String> cluster = ConfigFiles.written(files, layout.sharedSettings());
+    settings
+        .defaultSharedBuffers()
+        .map(size -> cluster.getOrDefault("shared_buffers", size))
+        .ifPresent(size -> values.putIfAbsent("shared_buffers", size));
+    values.put("port", Integer.toString(settings.endpoint().port()));
+    values.put("listen_addresses", settings.extraSettings().getOrDefault("listen_addresses", "*"));
+    new ServerTls(settings).handBack(files).forEach(values::putIfAbsent);
+    if (!writable) {
+      values.putAll(following());
+    }
+    alter(values);
+    files.deleteUnsynced(layout.reserve());
+    Path signal = layout.standbySignal();
+    files.delete(signal);
+    if (!writable) {
+      files.write(signal, "");
+    }
+  }
+
+  /**
+   * Returns the standby's present replication and delay settings. They include the password,
+   * because the password file will be removed.
+   */
+  private Map<String, String> following() throws IOException {
+    Map<String, String> plain = ConfigFiles.written(files, layout.dynamic());
+    plain.keySet().removeIf(name -> !name.startsWith("primary_"));
+    plain.putAll(ConfigFiles.written(files, layout.delay()));
+    plain.computeIfPresent(
+        "primary_conninfo",
+        (_, conninfo) ->
+            conninfo
+                    .replaceAll(ServerTls.IN_CONNINFO, "")
+                    .replaceFirst("passfile='(\\\\.|[^'\\\\])*'", "")
+                + " password="
+                + Quote.conninfo(settings.secrets().replication()));
+    return plain;
+  }
+
+  private void alter(Map<String, String> values) throws IOException {
+    Path auto = layout.data().resolve("postgresql.auto.conf");
+
+    String kept =
+        ConfigFiles.lines(files.read(auto).orElse(""))
+            .filter(line -> !values.containsKey(line.split("=", 2)[0].strip()))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    String added =
+        values.entrySet().stream()
+            .map(value -> value.getKey() + " = " + Quote.setting(value.getValue()) + "\n")
+            .collect(Collectors.joining());
+    files.write(auto, kept + added);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.regent.agent.engine.postgres;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.archive.BacklogArchiver;
+import dev.regent.agent.engine.postgres.commits.SubscriptionGaps;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.standby.Cascading;
+import dev.regent.agent.engine.postgres.standby.Rejoin;
+import dev.regent.agent.engine.postgres.standby.StallWatch;
+import dev.regent.agent.engine.postgres.witness.UnfinishedFetch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Makes the server follow a primary, and tells the checks that depend on which one that is. */
+final class FollowJob {
+  /**
+   * If the stream has ended because the primary stopped, a role change cancels the job in this
+   * time.
+   */
+  private static final Duration ROLE_CHANGE_FIRST = Duration.ofMillis(200);
+
+  private final BacklogArchiver backlog;
+  private final SubscriptionGaps subscriptions;
+  private final Cascading cascading;
+  private final StallWatch stalls;
+  private Optional<Job.Follow> lastSuccess = Optional.empty();
+
+  FollowJob(
+      ServerContext server,
+      BacklogArchiver backlog,
+      SubscriptionGaps subscriptions,
+      Cascading cascading) {
+    this.backlog = backlog;
+    this.subscriptions = subscriptions;
+    this.cascading = cascading;
+    this.stalls = new StallWatch(server);
+  }
+
+  StallWatch stalls() {
+    return stalls;
+  }
+
+  void run(Job.Follow job, Rejoin rejoin) throws JobFailed, IOException {
+    boolean isRepeated = lastSuccess.filter(job::hasSameGoalAs).isPresent();
+    lastSuccess = Optional.empty();
+    if (isRepeated && rejoin.server().processes().postmaster().isPresent()) {
+      Waits.pause(ROLE_CHANGE_FIRST);
+    }
+    rejoin.server().peers().follow(job.upstream().node());
+    UnfinishedFetch.cleanUp(rejoin.server());
+    backlog.follow(job.upstream().endpoint());
+    rejoin.follow(job, stalls);
+    subscriptions.following();
+    cascading.followed(job);
+    lastSuccess = Optional.of(job);
+  }
+}

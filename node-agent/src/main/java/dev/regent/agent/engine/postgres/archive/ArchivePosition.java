@@ -1,0 +1,100 @@
+package dev.regent.agent.engine.postgres.archive;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How far the primary has archived its WAL, as a standby last saw it.
+ *
+ * <p>With {@code archive_mode = on}, a standby marks each segment that it receives as archived.
+ * After its promotion it would skip the segments that the old primary had not archived, and a
+ * restore would end at that gap. The standby therefore notes the primary's position beside its data
+ * directory, and archives everything after it.
+ *
+ * <p>Source: XLogWalRcvClose in walreceiver.c; the same in 13 to 18.
+ */
+public record ArchivePosition(ServerContext server) {
+
+  /** Segments of earlier timelines do not count, because they may be archived in any order. */
+  private static final String QUERY =
+      "SELECT coalesce(max(last_archived_wal), '') FROM pg_stat_archiver"
+          + " WHERE left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+
+  /** Records the position on a standby, using a session to its primary. */
+  public void note(SqlSession primary) throws JobFailed, IOException {
+    String last = primary.value(QUERY);
+    if (WalFiles.isSegment(last)) {
+      server.files().replaceIfDifferent(server.layout().archivedNote(), last + "\n");
+    } else if (!server.files().exists(server.layout().archivedNote())) {
+      noteBeforeOldestWaiting(primary);
+    }
+  }
+
+  /** A primary that has archived nothing on its timeline still needs a successor to catch up. */
+  private void noteBeforeOldestWaiting(SqlSession primary) throws JobFailed, IOException {
+    for (List<String> row :
+        primary.rows(
+            "SELECT least(min(left(name, 24)), pg_walfile_name(pg_current_wal_lsn()))"
+                + " FROM pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"
+                + " HAVING current_setting('archive_mode') = 'on'")) {
+      WalFiles wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(primary));
+      long before =
+          WalFiles.startOf(row.getFirst(), wal.segmentBytes()).value() - wal.segmentBytes();
+      server
+          .files()
+          .replaceIfDifferent(
+              server.layout().archivedNote(),
+              wal.segmentName(TimelineId.NONE, new Lsn(before)) + "\n");
+    }
+  }
+
+  /** Deletes the note when a new primary has kept all files that came after it. */
+  void forget() throws IOException {
+    server.files().delete(server.layout().archivedNote());
+  }
+
+  /** Returns the files in a new primary's pg_wal that earlier primaries may not have archived. */
+  List<String> unknown(SqlSession own) throws JobFailed, IOException {
+    String last = server.files().read(server.layout().archivedNote()).orElse("").strip();
+    TimelineHistory history = TimelineHistory.ofPrimary(own);
+    if (!WalFiles.isSegment(last) || history.forks().isEmpty()) {
+      return List.of();
+    }
+    long segmentBytes = FlushPosition.segmentBytes(own);
+    Lsn next = new Lsn(WalFiles.startOf(last, segmentBytes).value() + segmentBytes);
+    // The archiver takes the history file of a timeline before its segments.
+    TimelineId archived = WalFiles.timelineOf(last);
+    if (archived.equals(TimelineId.NONE)) {
+      archived = history.ownerOf(next);
+    }
+    TimelineId parent = history.lineage().getLast().timeline();
+    ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
+    List<String> unknown = new ArrayList<>();
+    for (Path file : server.files().list(status.wal())) {
+      String name = UnarchivedWal.name(file);
+      if (WalFiles.isReadByRecovery(name) && WalFiles.timelineOf(name).compareTo(parent) <= 0) {
+        // A base backup leaves a segment without a status. PostgreSQL would archive it again some
+        // day, and stop there if the archive refuses a second copy.
+        boolean isUnknown =
+            WalFiles.isSegment(name)
+                ? WalFiles.startOf(name, segmentBytes).isAtLeast(next) || !status.isDone(name)
+                : WalFiles.timelineOf(name).compareTo(archived) > 0 || status.isWaiting(name);
+        if (isUnknown && history.inherits(server.files(), file)) {
+          unknown.add(name);
+        }
+      }
+    }
+    return unknown;
+  }
+}

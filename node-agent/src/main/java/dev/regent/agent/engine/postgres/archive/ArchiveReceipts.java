@@ -1,0 +1,60 @@
+package dev.regent.agent.engine.postgres.archive;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.protocol.SystemId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the kept files that a node has archived, for the other data nodes to read. Two nodes may
+ * keep the same file, and many archives answer the second copy with the same error as an outage.
+ */
+record ArchiveReceipts(ServerContext server, SystemId systemId) {
+  private static final Logger LOG = LoggerFactory.getLogger(ArchiveReceipts.class);
+  private static final int MOST_LINES = 10_000;
+  private static final int MOST_BYTES = 1 << 20;
+
+  /** The newest receipt comes first. A lost receipt only makes another node keep its file. */
+  void add(Path file) throws IOException {
+    Path note = server.layout().archiveReceipts();
+    String text =
+        Stream.concat(Stream.of(line(file)), server.files().read(note).orElse("").lines())
+            .limit(MOST_LINES)
+            .collect(Collectors.joining("\n", "", "\n"));
+    server.files().replaceIfDifferent(note, text);
+  }
+
+  /** Returns those of the files for which this node or a reachable one has a receipt. */
+  List<Path> archivedAmong(List<Path> files) throws IOException {
+    Path note = server.layout().archiveReceipts();
+    Set<String> lines = new HashSet<>(server.files().read(note).orElse("").lines().toList());
+    for (PostgresSettings.Peer peer : server.peers().now()) {
+      try (SqlSession session = server.sessions().remote(peer.endpoint())) {
+        session
+            .value(
+                "SELECT pg_read_file(current_setting('data_directory') || ?, 0, ?, true)",
+                server.layout().suffixOf(note),
+                MOST_BYTES)
+            .lines()
+            .forEach(lines::add);
+      } catch (JobFailed away) {
+        LOG.debug("Cannot ask {} what it has archived: {}", peer.node(), away.getMessage());
+      }
+    }
+    return files.stream().filter(file -> lines.contains(line(file))).toList();
+  }
+
+  private String line(Path file) {
+    return systemId.digits() + " " + file.getFileName();
+  }
+}

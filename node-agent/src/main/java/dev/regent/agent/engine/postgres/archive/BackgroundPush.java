@@ -1,0 +1,48 @@
+package dev.regent.agent.engine.postgres.archive;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.linux.process.Killer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The processes of pgBackRest's asynchronous archiving. They leave the data directory and their
+ * process group, so they outlive a server that is killed.
+ */
+public record BackgroundPush(Layout layout) {
+  private static final String SPOOL = "pgbackrest-async";
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /** Returns the start of the option by which these processes are recognized. */
+  public String spoolOption() {
+    return "--spool-path=" + spool() + "/";
+  }
+
+  /** Returns whether the repository in force has asynchronous archiving turned on. */
+  boolean isEnabled() throws IOException {
+    return layout
+        .files()
+        .read(layout.repository())
+        .orElse("")
+        .lines()
+        .anyMatch("archive-async=y"::equals);
+  }
+
+  /** Kills them, so that they send no abandoned WAL and no file that a rewind overwrites (D3). */
+  void stop() throws IOException {
+    if (layout.files().exists(spool())) {
+      Killer.Outcome outcome = layout.files().account().killAllWith(spoolOption(), LIMIT);
+      if (!outcome.isGone()) {
+        throw new IOException(
+            "pgBackRest's processes %s cannot be killed; check the repository's storage"
+                .formatted(outcome.left()));
+      }
+      layout.files().deleteTree(spool());
+    }
+  }
+
+  private Path spool() {
+    return layout.run().resolve(SPOOL);
+  }
+}

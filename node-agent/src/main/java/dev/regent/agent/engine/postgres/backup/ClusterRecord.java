@@ -1,0 +1,97 @@
+package dev.regent.agent.engine.postgres.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.ProfileName;
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.ProfileOrder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What a new cluster needs from the ledger of a lost one. The primary writes it into its data
+ * directory before each backup, so it is encrypted, restored and expired with that backup.
+ *
+ * @param parameters the cluster's settings, without those that turn archiving on
+ * @param rules one text, or none if each node used its own pg_hba.conf
+ * @param restoreTestsEvery absent, like the pooler and the profile, in a backup of Regent 0.3.0
+ */
+public record ClusterRecord(
+    String database,
+    ProtectionMode mode,
+    int highestTimeline,
+    SortedMap<String, String> parameters,
+    List<String> rules,
+    BackupSchedule schedule,
+    Optional<Duration> restoreTestsEvery,
+    Optional<PoolerPlan> pooler,
+    Optional<ProfileName> profile) {
+  private static final String FILE = "regent_cluster.json";
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .registerModule(new JavaTimeModule())
+          .registerModule(new Jdk8Module())
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  /** The record of a cluster whose data nodes use {@code settings}. */
+  public static ClusterRecord of(DatabaseName name, DatabaseState state, ServerSettings settings) {
+    SortedMap<String, String> parameters = new TreeMap<>(settings.parameters());
+    parameters.keySet().removeIf(parameter -> parameter.startsWith("archive_"));
+    return new ClusterRecord(
+        name.name(),
+        state.wantedMode(),
+        state.highestTimeline().number(),
+        parameters,
+        settings.accessRules().stream().toList(),
+        state.backups().orElseThrow().plan().schedule(),
+        state.backups().map(backups -> backups.tests().every()),
+        state.pooler(),
+        state.profile().map(ProfileOrder::name).or(() -> configuredProfile(state)));
+  }
+
+  /** The ledger knows a profile from the configuration files only by its lease. */
+  private static Optional<ProfileName> configuredProfile(DatabaseState state) {
+    return Stream.of(ProfileName.values())
+        .filter(name -> state.ttl().equals(Optional.of(Profile.of(name).lease().ttl())))
+        .findFirst();
+  }
+
+  /** Empty for a backup that Regent did not take. */
+  public static Optional<ClusterRecord> read(PostgresFiles files, Path dataDirectory)
+      throws IOException {
+    Path file = dataDirectory.resolve(FILE);
+    try {
+      return files.exists(file)
+          ? Optional.of(MAPPER.readValue(files.readBytes(file), ClusterRecord.class))
+          : Optional.empty();
+    } catch (JsonProcessingException malformed) {
+      throw new IOException(file + " is damaged", malformed);
+    }
+  }
+
+  public void write(PostgresFiles files, Path dataDirectory) throws IOException {
+    files.write(dataDirectory.resolve(FILE), MAPPER.writeValueAsBytes(this));
+  }
+
+  /** Omits values and rules, which may hold passwords. */
+  @Override
+  public String toString() {
+    return "ClusterRecord[%s, %s]".formatted(database, parameters.keySet());
+  }
+}

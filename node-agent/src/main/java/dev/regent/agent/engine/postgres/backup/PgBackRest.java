@@ -1,0 +1,390 @@
+package dev.regent.agent.engine.postgres.backup;
+
+import static dev.regent.agent.engine.postgres.backup.BackupFailed.require;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.server.Sessions;
+import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.protocol.backup.BackupType;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.DoubleConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs pgBackRest's commands on one repository, as PostgreSQL's user. Secrets reach it only through
+ * a configuration file in the run directory that no other user can read.
+ *
+ * <p>Thread-safe. Every method blocks, and an interrupt kills the program.
+ */
+public final class PgBackRest {
+  static final String PROGRAM = "pgbackrest";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
+  private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
+
+  /** pgBackRest has time limits of its own for each read and write. */
+  static final Duration COPY_LIMIT = Duration.ofDays(30);
+
+  private static final String CONFIG = "pgbackrest.conf";
+  private static final int FIRST_TO_CHECK_HOST_KEYS = 48;
+
+  private final PostgresSettings settings;
+  private final Repository repository;
+  private final Path config;
+  private final Duration limit;
+
+  /** Which of the configured repositories is read and backed up to, counted from 1. */
+  private final int number;
+
+  private PgBackRest(PgBackRest other, int number, Duration limit) {
+    this.settings = other.settings;
+    this.repository = other.repository;
+    this.config = other.config;
+    this.number = number;
+    this.limit = limit;
+  }
+
+  private PgBackRest(PostgresSettings settings, Repository repository, Path config) {
+    this.settings = settings;
+    this.repository = repository;
+    this.number = 1;
+    this.config = config;
+    this.limit = QUERY_LIMIT;
+  }
+
+  /** Configures the repository that this node archives into, from its next reload on. */
+  public static PgBackRest inForce(PostgresSettings settings, Repository repository)
+      throws BackupFailed {
+    Layout layout = Layout.of(settings);
+    PgBackRest tool = configured(settings, repository, layout.run().resolve(CONFIG));
+    // Up to version 15, PostgreSQL silently cuts a command off after 1023 bytes.
+    Path script = layout.run().resolve("pgbackrest-archive.sh");
+    tool.write(script, ShellCommands.archive(tool, layout));
+    String command = ShellCommands.forSetting(List.of("exec", "sh", script.toString())) + " %p %f";
+    tool.write(layout.archiveSettings(), "archive_command = " + Quote.setting(command) + "\n");
+    tool.write(layout.repository(), repository.stored());
+    return tool;
+  }
+
+  /** Uses the configuration that {@link #inForce} has written for this repository. */
+  public static PgBackRest current(PostgresSettings settings, Repository repository) {
+    return new PgBackRest(settings, repository, settings.runDirectory().resolve(CONFIG));
+  }
+
+  /** Configures a repository under another name, without archiving into it. */
+  public static PgBackRest beside(PostgresSettings settings, Repository repository, String name)
+      throws BackupFailed {
+    return configured(
+        settings, repository, settings.runDirectory().resolve("pgbackrest-" + name + ".conf"));
+  }
+
+  private static PgBackRest configured(PostgresSettings settings, Repository repository, Path file)
+      throws BackupFailed {
+    Map<String, String> global = repository.configuration();
+    global.putIfAbsent("compress-type", "zst");
+    global.put("log-level-file", "off");
+    global.put("log-level-console", "off");
+    global.put("log-level-stderr", "warn");
+    global.put("log-timestamp", "n");
+    global.put("lock-path", settings.runDirectory().resolve("pgbackrest-lock").toString());
+    global.put("spool-path", settings.runDirectory().resolve("pgbackrest-spool").toString());
+    Map<String, String> server = new TreeMap<>();
+    server.put("pg1-path", settings.dataDirectory().toString());
+    server.put("pg1-port", Integer.toString(settings.endpoint().port()));
+    server.put("pg1-user", RolePasswords.SUPERUSER_ROLE);
+    PgBackRest tool = new PgBackRest(settings, repository, file);
+    tool.write(
+        file,
+        "# Written by Regent; change it with regent backup setup.\n[global]\n%s\n[%s]\n%s"
+            .formatted(Repository.lines(global), repository.stanza(), Repository.lines(server)));
+    return tool;
+  }
+
+  private void write(Path file, String text) throws BackupFailed {
+    try {
+      settings.files().makeDirectory(settings.runDirectory());
+      settings.files().writeIfDifferent(file, text);
+    } catch (IOException failed) {
+      throw new BackupFailed(Failure.describe(failed), failed);
+    }
+  }
+
+  /** Deletes the configuration that {@link #beside} wrote. */
+  public void discard() throws BackupFailed {
+    try {
+      settings.files().delete(config);
+    } catch (IOException failed) {
+      throw new BackupFailed(Failure.describe(failed), failed);
+    }
+  }
+
+  /** The same, but every command other than a backup or a restore has this time limit. */
+  public PgBackRest within(Duration shorter) {
+    return new PgBackRest(this, number, shorter);
+  }
+
+  /** Returns a tool for each repository. WAL and changes of the stanza always go to all of them. */
+  public List<PgBackRest> each() {
+    return IntStream.rangeClosed(1, repository.parts().size())
+        .mapToObj(one -> new PgBackRest(this, one, limit))
+        .toList();
+  }
+
+  public Repository repository() {
+    return repository;
+  }
+
+  /** Fails unless pgBackRest is installed and knows this major version of PostgreSQL. */
+  public void requireFit(int postgresMajor) throws BackupFailed {
+    PgBackRestVersion version = PgBackRestVersion.installed(settings);
+    require(
+        version.isAtLeast(FIRST_TO_CHECK_HOST_KEYS)
+            || repository.parts().stream().noneMatch(part -> part.storage() == Storage.SFTP),
+        "pgBackRest %s is too old for SFTP; install 2.%d or later"
+            .formatted(version, FIRST_TO_CHECK_HOST_KEYS));
+    Optional<String> misfit = version.misfit(postgresMajor);
+    if (misfit.isPresent()) {
+      throw new BackupFailed(misfit.get());
+    }
+  }
+
+  /** Creates the stanza unless it exists. The local server must be the primary. */
+  public void createStanza() throws BackupFailed {
+    text(command("stanza-create", databaseOption()));
+  }
+
+  /** Moves the stanza on to the primary's new major version. Its older backups stay. */
+  public void upgradeStanza() throws BackupFailed {
+    text(command("stanza-upgrade", databaseOption()));
+  }
+
+  /**
+   * Backs up the primary at a low CPU priority, and then expires what the retention does not need.
+   *
+   * @param progress receives the share that is copied, from 0 to 1
+   */
+  public void backup(BackupType type, Duration retention, DoubleConsumer progress)
+      throws BackupFailed {
+    backup(type, retention, List.of(), progress);
+  }
+
+  /** Takes a backup with the options of a {@link BackupStandby}. */
+  public void backup(
+      BackupType type, Duration retention, List<String> standby, DoubleConsumer progress)
+      throws BackupFailed {
+    List<String> command = new ArrayList<>(List.of("nice"));
+    command.addAll(
+        command(
+            "backup",
+            switch (type) {
+              case FULL -> "--type=full";
+              case DIFFERENTIAL -> "--type=diff";
+              case INCREMENTAL -> "--type=incr";
+            },
+            databaseOption(),
+            "--start-fast",
+            "--no-expire-auto",
+            "--exclude=" + Layout.SIGNAL));
+    List<String> policy =
+        List.of(
+            "--repo%d-retention-full-type=time".formatted(number),
+            "--repo%d-retention-full=%d".formatted(number, retention.toDays()));
+    command.addAll(policy);
+    if (Layout.of(settings).mayHaveEncryptedPages()) {
+      command.add("--no-checksum-page");
+    }
+    copyPreferring(standby, command, progress);
+    // Q6: nothing expires until the newest backup is clean.
+    if (info().backups().reversed().stream().limit(1).noneMatch(Backup::damaged)) {
+      List<String> expire = command("expire");
+      expire.addAll(policy);
+      copy(expire, _ -> {});
+    }
+  }
+
+  /** pgBackRest knows backup-standby=prefer only since 2.54, so Regent falls back by itself. */
+  private void copyPreferring(List<String> standby, List<String> command, DoubleConsumer progress)
+      throws BackupFailed {
+    try {
+      copy(Stream.concat(command.stream(), standby.stream()).toList(), progress);
+    } catch (BackupFailed failed) {
+      if (standby.isEmpty()
+          || !"prefer".equals(repository.options().get("backup-standby"))
+          || Thread.currentThread().isInterrupted()) {
+        throw failed;
+      }
+      LOG.warn(
+          "The backup reads the primary, because it failed on the standby: {}", failed.reason());
+      copy(command, progress);
+    }
+  }
+
+  /**
+   * Restores the files of a backup into an empty directory. The caller sets up recovery.
+   *
+   * @param progress receives the share that is copied, from 0 to 1
+   */
+  public void restore(
+      String label, Path directory, List<String> moreOptions, DoubleConsumer progress)
+      throws BackupFailed {
+    List<String> command = restoring(label, directory);
+    command.addAll(moreOptions);
+    copy(command, progress);
+    removeRecoverySettings(directory);
+  }
+
+  List<String> restoring(String label, Path directory) {
+    // Newer releases allow one restore for each lock directory.
+    Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
+    return command(
+        "restore",
+        // Otherwise newer releases refuse a backup that the latest timeline does not continue.
+        "--type=default",
+        "--target-timeline=current",
+        "--set=" + label,
+        "--pg1-path=" + directory,
+        "--lock-path=" + lock);
+  }
+
+  private void removeRecoverySettings(Path directory) throws BackupFailed {
+    Path file = directory.resolve("postgresql.auto.conf");
+    try {
+      String text =
+          new String(settings.files().readBytes(file), StandardCharsets.ISO_8859_1)
+              .replaceAll(
+                  "(?md)^(restore_command =|recovery_target_timeline ="
+                      + "|# Recovery settings gen).*\n",
+                  "");
+      settings.files().write(file, text.getBytes(StandardCharsets.ISO_8859_1));
+      settings.files().delete(Layout.recoverySignal(directory));
+    } catch (IOException failed) {
+      throw new BackupFailed(Failure.describe(failed), failed);
+    }
+  }
+
+  private void copy(List<String> command, DoubleConsumer progress) throws BackupFailed {
+    List<String> words = new ArrayList<>(command);
+    words.add("--log-level-console=detail");
+    var process = new PgBackRestProcess(settings, words, COPY_LIMIT);
+    outputOf(process.run(PgBackRestProcess.progress(progress)));
+  }
+
+  /** The {@code restore_command} for a server in {@code dataDirectory}. */
+  public String restoreCommand(Path dataDirectory) {
+    return ShellCommands.forSetting(command("archive-get", "--pg1-path=" + dataDirectory))
+        + " %f \"%p\"";
+  }
+
+  /**
+   * Fetches a file from the archive, and returns whether it is there. pgBackRest compares the
+   * stanza with the control file in {@code dataDirectory}.
+   */
+  public boolean archiveGet(String walFile, Path to, Path dataDirectory) throws BackupFailed {
+    List<String> command =
+        command("archive-get", "--pg1-path=" + dataDirectory, walFile, to.toString());
+    var ended = process(command).run(PgBackRestProcess::text);
+    if (ended.status() > 1) {
+      throw new BackupFailed(PgBackRestErrors.explain(repository, ended.errors()));
+    }
+    return ended.status() == 0;
+  }
+
+  /** Archives a file. A history file replaces the one that the archive has. */
+  public void archivePush(Path file) throws BackupFailed {
+    text(command("archive-push", file.toString()));
+  }
+
+  /** The names in a directory. Like the paths below, it is relative to the repository. */
+  public List<String> list(String path) throws BackupFailed {
+    return text(path.isEmpty() ? command("repo-ls") : command("repo-ls", path)).lines().toList();
+  }
+
+  public String get(String path) throws BackupFailed {
+    return text(command("repo-get", path));
+  }
+
+  /** Reads the stanza's backups. This is quick, because it does not list the archive. */
+  public StanzaInfo info() throws BackupFailed {
+    String json = text(command("info", "--output=json"));
+    try {
+      return StanzaInfo.parse(json);
+    } catch (BackupFailed unreadable) {
+      throw new BackupFailed(PgBackRestErrors.explain(repository, unreadable.reason()), unreadable);
+    }
+  }
+
+  /** Reads the backups, and lists the whole archive. */
+  public Catalog catalog() throws BackupFailed {
+    return new CatalogReader(this).read(info());
+  }
+
+  /** Reads what remains from before each major upgrade and each switch back, oldest first. */
+  public List<Catalog> earlierCatalogs() throws BackupFailed {
+    List<Catalog> catalogs = new ArrayList<>();
+    for (StanzaInfo earlier : info().earlier()) {
+      catalogs.add(new CatalogReader(this).read(earlier));
+    }
+    return catalogs;
+  }
+
+  ArchiveListing listArchive(String directory, long segmentBytes) throws BackupFailed {
+    List<String> command = command("repo-ls", "--recurse", "--output=json", directory);
+    return outputOf(process(command).run(json -> ArchiveListing.read(json, segmentBytes)));
+  }
+
+  /** The words of a command on this repository, for a caller that runs it itself. */
+  public List<String> command(String... arguments) {
+    List<String> words =
+        new ArrayList<>(List.of(PROGRAM, "--config=" + config, "--stanza=" + repository.stanza()));
+    if (!Set.of("archive-push", "stanza-create", "stanza-upgrade", "start", "stop")
+        .contains(arguments[0])) {
+      words.add("--repo=" + number);
+    }
+    words.addAll(List.of(arguments));
+    return words;
+  }
+
+  /** Names a database in which pgBackRest can log in. */
+  private String databaseOption() {
+    try (SqlSession session = new Sessions(settings).fresh()) {
+      return "--pg1-database=" + session.database();
+    } catch (JobFailed refused) {
+      // pgBackRest meets the same failure, and reports it.
+      return "--pg1-database=" + MaintenanceDatabase.USUAL;
+    }
+  }
+
+  private PgBackRestProcess process(List<String> command) {
+    return new PgBackRestProcess(settings, command, limit);
+  }
+
+  String text(List<String> command) throws BackupFailed {
+    return outputOf(process(command).run(PgBackRestProcess::text));
+  }
+
+  <T> T outputOf(PgBackRestProcess.Ended<T> ended) throws BackupFailed {
+    String errors =
+        ended.errors().isBlank() ? "it ended with status " + ended.status() : ended.errors();
+    return ended
+        .output()
+        .orElseThrow(() -> new BackupFailed(PgBackRestErrors.explain(repository, errors)));
+  }
+}

@@ -1,0 +1,156 @@
+package dev.regent.agent.engine.postgres.backup;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.process.SessionOptions;
+import dev.regent.agent.engine.postgres.process.ToolRunner;
+import dev.regent.agent.engine.postgres.server.Sessions;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * One run of pgBackRest as PostgreSQL's user. Its process group is killed when the time limit
+ * passes or the calling thread is interrupted.
+ *
+ * @param command what {@link ToolRunner#builder} runs
+ */
+record PgBackRestProcess(PostgresSettings settings, List<String> command, Duration limit) {
+  private static final int MAX_OUTPUT_BYTES = 16 << 20;
+  private static final int ERROR_CHARACTERS = 8192;
+  private static final int NOT_FOUND = 127;
+  private static final Pattern PERCENT = Pattern.compile("B, (\\d{1,3}(?:\\.\\d+)?)%\\)");
+
+  /** Consumes standard output while the program runs. */
+  interface Output<T> {
+    T read(InputStream stream) throws IOException;
+  }
+
+  /** How the program ended, with the end of its standard error. */
+  record Ended<T>(int status, Optional<T> output, String errors) {}
+
+  static String text(InputStream stream) throws IOException {
+    byte[] bytes = stream.readNBytes(MAX_OUTPUT_BYTES + 1);
+    if (bytes.length > MAX_OUTPUT_BYTES) {
+      throw new IOException("the output exceeds %d MB".formatted(MAX_OUTPUT_BYTES >> 20));
+    }
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** Passes on the share, from 0 to 1, that the log line of each copied file states. */
+  static Output<String> progress(DoubleConsumer listener) {
+    return stream ->
+        tail(
+            stream,
+            chunk ->
+                PERCENT
+                    .matcher(chunk)
+                    .results()
+                    .forEach(found -> listener.accept(Double.parseDouble(found.group(1)) / 100)));
+  }
+
+  private static String tail(InputStream stream, Consumer<String> chunks) throws IOException {
+    String tail = "";
+    byte[] buffer = new byte[ERROR_CHARACTERS];
+    for (int count = stream.read(buffer); count >= 0; count = stream.read(buffer)) {
+      String chunk = new String(buffer, 0, count, StandardCharsets.UTF_8);
+      chunks.accept(chunk);
+      tail += chunk;
+      tail = tail.substring(Math.max(0, tail.length() - ERROR_CHARACTERS));
+    }
+    return tail;
+  }
+
+  /** Returns the variables with which pgBackRest logs in to this node's server. */
+  static Map<String, String> login(PostgresSettings settings) throws IOException {
+    Map<String, String> variables =
+        new PgBackRestProcess(settings, List.of(), Duration.ZERO).builder().environment();
+    variables.keySet().removeIf(name -> !name.matches("PG(?!BACKREST).*"));
+    return variables;
+  }
+
+  /** Is told of the program as soon as it runs. */
+  interface Started {
+    void accept(Process process) throws IOException;
+  }
+
+  <T> Ended<T> run(Output<T> reader) throws BackupFailed {
+    return run(reader, _ -> {});
+  }
+
+  <T> Ended<T> run(Output<T> reader, Started started) throws BackupFailed {
+    try {
+      Account account = settings.account();
+      Process process = builder().start();
+      try {
+        started.accept(process);
+        process.getOutputStream().close();
+        return await(process, reader);
+      } finally {
+        if (process.isAlive()) {
+          account.killGroup(process.pid());
+        }
+      }
+    } catch (IOException failed) {
+      throw new BackupFailed("cannot run pgBackRest: " + Failure.describe(failed), failed);
+    } catch (ExecutionException failed) {
+      String why = failed.getCause() instanceof IOException cause ? Failure.describe(cause) : "";
+      throw new BackupFailed("cannot read pgBackRest's output: " + why, failed);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new BackupFailed("pgBackRest was canceled", stop);
+    }
+  }
+
+  private <T> Ended<T> await(Process process, Output<T> reader)
+      throws BackupFailed, InterruptedException, ExecutionException {
+    FutureTask<T> output = reading(process.getInputStream(), reader);
+    FutureTask<String> errors = reading(process.getErrorStream(), in -> tail(in, _ -> {}));
+    if (!process.waitFor(limit)) {
+      throw new BackupFailed(
+          "the repository cannot be reached: pgBackRest did not finish within "
+              + DurationFormat.of(limit));
+    }
+    if (process.exitValue() == NOT_FOUND) {
+      throw new BackupFailed("pgBackRest is not installed; install the package pgbackrest");
+    }
+    Optional<T> read = process.exitValue() == 0 ? Optional.of(output.get()) : Optional.empty();
+    return new Ended<>(process.exitValue(), read, errors.get());
+  }
+
+  private static <T> FutureTask<T> reading(InputStream stream, Output<T> reader) {
+    FutureTask<T> task =
+        new FutureTask<>(() -> {
+          try (stream) {
+            return reader.read(stream);
+          }
+        });
+    Thread.ofPlatform().daemon().name("pgbackrest-output").start(task);
+    return task;
+  }
+
+  /** pgBackRest logs in as Regent's agent does: over TCP, with the password from the passfile. */
+  private ProcessBuilder builder() throws IOException {
+    ProcessBuilder builder = new ToolRunner(settings, settings.files()).builder(command);
+    Map<String, String> environment = builder.environment();
+    environment.put("PGHOST", new Sessions(settings).own().host());
+    environment.put("PGPASSFILE", Layout.of(settings).passfile().toString());
+    environment.put("PGOPTIONS", SessionOptions.forSuperuser(Versions.of(Layout.of(settings))));
+    environment.put("PGSSLMODE", "disable");
+    environment.put("PGGSSENCMODE", "disable");
+    return builder.redirectErrorStream(false);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.regent.agent.engine.postgres.backup;
+
+import dev.regent.agent.engine.postgres.archive.BackgroundPush;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Writes the shell commands through which PostgreSQL and SSH run pgBackRest. */
+final class ShellCommands {
+  /**
+   * pgBackRest's background process sends every file that waits in pg_wal, and no other. So a file
+   * from elsewhere is sent directly, and so is every file while a placeholder is not yet archived.
+   */
+  private static final String CHOOSE_MODE =
+      "case $1 in pg_wal/*) a=y;; *) a=;; esac; for h in pg_wal/*.history; do"
+          + " test -s $h || test ! -e $h"
+          + " || test -e pg_wal/archive_status/${h#*/}.done || a=; done\n";
+
+  private ShellCommands() {}
+
+  /**
+   * Returns the script that archives the file with the path {@code $1} and the name {@code $2}. An
+   * empty file is the placeholder of a reserved timeline. pgBackRest would let it replace the real
+   * history of a lost node's timeline, so it is archived only if no repository has that file.
+   */
+  static String archive(PgBackRest tool, Layout layout) {
+    StringBuilder script = new StringBuilder();
+    String scratch = quoted(List.of(layout.run().resolve("history").toString()));
+    for (PgBackRest one : tool.each()) {
+      script.append(
+          "test -s \"$1\" || { %s \"$2\" %s; s=$?; test $s = 1 || exit $s; }\n"
+              .formatted(quoted(one.command("archive-get")), scratch));
+    }
+    String push = quoted(tool.command("archive-push"));
+    if ("y".equals(tool.repository().options().get("archive-async"))) {
+      // An acknowledgment in the spool holds only for one repository and one run of the server.
+      String spool = new BackgroundPush(layout).spoolOption() + tool.repository().id();
+      script
+          .append(CHOOSE_MODE)
+          .append(
+              "test $a && read pid <postmaster.pid && exec %s --archive-async %s-$pid \"$1\"\n"
+                  .formatted(push, quoted(List.of(spool))));
+    }
+    return script + "exec " + push + " \"$1\"\n";
+  }
+
+  /** PostgreSQL replaces {@code %} sequences in a command, and then gives it to the shell. */
+  static String forSetting(List<String> words) {
+    return quoted(words).replace("%", "%%");
+  }
+
+  static String quoted(List<String> words) {
+    return words.stream()
+        .map(word -> word.matches("[\\w=/.-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "));
+  }
+}

@@ -1,0 +1,99 @@
+package dev.regent.agent.engine.postgres.backup;
+
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The WAL in the repository.
+ *
+ * @param ranges the segments that exist
+ * @param histories one for each history file; it has no forks if the file is empty, or if no
+ *     segment depends on it and it was therefore not read
+ */
+public record WalArchive(
+    long segmentBytes, List<Range> ranges, SortedMap<TimelineId, TimelineHistory> histories) {
+
+  /**
+   * Consecutive segments, numbered by their LSN divided by the segment size.
+   *
+   * @param previousAt when the segment before the last was archived, or {@link Instant#EPOCH} if
+   *     there is only one
+   * @param archivedAt when the last of them was archived
+   */
+  public record Range(
+      TimelineId timeline, long first, long last, Instant previousAt, Instant archivedAt) {
+    /** Returns this range extended by the one that directly follows it. */
+    Range followedBy(Range next) {
+      if (next.last == last) {
+        // A segment can be stored twice, with different compression.
+        return this;
+      }
+      Instant previous = next.first == next.last ? archivedAt : next.previousAt;
+      return new Range(next.timeline, first, next.last, previous, next.archivedAt);
+    }
+  }
+
+  /** A timeline whose history file is missing appears to have no ancestors. */
+  public TimelineHistory history(TimelineId timeline) {
+    return histories.getOrDefault(timeline, new TimelineHistory(timeline, List.of()));
+  }
+
+  /**
+   * The unbroken runs of the segments that a recovery to {@code timeline} reads, in order. Each
+   * names the timeline of its last segment.
+   */
+  List<Range> runs(TimelineId timeline) {
+    List<Range> runs = new ArrayList<>();
+    for (Range part : parts(timeline)) {
+      boolean continues = !runs.isEmpty() && runs.getLast().last() + 1 == part.first();
+      runs.add(continues ? runs.removeLast().followedBy(part) : part);
+    }
+    return runs;
+  }
+
+  /** Recovery reads the segment that contains a fork from the newer timeline. */
+  private List<Range> parts(TimelineId timeline) {
+    List<Range> parts = new ArrayList<>();
+    long first = 0;
+    for (WalPosition fork : history(timeline).lineage()) {
+      long next = segmentOf(fork.lsn());
+      parts.addAll(within(fork.timeline(), first, next - 1));
+      first = next;
+    }
+    parts.addAll(within(timeline, first, Long.MAX_VALUE));
+    return parts;
+  }
+
+  private List<Range> within(TimelineId timeline, long first, long last) {
+    return ranges.stream()
+        .filter(range -> range.timeline().equals(timeline))
+        .map(range ->
+            new Range(
+                timeline,
+                Math.max(first, range.first()),
+                Math.min(last, range.last()),
+                range.previousAt(),
+                range.archivedAt()))
+        .filter(range -> range.first() <= range.last())
+        .sorted(Comparator.comparingLong(Range::first))
+        .toList();
+  }
+
+  long segmentOf(Lsn lsn) {
+    return Long.divideUnsigned(lsn.value(), segmentBytes);
+  }
+
+  /** The name of the file from which a recovery to {@code timeline} reads a segment. */
+  String name(TimelineId timeline, long segment) {
+    TimelineId owner = history(timeline).ownerOf(new Lsn((segment + 1) * segmentBytes));
+    long perLog = (1L << Integer.SIZE) / segmentBytes;
+    return "%08X%08X%08X".formatted(owner.number(), segment / perLog, segment % perLog);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.regent.agent.engine.postgres.commits;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.PeriodicChecks;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.config.settings.parameters.SettingValues;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Warns while the server lacks the current commit library, unless the operator turned it off. */
+public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks.Check {
+  /** PostgreSQL lists the setting in pg_settings only if the library has defined it. */
+  private static final String STATE =
+      "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true)";
+
+  private static final String WAIT =
+      "commits can wait for a running checkpoint after the loss of a standby or a failover. ";
+  private static final String OUTDATED =
+      "PostgreSQL runs with the commit library of an earlier release, so "
+          + WAIT
+          + "Load the current one with regent restart once the cluster is redundant";
+
+  @Override
+  public void run(SqlSession session) throws JobFailed, IOException {
+    String setting = ServerParameters.PROTECT_COMMITS;
+    List<String> state = session.row(STATE, setting, setting);
+    boolean fine = CommitRelease.isAvailable(session) || SettingValues.same(state.get(1), "off");
+    boolean isLoaded = state.get(0).equals("t");
+    server
+        .warnings()
+        .set(
+            WarningCode.COMMIT_LIBRARY,
+            fine ? Optional.empty() : Optional.of(isLoaded ? OUTDATED : missing()));
+  }
+
+  private String missing() throws IOException {
+    return "PostgreSQL runs without the commit library, so a failover can lose a commit that a"
+        + " client canceled and then saw succeed, and "
+        + WAIT
+        + new CommitLibrary(server)
+            .failure()
+            .map(Quote::forMessage)
+            .map("It could not be loaded: %s. See regent explain commit-library"::formatted)
+            .orElse("Load it with regent restart once the cluster is redundant");
+  }
+
+  /**
+   * Returns the name, the running value and the next value of {@code shared_preload_libraries} if
+   * the operator has changed it. PostgreSQL cannot tell, because Regent adds to the list.
+   */
+  public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
+    String running = CommitLibrary.withoutIt(session.value("SHOW shared_preload_libraries"));
+    String next = new CommitLibrary(server).operatorsLibraries(session);
+    return running.equals(next)
+        ? Optional.empty()
+        : Optional.of(List.of(CommitLibrary.PRELOAD, running, next));
+  }
+}

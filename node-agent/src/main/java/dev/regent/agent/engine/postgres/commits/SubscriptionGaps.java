@@ -1,0 +1,104 @@
+package dev.regent.agent.engine.postgres.commits;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.process.Tool;
+import dev.regent.agent.engine.postgres.server.PeriodicChecks;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.TimelineStart;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.protocol.SyncRule;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the operator of a failover that may have cost a subscription some rows. A publisher never
+ * resends the rows that the old primary had confirmed, even if the new primary lacks them.
+ *
+ * <p>No rows are missing after a restart in place, or if this node received the old primary's
+ * shutdown checkpoint. The check runs after the promotion, so clients do not wait for it.
+ */
+public final class SubscriptionGaps implements PeriodicChecks.Check {
+  private static final Logger LOG = LoggerFactory.getLogger(SubscriptionGaps.class);
+
+  /** The marker's content after a promotion without a synchronous standby. */
+  private static final String ASYNCHRONOUS = "asynchronous";
+
+  private final ServerContext server;
+  private volatile boolean followed;
+  private volatile boolean promotedAlone;
+
+  public SubscriptionGaps(ServerContext server) {
+    this.server = server;
+  }
+
+  /** Notes that this server is a standby of another node. */
+  public void following() {
+    followed = true;
+  }
+
+  /**
+   * Notes the first rule of a promotion. Without a standby in it, all subscriptions are at risk.
+   */
+  public void promotingUnder(SyncRule initial) {
+    promotedAlone = initial.required() == 0;
+    try {
+      if (promotedAlone && server.files().exists(marker())) {
+        server.files().replaceIfDifferent(marker(), ASYNCHRONOUS);
+      }
+    } catch (IOException failed) {
+      LOG.warn("Cannot write {}, but the promotion continues: {}", marker(), failed.getMessage());
+    }
+  }
+
+  /** This file carries the need for a check across a restart of the daemon. */
+  private Path marker() {
+    return Layout.beside(server.layout().data(), "subscribed_standby");
+  }
+
+  @Override
+  public void run(SqlSession session) throws JobFailed, IOException {
+    Path marker = marker();
+    boolean marked = server.files().exists(marker);
+    if (!followed && !marked) {
+      return;
+    }
+    List<String> state = session.row("SELECT pg_is_in_recovery(), EXISTS (TABLE pg_subscription)");
+    if (state.get(0).equals("f")) {
+      judge(session, Subscription.all(session));
+      followed = false;
+      server.files().delete(marker);
+    } else if (!marked && state.get(1).equals("t")) {
+      server.files().write(marker, "");
+    }
+  }
+
+  private void judge(SqlSession session, List<Subscription> subscriptions)
+      throws JobFailed, IOException {
+    boolean asynchronous =
+        promotedAlone || server.files().read(marker()).equals(Optional.of(ASYNCHRONOUS));
+    List<String> exposed =
+        subscriptions.stream()
+            .filter(one -> asynchronous || AsynchronousCommits.isWeak(one.synchronousCommit()))
+            .map(one -> "%s (database %s)".formatted(one.name(), one.database()))
+            .toList();
+    if (exposed.isEmpty()) {
+      return;
+    }
+    TimelineHistory history = TimelineHistory.ofPrimary(session);
+    TimelineStart start = new TimelineStart(server, Tool.other("last-record"));
+    if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))) {
+      PossibleLoss.SUBSCRIBED_ROWS.add(
+          server,
+          ("The failover to timeline %s may have lost rows of these subscriptions: %s. Compare"
+                  + " their tables with the publisher's, or copy them again.")
+              .formatted(history.timeline(), String.join(", ", exposed)));
+    }
+  }
+}

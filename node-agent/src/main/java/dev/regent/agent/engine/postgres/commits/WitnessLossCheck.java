@@ -1,0 +1,30 @@
+package dev.regent.agent.engine.postgres.commits;
+
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.ContinuedTimelines;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Notices that the witness's store has WAL which the primary has lost (D4). The store goes on with
+ * the primary's timeline, so a notice is all that remains of that WAL.
+ */
+public record WitnessLossCheck(ServerContext server, long segmentBytes) {
+  /** Compares the end of the store with the history of this primary's timeline. */
+  public void run(TimelineId timeline, WalPosition storeEnd) throws IOException {
+    if (storeEnd.timeline().equals(timeline)) {
+      return;
+    }
+    Optional<WalPosition> loss =
+        new ContinuedTimelines(server.layout()).lossInStream(timeline, storeEnd, segmentBytes);
+    if (loss.isPresent()) {
+      PossibleLoss.WITNESSED_COMMITS.add(
+          server,
+          ("Acknowledged commits may be lost. A primary came back with its WAL ending at %s, as"
+                  + " from an older snapshot, but the witness had received WAL up to %s.")
+              .formatted(loss.get(), storeEnd));
+    }
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What decides whether a commit survives a failover, apart from the synchronous set: the commit
+ * library, and the settings that let a commit skip its wait for the standby.
+ */
+@NullMarked
+package dev.regent.agent.engine.postgres.commits;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package dev.regent.agent.engine.postgres.hba;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Splits a line of pg_hba.conf into words. Spaces and commas separate words, and {@code #} begins a
+ * comment, except within double quotes.
+ */
+final class HbaTokens {
+  private HbaTokens() {}
+
+  /**
+   * One word of a line.
+   *
+   * @param before the separator that precedes it
+   * @param raw the word as it is written, including its quotes
+   */
+  record Word(String before, String raw) {
+    /** Without quotes. */
+    String value() {
+      StringBuilder value = new StringBuilder();
+      boolean quoted = false;
+      for (int i = 0; i < raw.length(); i++) {
+        if (raw.charAt(i) != '"') {
+          value.append(raw.charAt(i));
+        } else if (quoted && raw.startsWith("\"\"", i)) {
+          value.append('"');
+          i++;
+        } else {
+          quoted = !quoted;
+        }
+      }
+      return value.toString();
+    }
+
+    /** Returns whether the word refers to a file of names. */
+    boolean isFile() {
+      return raw.startsWith("@") && raw.length() > 1;
+    }
+
+    String fileName() {
+      return value().substring(1);
+    }
+  }
+
+  static List<Word> of(String line) {
+    List<Word> words = new ArrayList<>();
+    int at = 0;
+    while (at < line.length()) {
+      int start = at;
+      while (start < line.length() && isSeparator(line.charAt(start))) {
+        start++;
+      }
+      int end = endOfWord(line, start);
+      if (end == start) {
+        return words;
+      }
+      words.add(new Word(line.substring(at, start), line.substring(start, end)));
+      at = end;
+    }
+    return words;
+  }
+
+  /** Returns the index after the word, or {@code start} if the line has no more words. */
+  private static int endOfWord(String line, int start) {
+    boolean quoted = false;
+    int end = start;
+    while (end < line.length()
+        && (quoted || (!isSeparator(line.charAt(end)) && line.charAt(end) != '#'))) {
+      quoted ^= line.charAt(end) == '"';
+      end++;
+    }
+    return end;
+  }
+
+  private static boolean isSeparator(char c) {
+    return c == ' ' || c == '\t' || c == '\r' || c == ',';
+  }
+}

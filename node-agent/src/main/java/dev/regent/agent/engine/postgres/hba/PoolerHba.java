@@ -1,0 +1,220 @@
+package dev.regent.agent.engine.postgres.hba;
+
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.sql.Quote;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The cluster's pg_hba.conf rules, translated for PgBouncer so that it never admits a client that
+ * PostgreSQL would refuse.
+ *
+ * <p>PgBouncer skips a rule that it cannot parse, and a later rule may then admit the client. So no
+ * text is copied. Each rule is written again in a form that both programs read in the same way, or
+ * becomes a rejection that matches at least the same clients.
+ *
+ * @param unenforceable the line numbers of the rules that became rejections
+ */
+public record PoolerHba(String text, List<Integer> unenforceable) {
+  private static final String ALL = "all";
+
+  /** PgBouncer knows its own lookup role without asking PostgreSQL, with an empty password. */
+  private static final String FIRST =
+      "host all \"%s\" all reject\n".formatted(RolePasswords.POOLER_ROLE);
+
+  private static final Rule NOBODY = new Rule("host all all all reject", false);
+  private static final Pattern NAME =
+      Pattern.compile("[^\"\\p{Cntrl}]+|\"([^\"\\p{Cntrl}]|\"\")++\"");
+  private static final Pattern IPV4 = Pattern.compile("(0|[1-9]\\d{0,2})(\\.(0|[1-9]\\d{0,2})){3}");
+  private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:]+");
+  private static final int FIELDS = 5;
+
+  public PoolerHba {
+    unenforceable = List.copyOf(unenforceable);
+  }
+
+  /** Returns whether a rule admits clients before one rejects them all. */
+  public boolean admitsClients() {
+    return text.lines()
+        .takeWhile(rule -> !rule.equals(NOBODY.text()))
+        .anyMatch(rule -> !rule.endsWith(" reject"));
+  }
+
+  /** One translated rule, and whether it means the same as the original. */
+  private record Rule(String text, boolean exact) {}
+
+  /** Translates the text of a pg_hba.conf. */
+  public static PoolerHba of(String rules) {
+    StringBuilder text = new StringBuilder(FIRST);
+    List<Integer> unenforceable = new ArrayList<>();
+    List<String> lines = rules.lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      int number = i + 1;
+      StringBuilder line = new StringBuilder(lines.get(i));
+      while (lines.get(i).endsWith("\\") && i + 1 < lines.size()) {
+        line.setLength(line.length() - 1);
+        line.append(lines.get(++i));
+      }
+      // PostgreSQL 13 does not continue lines, so the line after such a comment is a rule there.
+      boolean ambiguous = i >= number && line.indexOf("#") >= 0;
+      Optional<Rule> rule = ambiguous ? Optional.of(NOBODY) : translate(line.toString());
+      rule.ifPresent(one -> text.append(one.text()).append('\n'));
+      rule.filter(one -> !one.exact()).ifPresent(_ -> unenforceable.add(number));
+    }
+    return new PoolerHba(text.toString(), unenforceable);
+  }
+
+  /** Returns nothing for a line that cannot match a client of the pooler. */
+  private static Optional<Rule> translate(String line) {
+    List<List<HbaTokens.Word>> fields = fields(line);
+    if (fields.isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (single(fields, 0)) {
+      case "local", "hostgssenc" -> Optional.empty();
+      case "host", "hostnogssenc" -> translate("host", fields);
+      case "hostssl", "hostnossl" -> translate(single(fields, 0), fields);
+      default -> Optional.of(NOBODY);
+    };
+  }
+
+  private static Optional<Rule> translate(String type, List<List<HbaTokens.Word>> fields) {
+    if (fields.size() < FIELDS) {
+      return Optional.of(NOBODY);
+    }
+    List<HbaTokens.Word> named =
+        fields.get(1).stream().filter(word -> !word.raw().equals("replication")).toList();
+    if (named.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<String> databases = names(named, PoolerHba::database);
+    Optional<String> roles = names(fields.get(2), PoolerHba::role);
+    String range = single(fields, 3);
+    boolean hasMask = bytes(range).isPresent();
+    Optional<String> address = hasMask ? masked(range, single(fields, 4)) : range(range);
+    int last = hasMask ? FIELDS : FIELDS - 1;
+    String method = fields.size() == last + 1 ? single(fields, last) : "";
+    boolean exact =
+        databases.isPresent()
+            && roles.isPresent()
+            && address.isPresent()
+            && method.matches("scram-sha-256|md5|reject");
+    String text =
+        String.join(
+            " ",
+            type,
+            databases.orElse(ALL),
+            roles.orElse(ALL),
+            address.orElse(ALL),
+            exact && !method.equals("reject") ? "scram-sha-256" : "reject");
+    return Optional.of(new Rule(text, exact));
+  }
+
+  /** A comma directly after a word continues its field. */
+  private static List<List<HbaTokens.Word>> fields(String line) {
+    List<List<HbaTokens.Word>> fields = new ArrayList<>();
+    for (HbaTokens.Word word : HbaTokens.of(line)) {
+      if (fields.isEmpty() || !word.before().startsWith(",")) {
+        fields.add(new ArrayList<>());
+      }
+      fields.getLast().add(word);
+    }
+    return fields;
+  }
+
+  private static String single(List<List<HbaTokens.Word>> fields, int index) {
+    return fields.get(index).size() == 1 ? fields.get(index).getFirst().raw() : "";
+  }
+
+  private static Optional<String> names(
+      List<HbaTokens.Word> words, Function<HbaTokens.Word, Optional<String>> translation) {
+    List<String> names = words.stream().flatMap(word -> translation.apply(word).stream()).toList();
+    return names.size() == words.size() ? Optional.of(String.join(",", names)) : Optional.empty();
+  }
+
+  private static Optional<String> database(HbaTokens.Word word) {
+    return switch (word.raw()) {
+      case ALL, "sameuser" -> Optional.of(word.raw());
+      case "samerole", "samegroup" -> Optional.empty();
+      default -> name(word);
+    };
+  }
+
+  private static Optional<String> role(HbaTokens.Word word) {
+    return word.raw().equals(ALL) ? Optional.of(ALL) : name(word);
+  }
+
+  /** Returns nothing for a group, a file, a regular expression or a partly quoted word. */
+  private static Optional<String> name(HbaTokens.Word word) {
+    boolean special = word.raw().startsWith("+") || word.isFile() || word.value().startsWith("/");
+    return !special && NAME.matcher(word.raw()).matches()
+        ? Optional.of(Quote.name(word.value()))
+        : Optional.empty();
+  }
+
+  private static Optional<String> range(String text) {
+    if (text.equals(ALL)) {
+      return Optional.of(ALL);
+    }
+    String[] parts = text.split("/", -1);
+    if (parts.length != 2 || !parts[1].matches("\\d{1,3}")) {
+      return Optional.empty();
+    }
+    int bits = Integer.parseInt(parts[1]);
+    return bytes(parts[0])
+        .filter(address -> bits <= address.length * Byte.SIZE)
+        .map(address -> {
+          byte[] mask = new byte[address.length];
+          for (int bit = 0; bit < bits; bit++) {
+            mask[bit / Byte.SIZE] |= (byte) (0x80 >> (bit % Byte.SIZE));
+          }
+          return network(address, mask);
+        });
+  }
+
+  private static Optional<String> masked(String addressText, String maskText) {
+    return bytes(addressText)
+        .flatMap(address ->
+            bytes(maskText)
+                .filter(mask -> mask.length == address.length)
+                .map(mask -> network(address, mask)));
+  }
+
+  /** PostgreSQL ignores the host bits of an address, whereas in PgBouncer they prevent a match. */
+  private static String network(byte[] address, byte[] mask) {
+    byte[] network = new byte[address.length];
+    for (int i = 0; i < network.length; i++) {
+      network[i] = (byte) (address[i] & mask[i]);
+    }
+    return text(network) + " " + text(mask);
+  }
+
+  private static String text(byte[] address) {
+    return address.length == Integer.BYTES
+        ? IntStream.range(0, address.length)
+            .mapToObj(i -> Integer.toString(Byte.toUnsignedInt(address[i])))
+            .collect(Collectors.joining("."))
+        : HexFormat.of().formatHex(address).replaceAll("(.{4})(?=.)", "$1:");
+  }
+
+  /** Accepts only the spellings that all programs read alike: 010.0.0.1 is octal in some. */
+  private static Optional<byte[]> bytes(String text) {
+    boolean isIpv4 = IPV4.matcher(text).matches();
+    if (!isIpv4 && !IPV6.matcher(text).matches()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(InetAddress.ofLiteral(text).getAddress())
+          .filter(address -> isIpv4 == (address.length == Integer.BYTES));
+    } catch (IllegalArgumentException notAnAddress) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.regent.agent.engine.postgres.hba;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Determines whether {@code postgres} can still log in through the Unix socket under new rules. */
+public final class SuperuserAccess {
+  /** The rule of a new cluster. It stands in for rules that are not known. */
+  public static final String INITIAL_RULES = "local all all peer";
+
+  private static final String ROLE = "postgres";
+  private static final String REJECT = "reject";
+  private static final Set<String> WITHOUT_PASSWORD = Set.of("peer", "ident", "trust");
+
+  /** The keywords that match the database {@code postgres}, and those that match any other. */
+  private static final List<Set<String>> DATABASES =
+      List.of(Set.of("all", ROLE, "sameuser", "samerole"), Set.of("all"));
+
+  private SuperuserAccess() {}
+
+  /** Returns whether a login that worked before is refused afterwards, or needs something new. */
+  public static boolean isRemoved(String before, String after) {
+    return DATABASES.stream()
+        .anyMatch(database -> {
+          String old = method(before, database);
+          String next = method(after, database);
+          return !old.equals(REJECT) && !next.equals(old) && !WITHOUT_PASSWORD.contains(next);
+        });
+  }
+
+  /** Returns the method and options of the first rule that matches, as PostgreSQL would. */
+  private static String method(String rules, Set<String> database) {
+    return rules
+        .replace("\\\n", "")
+        .lines()
+        .map(SuperuserAccess::fields)
+        .filter(rule -> rule.size() >= 4 && rule.getFirst().equals(List.of("local")))
+        .filter(rule -> matches(rule.get(1), database) && matches(rule.get(2), Set.of("all", ROLE)))
+        .map(rule -> rule.stream().skip(3).flatMap(List::stream).collect(Collectors.joining(" ")))
+        .findFirst()
+        .orElse(REJECT);
+  }
+
+  /** A keyword in double quotes is an ordinary name. */
+  private static boolean matches(List<String> field, Set<String> names) {
+    return field.stream()
+        .anyMatch(word -> names.contains(word.equals('"' + ROLE + '"') ? ROLE : word));
+  }
+
+  private static List<List<String>> fields(String line) {
+    List<List<String>> fields = new ArrayList<>();
+    for (HbaTokens.Word word : HbaTokens.of(line)) {
+      if (fields.isEmpty() || !word.before().contains(",")) {
+        fields.add(new ArrayList<>());
+      }
+      fields.getLast().add(word.raw());
+    }
+    return fields;
+  }
+}

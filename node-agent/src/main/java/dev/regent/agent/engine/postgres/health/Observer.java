@@ -1,0 +1,360 @@
+package dev.regent.agent.engine.postgres.health;
+
+import dev.regent.agent.engine.FailedCheck;
+import dev.regent.agent.engine.Observation;
+import dev.regent.agent.engine.postgres.archive.ArchiveMonitor;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.process.DataProcesses;
+import dev.regent.agent.engine.postgres.process.ProcessExitWatch;
+import dev.regent.agent.engine.postgres.recovery.DelayedReplay;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.server.LoginRepair;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.slots.Slots;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerInfo;
+import dev.regent.protocol.report.Step;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Probes the server with one SQL statement on a persistent session, and with IDENTIFY_SYSTEM when
+ * the timeline may have changed. It never throws because of an unhealthy server, and never blocks
+ * for longer than one deadline plus one connection attempt.
+ */
+public final class Observer {
+  private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
+
+  /** A failure within this time means a lost session. A later one means a missed deadline. */
+  private static final Duration QUICK = Duration.ofMillis(300);
+
+  /** Checks may end in errors for this long before the status says so. */
+  private static final Duration TOLERATED = Duration.ofSeconds(3);
+
+  /** The SQLSTATEs of lock_timeout and statement_timeout. */
+  private static final Set<String> STATEMENT_TIMEOUTS = Set.of("55P03", "57014");
+
+  private final ServerContext server;
+  private final DirectoryFacts directory;
+  private final Slots slots;
+  private final ArchiveMonitor archiving;
+  private final CommitWatch commits;
+  private final StatusQuery query;
+  private final ServerInfoQuery info;
+  private final ProcessExitWatch deathWatch;
+  private final ConnectionProbe newSessions;
+  private final LoginRepair logins;
+  private final RecoveryMeter recoveries;
+  private final Runnable changed;
+
+  /** The postmaster that answered last. */
+  private Optional<DataProcesses.Identity> life = Optional.empty();
+
+  private Optional<PostgresView> lastAnswer = Optional.empty();
+  private Optional<Long> failingSince = Optional.empty();
+  private TimelineId timeline = TimelineId.NONE;
+  private boolean sessionIsNew = true;
+  private boolean exhausted;
+  private boolean wasInRecovery;
+  private boolean awaitsDisk;
+  private boolean appliesFirst;
+  private boolean connecting;
+  private boolean isUrgent;
+  private PostgresView last = PostgresView.ABSENT;
+
+  public Observer(ServerContext server, LoginRepair logins, Runnable changed) {
+    this.server = server;
+    this.directory = new DirectoryFacts(server);
+    this.slots = new Slots(server);
+    this.archiving = new ArchiveMonitor(server);
+    this.commits = new CommitWatch(server);
+    this.query = new StatusQuery(server.peers());
+    this.info = new ServerInfoQuery(server.waits());
+    this.deathWatch = new ProcessExitWatch(changed);
+    this.newSessions = new ConnectionProbe(server);
+    this.recoveries = new RecoveryMeter(server);
+    this.logins = logins;
+    this.changed = changed;
+  }
+
+  public Optional<ServerInfo> serverInfo() {
+    return info.latest();
+  }
+
+  public Optional<Duration> commitWait() {
+    return commits.longest();
+  }
+
+  public void close() {
+    slots.close();
+  }
+
+  /** An urgent probe leaves out the slots, the archiver and the waiting commits. */
+  public synchronized Observation observe(boolean urgent) {
+    isUrgent = urgent;
+    awaitsDisk = false;
+    appliesFirst = false;
+    connecting = false;
+    PostgresView view = view();
+    boolean different = !shape(view).equals(shape(last));
+    last = view;
+    if (different && view.status() == PostgresStatus.DYING) {
+      // The remaining processes usually exit by themselves within milliseconds.
+      changed.run();
+    }
+    reviewChecks(view.status());
+    DirectoryFacts.Markers markers = directory.markers(!different, view.status());
+    Optional<Step> replaying = recoveries.step(view);
+    return new Observation(
+        view,
+        // A receiver that is about to connect has not been stopped, whatever the marker says (S2).
+        markers.cut().filter(_ -> !connecting),
+        markers.isIntact(),
+        view.status().answers() && markers.isOpen(),
+        awaitsDisk,
+        server.warnings().now(),
+        recovery(view),
+        appliesFirst,
+        server.copying().now(),
+        Optional.empty(),
+        server.copying().step().or(() -> replaying));
+  }
+
+  private void reviewChecks(PostgresStatus status) {
+    if (status != PostgresStatus.PRIMARY && status != PostgresStatus.UNRESPONSIVE) {
+      commits.forget();
+    }
+    server
+        .checks()
+        .review(Optional.of(status).filter(_ -> status.answers() && failingSince.isEmpty()));
+  }
+
+  /**
+   * Returns a measure of recovery's progress. The costly scan for the startup process runs only in
+   * states in which that process may have work to do.
+   */
+  private Optional<Long> recovery(PostgresView view) {
+    return switch (view.status()) {
+      case STARTING, UNRESPONSIVE -> server.processes().recoveryWork();
+      case STANDBY ->
+          view.unreplayed() > 0
+              ? server.processes().recoveryWork().map(work -> view.replayed().value() + work)
+              : Optional.empty();
+      case ABSENT, STOPPED, DYING, PRIMARY, STALLED -> Optional.empty();
+    };
+  }
+
+  private PostgresView view() {
+    try {
+      if (directory.isAbsent()) {
+        return PostgresView.ABSENT;
+      }
+      return hasExited() ? withoutPostmaster() : asked();
+    } catch (IOException | JobFailed failed) {
+      LOG.warn("The health check of the server failed: {}", failed.getMessage());
+      return stateOnly(PostgresStatus.UNRESPONSIVE);
+    }
+  }
+
+  /**
+   * A connection attempt costs more than all the rest of a probe, and a failover waits for this
+   * one.
+   */
+  private boolean hasExited() {
+    return deathWatch.hasPostmasterExited() && server.processes().postmaster().isEmpty();
+  }
+
+  private PostgresView withoutPostmaster() {
+    drop();
+    endWarning();
+    life = Optional.empty();
+    return stateOnly(
+        server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
+  }
+
+  /** A held session that is lost proves nothing, so the server is asked again on a new one. */
+  private PostgresView asked() throws JobFailed {
+    boolean held = server.sessions().isObserving();
+    long start = server.waits().now();
+    try {
+      return answering(server.sessions().observing());
+    } catch (JobFailed.Sql failure) {
+      // A new session would wait for the same lock in its login, and that looks like silence.
+      if (!STATEMENT_TIMEOUTS.contains(failure.state())) {
+        drop();
+        if (held && !server.waits().passed(start, QUICK)) {
+          return asked();
+        }
+      }
+      if (!held && server.waits().passed(start, SqlSession.ANSWER)) {
+        server.sessions().tryAnotherDatabase();
+      }
+      var _ = logins.isRefusal(failure);
+      return failed(failure.state(), failure);
+    }
+  }
+
+  private void drop() {
+    server.sessions().dropObserving();
+    info.forget();
+    sessionIsNew = true;
+  }
+
+  /** Once the server has answered, a failure in Regent's own code says nothing against it. */
+  private PostgresView answering(SqlSession session) throws JobFailed {
+    PostgresView view;
+    try {
+      view = viewOf(session, query.ask(session, exhausted));
+    } catch (IOException | RuntimeException own) {
+      LOG.debug("Cannot evaluate the server's answer", own);
+      return failed(JobFailed.Sql.INTERNAL_ERROR, own);
+    }
+    lastAnswer = Optional.of(view);
+    endWarning();
+    return newSessions.areRefused(life) ? view.with(PostgresStatus.UNRESPONSIVE) : view;
+  }
+
+  private PostgresView viewOf(SqlSession session, StatusQuery.Look look)
+      throws JobFailed, IOException {
+    if (sessionIsNew || look.inRecovery() != wasInRecovery) {
+      begin(look.inRecovery());
+    }
+    deathWatch.receiver(look.receiverPid());
+    exhausted |= look.exhausted();
+    awaitsDisk = look.awaitsDisk();
+    connecting = look.connecting();
+    appliesFirst =
+        look.inRecovery()
+            && look.receiver().isEmpty()
+            && DelayedReplay.appliesFirst(server, session);
+    WalPosition flushed = flushed(session, look);
+    if (!isUrgent) {
+      slots.maintainSometimes(session, look.inRecovery());
+      archiving.lookSometimes(session, look.inRecovery());
+      if (!look.inRecovery()) {
+        commits.sampleIfDue(session, look);
+      }
+    }
+    info.runIfDue(session);
+    return new PostgresView(
+        look.inRecovery() ? PostgresStatus.STANDBY : PostgresStatus.PRIMARY,
+        directory.systemId(),
+        flushed,
+        look.inRecovery() ? look.replayed() : flushed.lsn(),
+        exhausted || !look.inRecovery(),
+        look.walSenders(),
+        look.receiver());
+  }
+
+  private WalPosition flushed(SqlSession session, StatusQuery.Look look)
+      throws JobFailed, IOException {
+    boolean settled =
+        !timeline.equals(TimelineId.NONE) && (!look.inRecovery() || look.isReceivingOn(timeline));
+    FlushPosition positions = new FlushPosition(server.layout());
+    if (settled) {
+      boolean whole = !look.inRecovery() || look.replayed().isAtLeast(look.flushed());
+      WalPosition end = new WalPosition(timeline, Lsn.max(look.flushed(), look.replayed()));
+      return whole ? end : new WalPosition(timeline, positions.wholeEnd(session, end));
+    }
+    WalPosition position =
+        positions.resolve(session, look.inRecovery() ? look.flushed() : Lsn.ZERO);
+    timeline = position.timeline();
+    return position;
+  }
+
+  /** Resets the state on the first answer in a new session, or the first after a promotion. */
+  private void begin(boolean inRecovery) {
+    sessionIsNew = false;
+    Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
+    if (!postmaster.equals(life)) {
+      lastAnswer = Optional.empty();
+    }
+    life = postmaster;
+    life.ifPresent(deathWatch::postmaster);
+    newSessions.forget();
+    timeline = TimelineId.NONE;
+    wasInRecovery = inRecovery;
+    exhausted = false;
+  }
+
+  /** Returns the view after a failed check. Only silence makes the server unresponsive (R9). */
+  private PostgresView failed(String state, Exception failure) {
+    Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
+    if (postmaster.isEmpty()) {
+      return withoutPostmaster();
+    }
+    if (!postmaster.equals(life)) {
+      life = Optional.empty();
+      lastAnswer = Optional.empty();
+    }
+    FailedCheck check =
+        new FailedCheck(state, lastAnswer, ControlFile.isInProduction(server.layout()));
+    PostgresView view = check.view(stateOnly(PostgresStatus.STARTING));
+    if (!FailedCheck.isAnswer(state)) {
+      return view;
+    }
+    // The view may hold a position from before a cut, by which no candidate may be judged (S2).
+    connecting = true;
+    warnIfLasting(failure);
+    return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;
+  }
+
+  private void warnIfLasting(Exception failure) {
+    long since = failingSince.orElseGet(server.waits()::now);
+    failingSince = Optional.of(since);
+    if (server.waits().passed(since, TOLERATED)) {
+      String text =
+          "PostgreSQL is running, but Regent's health check fails: %s. The status shows the last"
+                  .formatted(Quote.forMessage(SqlSession.briefly(failure)))
+              + " known state, and Regent cannot manage this server until the cause is fixed.";
+      server.warnings().set(WarningCode.NOT_MONITORED, Optional.of(text));
+    }
+  }
+
+  private void endWarning() {
+    if (failingSince.isPresent()) {
+      failingSince = Optional.empty();
+      server.warnings().set(WarningCode.NOT_MONITORED, Optional.empty());
+    }
+  }
+
+  private PostgresView stateOnly(PostgresStatus status) {
+    return new PostgresView(
+        status,
+        ControlFile.systemIdOf(server.files(), server.layout().data()),
+        WalPosition.NONE,
+        Lsn.ZERO,
+        false,
+        List.of(),
+        Optional.empty());
+  }
+
+  /** After a change of any of these, the markers in the directory are read again. */
+  private static Shape shape(PostgresView view) {
+    return new Shape(
+        view.status(),
+        view.flushed().timeline(),
+        view.walSenders().stream().map(PostgresView.WalSender::node).sorted().toList(),
+        view.receiver());
+  }
+
+  private record Shape(
+      PostgresStatus status,
+      TimelineId timeline,
+      List<NodeId> walSenders,
+      Optional<PostgresView.Receiver> receiver) {}
+}

@@ -1,0 +1,58 @@
+package dev.regent.agent.engine.postgres.health.core;
+
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Tells commits that are held up from a busy server, on which some commit is always waiting (Q12).
+ * PostgreSQL does not record when a wait began, so the waits are followed from sample to sample.
+ *
+ * @param waits the waits of the last sample, by a key that no later wait has
+ * @param longest how long the oldest of them had lasted at least
+ * @param worst the longest wait since the warning began, or nothing while there is no warning
+ */
+public record CommitWaits(
+    NavigableMap<String, Wait> waits, Duration longest, Optional<Duration> worst) {
+  public static final CommitWaits NONE =
+      new CommitWaits(Collections.emptyNavigableMap(), Duration.ZERO, Optional.empty());
+
+  private static final Duration TOLERATED = Duration.ofSeconds(5);
+
+  /**
+   * One wait.
+   *
+   * @param since when it was first seen
+   * @param flushed the end of the primary's WAL at that time, which a standby must confirm at most
+   */
+  public record Wait(String key, MonotonicTime since, Lsn flushed) {}
+
+  /** Returns the state after a sample that found the waits with these keys. */
+  public CommitWaits after(List<String> keys, Lsn flushed, MonotonicTime now) {
+    NavigableMap<String, Wait> next = new TreeMap<>();
+    keys.forEach(key -> next.put(key, waits.getOrDefault(key, new Wait(key, now, flushed))));
+    Duration lasted = oldest(next).map(one -> now.since(one.since())).orElse(Duration.ZERO);
+    // The warning outlasts one sample of new waits, so that a series of slow commits is one event.
+    boolean goesOn = !keys.isEmpty() && (lasted.isPositive() || longest.isPositive());
+    return new CommitWaits(
+        Collections.unmodifiableNavigableMap(next),
+        lasted,
+        worst
+            .filter(before -> goesOn && before.compareTo(lasted) > 0)
+            .or(() -> Optional.of(lasted).filter(_ -> lasted.compareTo(TOLERATED) >= 0)));
+  }
+
+  public Optional<Wait> oldest() {
+    return oldest(waits);
+  }
+
+  private static Optional<Wait> oldest(NavigableMap<String, Wait> among) {
+    return among.values().stream().min(Comparator.comparing(Wait::since));
+  }
+}

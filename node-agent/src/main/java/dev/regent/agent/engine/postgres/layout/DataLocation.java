@@ -1,0 +1,81 @@
+package dev.regent.agent.engine.postgres.layout;
+
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.DataVolume;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.Processes;
+import dev.regent.config.settings.local.LocalPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Locates a server's data. A new copy replaces the whole data directory by a rename, which is
+ * impossible for a mount point. On a dedicated volume, the data therefore lives in a subdirectory
+ * that is named after the database cluster.
+ */
+public final class DataLocation {
+  private DataLocation() {}
+
+  /** The way to a server's data directory and to what lies beside it. */
+  public static PostgresFiles files(LocalPostgres postgres) {
+    return new PostgresFiles(() -> account(postgres), Path.of(postgres.dataDirectory()));
+  }
+
+  /** The user that runs a server. */
+  public static Account account(LocalPostgres postgres) throws IOException {
+    return PostgresSettings.account(postgres.osUser(), postgres.container().isPresent());
+  }
+
+  /** The volume of a server's data directory. */
+  public static DataVolume volume(LocalPostgres postgres) throws IOException {
+    return DataVolume.of(
+        RelocatedDirectories.end(files(postgres), Path.of(postgres.dataDirectory())));
+  }
+
+  /** Says which volume is not mounted, if that is why the database or a part of it is missing. */
+  public static Optional<String> missingVolume(LocalPostgres postgres, Path note)
+      throws IOException {
+    Path data = Path.of(of(postgres).dataDirectory());
+    PostgresFiles files = files(postgres);
+    if (!files.exists(data.resolve("PG_VERSION"))) {
+      return volume(postgres).missing(note);
+    }
+    for (Path target : RelocatedDirectories.targetsOf(files, data)) {
+      Optional<String> missing = DataVolume.of(target).missing();
+      if (missing.isPresent() && files.sizeOfTree(target) == 0) {
+        return missing;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the settings with the effective data directory. A database that already lies directly
+   * in a mount point stays there, and causes a warning.
+   */
+  public static LocalPostgres of(LocalPostgres postgres) throws IOException {
+    Path data = Path.of(postgres.dataDirectory());
+    PostgresFiles files = files(postgres);
+    boolean isVolume =
+        RelocatedDirectories.isMountPoint(files, data)
+            && files.notExists(data.resolve("PG_VERSION"));
+    return isVolume ? postgres.at(data.resolve(postgres.database().name()).toString()) : postgres;
+  }
+
+  /**
+   * Returns the postmaster of a data directory that Regent does not own. It is found by a process
+   * scan, because the PID in postmaster.pid may belong to a container's namespace.
+   */
+  public static Optional<Long> stranger(LocalPostgres postgres) {
+    Path data = Path.of(postgres.dataDirectory());
+    PostgresFiles files = files(postgres);
+    return files.exists(Layout.owner(data))
+        ? Optional.empty()
+        : Processes.roots(Processes.in(data)).stream()
+            .filter(_ -> !files.notExists(Layout.postmasterPid(data)))
+            .map(ProcessStat::pid)
+            .findFirst();
+  }
+}

@@ -1,0 +1,260 @@
+package dev.regent.agent.engine.postgres.layout;
+
+import dev.regent.agent.linux.files.PostgresFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The paths of a server's files: in the data directory, beside it, and in the run directory.
+ *
+ * @param data the configured data directory, which may be a link to another volume
+ * @param files gives access to all of these files
+ */
+public record Layout(Path data, Path run, PostgresFiles files) {
+  public static final String SIGNAL = "standby.signal";
+
+  /** Begins the suffix of a directory for restored tablespaces that have no other location. */
+  public static final String TABLESPACES = "spaces";
+
+  public static Layout of(PostgresSettings settings) {
+    return new Layout(settings.dataDirectory(), settings.runDirectory(), settings.files());
+  }
+
+  /**
+   * Returns whether pg_tde has been loaded here. It encrypts whole pages after PostgreSQL has
+   * computed their checksums, so only the server can verify them.
+   */
+  public boolean mayHaveEncryptedPages() {
+    return files.isDirectory(data.resolve("pg_tde"));
+  }
+
+  /** Makes every start begin in recovery (H1). */
+  public Path standbySignal() {
+    return data.resolve(SIGNAL);
+  }
+
+  /** Asks PostgreSQL for archive recovery; restore tools create it. */
+  public static Path recoverySignal(Path directory) {
+    return directory.resolve("recovery.signal");
+  }
+
+  /**
+   * Names the database cluster that a data directory belongs to. Regent does not touch a directory
+   * without this file.
+   */
+  public Path owner() {
+    return owner(data);
+  }
+
+  public static Path owner(Path directory) {
+    return directory.resolve(".regent_owner");
+  }
+
+  /** Marks a copy that was restored from a backup, until it streams. */
+  public static Path restoredMarker(Path directory) {
+    return directory.resolve(".regent_restored");
+  }
+
+  public Path wal() {
+    return data.resolve("pg_wal");
+  }
+
+  public Path postmasterPid() {
+    return postmasterPid(data);
+  }
+
+  public static Path postmasterPid(Path directory) {
+    return directory.resolve("postmaster.pid");
+  }
+
+  /** The lock file of the Unix socket that a server with this port has in the run directory. */
+  public Path socketLock(int port) {
+    return run.resolve(".s.PGSQL." + port + ".lock");
+  }
+
+  /**
+   * The directory that is replaced by a new copy. For a link this is its target, never the link.
+   */
+  public Path place() throws IOException {
+    return RelocatedDirectories.end(files, data);
+  }
+
+  /** A directory that is renamed to or from {@link #place}, and so lies on the same volume. */
+  public Path sibling(String suffix) throws IOException {
+    return beside(place(), suffix);
+  }
+
+  /** Returns {@link #place} and the link to it, if any. Older siblings may lie beside the link. */
+  public List<Path> places() throws IOException {
+    return Stream.of(place(), data).distinct().toList();
+  }
+
+  /**
+   * A note about the data directory. It lies beside the link, so it survives a change of target.
+   */
+  private Path note(String suffix) {
+    return beside(data, suffix);
+  }
+
+  public static Path beside(Path directory, String suffix) {
+    return directory.resolveSibling(directory.getFileName() + ".regent_" + suffix);
+  }
+
+  /** Returns the suffix of the directories that an online upgrade makes for a major version. */
+  public static String versionSuffix(int major) {
+    return "version_" + major;
+  }
+
+  public Path config() {
+    return run.resolve("postgresql.conf");
+  }
+
+  public Path dynamic() {
+    return run.resolve("dynamic.conf");
+  }
+
+  public Path hba() {
+    return run.resolve("pg_hba.conf");
+  }
+
+  /** The operator's own {@code pg_hba.conf} rules. */
+  public Path userRules() {
+    return data.resolve("pg_hba.conf");
+  }
+
+  /** The last version of {@link #userRules} that the server accepted. */
+  public Path keptUserRules() {
+    return data.resolve("pg_hba.conf.regent_good");
+  }
+
+  /**
+   * The cluster-wide settings from the ledger. They are in the data directory, so that a new copy
+   * has them from the start.
+   */
+  public Path sharedSettings() {
+    return data.resolve("regent_settings.conf");
+  }
+
+  /**
+   * The cluster-wide {@code pg_hba.conf} rules, if the ledger has any. They then replace {@link
+   * #userRules}.
+   */
+  public Path sharedRules() {
+    return data.resolve("regent_hba.conf");
+  }
+
+  /**
+   * Rules that are being checked; beside {@link #sharedRules}, so that they name the same files.
+   */
+  public Path trialRules() {
+    return data.resolve("regent_hba.trial");
+  }
+
+  /** Holds the addresses to which the data nodes' host names last resolved. */
+  public Path addresses() {
+    return run.resolve("addresses");
+  }
+
+  public Path passfile() {
+    return run.resolve("passfile");
+  }
+
+  /**
+   * Records a report's promise that the server receives no more WAL (S2). It lies beside the data
+   * directory, because a reboot may empty the run directory, and a rewind or a copy replaces the
+   * data directory's contents.
+   */
+  public Path cutMarker() {
+    return note("cut");
+  }
+
+  /** Exists while the data directory is being rewound or replaced (S2). */
+  public Path notIntactMarker() {
+    return note("not_intact");
+  }
+
+  /** Lists the paths that a running copy writes outside its own directory. */
+  public Path outsideMarker() {
+    return note("new_outside");
+  }
+
+  /** Holds the users' replication slots as this node last saw them. */
+  public Path slotNotes() {
+    return note("slots");
+  }
+
+  /** Holds the settings of a delayed standby. Other servers have none. */
+  public Path delay() {
+    return note("delay");
+  }
+
+  /**
+   * Records the configuration that the server was started with before Regent. It lies beside the
+   * data directory, so that it survives a new copy.
+   */
+  public Path startedBefore() {
+    return note("started_before");
+  }
+
+  /** Records how far the primary has archived its WAL. */
+  public Path archivedNote() {
+    return note("archived");
+  }
+
+  /** Names the directory in which this node keeps unarchived WAL, while there is one (D3). */
+  public Path unarchivedNote() {
+    return note("unarchived_in");
+  }
+
+  /** Lists the WAL files of earlier timelines that this node has archived. */
+  public Path archiveReceipts() {
+    return note("archive_receipts");
+  }
+
+  /** Returns what to append to another node's data directory to name the same note there. */
+  public String suffixOf(Path note) {
+    return note.toString().substring(data.toString().length());
+  }
+
+  /** Holds {@code archive_command} while this node has a backup repository. */
+  public Path archiveSettings() {
+    return run.resolve("archive.conf");
+  }
+
+  /** Holds the settings that protect a nearly full volume, while there are any (F4, F6). */
+  public Path spaceSettings() {
+    return run.resolve("space.conf");
+  }
+
+  /** Keeps room free on the volume of the WAL (F3). pg_rewind skips a name with pgsql_tmp. */
+  public Path reserve() throws IOException {
+    if (RelocatedDirectories.isMountPoint(files, wal())) {
+      return wal().resolve("pgsql_tmp.regent_reserve");
+    }
+    return beside(
+        files.isSymbolicLink(wal()) ? RelocatedDirectories.origin(files, wal()) : place(),
+        "reserve");
+  }
+
+  /** Holds the {@code shared_preload_libraries} that the server was started with. */
+  public Path preloadSettings() {
+    return run.resolve("preload.conf");
+  }
+
+  /** The backup repository with its secrets, where the other data nodes can read it. */
+  public Path repository() {
+    return run.resolve("repository");
+  }
+
+  /** Exists while the server is to admit the managed poolers. */
+  public Path poolerMarker() {
+    return run.resolve("poolers");
+  }
+
+  /** Identifies the running helper process, so that the next daemon can end it. */
+  public Path helperPid() {
+    return run.resolve("helper.pid");
+  }
+}

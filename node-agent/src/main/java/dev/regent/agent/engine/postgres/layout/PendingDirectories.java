@@ -1,0 +1,53 @@
+package dev.regent.agent.engine.postgres.layout;
+
+import dev.regent.agent.linux.files.DataVolume;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The directories for the tablespaces and the WAL of an unfinished copy. A note lists them, because
+ * the copy may be interrupted before it links to them.
+ */
+public record PendingDirectories(Layout layout, Path note) {
+  /** Creates a directory that is named after the origin, unless its volume is not mounted. */
+  public Path create(Path origin, String suffix) throws IOException {
+    Path place = new LinkedDirectories(layout).unused(origin, suffix);
+    Optional<String> missing = DataVolume.of(place).missing();
+    if (missing.isPresent()) {
+      throw new IOException(missing.get());
+    }
+    if (RelocatedDirectories.isInside(layout.files(), place, layout.place())) {
+      throw new IOException(
+          "%s lies inside the data directory, which is to be replaced; use a location outside it"
+              .formatted(origin));
+    }
+    layout.files().makeDirectory(place);
+    layout.files().write(note, layout.files().read(note).orElse("") + "\0" + place);
+    return place;
+  }
+
+  public List<Path> list() throws IOException {
+    return Arrays.stream(layout.files().read(note).orElse("").split("\0", -1))
+        .filter(place -> !place.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  /** Leaves the directories to the finished copy. */
+  public void release() throws IOException {
+    layout.files().delete(note);
+  }
+
+  /** Deletes the directories, except those to which a data directory links. */
+  public void delete() throws IOException {
+    for (Path place : list()) {
+      if (new LinkedDirectories(layout).usersOf(place).isEmpty()) {
+        layout.files().deleteTree(place);
+      }
+    }
+    release();
+  }
+}

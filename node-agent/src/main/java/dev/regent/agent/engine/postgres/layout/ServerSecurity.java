@@ -1,0 +1,114 @@
+package dev.regent.agent.engine.postgres.layout;
+
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
+import dev.regent.protocol.Endpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The security settings of a server in a cluster with a certificate authority.
+ *
+ * @param state a directory that survives a reboot, and that PostgreSQL's user cannot write
+ * @param names the node's host and the VIPs, which its certificate lists besides the client names
+ * @param isDataNode decides by this node's configuration and not the ledger, because a compromised
+ *     witness could have written to the ledger
+ */
+public record ServerSecurity(
+    PostgresTls tls,
+    Authorities authorities,
+    Path state,
+    List<String> names,
+    Predicate<Endpoint> isDataNode) {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSecurity.class);
+  private static final String CERTIFICATE = "server.pem";
+  private static final String CLIENT_NAMES = "client-names";
+
+  /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
+  public String issueCertificate() throws IOException {
+    Path kept = Directories.create(state).resolve(CERTIFICATE);
+    AtomicFile.of(rootCertificate()).write(authorities.certificates(), Durability.DURABLE);
+    try {
+      requireCurrentCertificate();
+    } catch (IOException failed) {
+      if (!Files.exists(kept)) {
+        throw failed;
+      }
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+    }
+    return Files.readString(kept);
+  }
+
+  /** Issues the server's certificate unless the signing authority has done so already. */
+  public void requireCurrentCertificate() throws IOException {
+    authority().issueForEver(state.resolve(CERTIFICATE), allNames());
+  }
+
+  /**
+   * Stores the client names of all later certificates, and returns whether they have changed. A
+   * starting daemon needs them before it has read the ledger.
+   */
+  public boolean keepClientNames(List<String> clientNames) throws IOException {
+    boolean hasChanged = !clientNames.equals(clientNames());
+    if (hasChanged) {
+      AtomicFile.of(Directories.create(state).resolve(CLIENT_NAMES))
+          .write(String.join("\n", clientNames), Durability.DURABLE);
+    }
+    return hasChanged;
+  }
+
+  private List<String> clientNames() throws IOException {
+    Path kept = state.resolve(CLIENT_NAMES);
+    return Files.exists(kept) ? Files.readAllLines(kept) : List.of();
+  }
+
+  private List<String> allNames() throws IOException {
+    return Stream.concat(names.stream(), clientNames().stream().filter(one -> !names.contains(one)))
+        .toList();
+  }
+
+  /**
+   * The authority's certificate for the daemon's own connections, where PostgreSQL cannot swap it.
+   */
+  public Path rootCertificate() {
+    return state.resolve("authority.crt");
+  }
+
+  /** Issues a new certificate if the present one starts before 1970; returns whether it did. */
+  public boolean correctCertificate() {
+    try {
+      return authority().correctIssued(state.resolve(CERTIFICATE), allNames());
+    } catch (IOException failed) {
+      LOG.warn("PostgreSQL keeps its last certificate: {}", failed.getMessage());
+      return false;
+    }
+  }
+
+  /** The key and certificate in PEM with which this node's pooler logs in to PostgreSQL. */
+  public String poolerCertificate() throws IOException {
+    Path kept = state.resolve("pooler.pem");
+    authority().issueToClient(kept, RolePasswords.POOLER_ROLE);
+    return Files.readString(kept);
+  }
+
+  /** The server's key and certificate as they were last issued. */
+  public Optional<String> lastCertificate() throws IOException {
+    Path kept = state.resolve(CERTIFICATE);
+    return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();
+  }
+
+  /** Returns the authority that signs. */
+  public Authority authority() {
+    return authorities.current();
+  }
+}

@@ -1,0 +1,30 @@
+package dev.regent.agent.engine.postgres.primary;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** The poolers that Regent runs on the data nodes, as a job that stops PostgreSQL sees them. */
+public interface ManagedPoolers {
+  /** For a server that no daemon has connected to poolers. */
+  ManagedPoolers NONE =
+      new ManagedPoolers() {
+        @Override
+        public Optional<String> drain(Duration limit) {
+          return Optional.empty();
+        }
+
+        @Override
+        public void release() {}
+      };
+
+  /**
+   * Has all poolers finish their transactions on this server and begin no others. That lasts until
+   * the server has closed, or until {@link #release}.
+   *
+   * @return a description of a transaction that was still open at the limit
+   */
+  Optional<String> drain(Duration limit) throws InterruptedException;
+
+  /** Lets the poolers use this server again, because it is not going to stop. */
+  void release();
+}

@@ -1,0 +1,34 @@
+package dev.regent.agent.engine.postgres.primary;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Sql;
+import dev.regent.protocol.NodeId;
+import java.util.List;
+
+/**
+ * The WAL senders that a switchover ends, because a fast shutdown would wait for that of a frozen
+ * standby. As many synchronous standbys stay as the last commits need, since those commits cannot
+ * be canceled (S6).
+ *
+ * @param receivers the standbys that must receive the last WAL
+ */
+record OtherWalSenders(SqlSession session, List<NodeId> receivers) {
+  /**
+   * Pooled clients are already waiting, so this avoids the slow planning of pg_stat_replication.
+   */
+  void end() throws JobFailed {
+    Sql names = Sql.array(receivers);
+    session.run(
+        "WITH sender AS (SELECT pid, sync_priority, flush_lsn,"
+            + " (pg_stat_get_activity(pid)).application_name FROM pg_stat_get_wal_senders())"
+            + " SELECT pg_terminate_backend(pid) FROM sender WHERE pid <> pg_backend_pid()"
+            + " AND application_name <> 'regent_agent'"
+            + " AND application_name <> ALL (?) AND pid NOT IN (SELECT pid"
+            + " FROM sender WHERE sync_priority > 0"
+            + " ORDER BY application_name = ANY (?) DESC, flush_lsn DESC NULLS LAST"
+            + " LIMIT substring(current_setting('synchronous_standby_names'), '[0-9]+')::int)",
+        names,
+        names);
+  }
+}

@@ -1,0 +1,117 @@
+package dev.regent.agent.engine.postgres.primary;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.recovery.Replay;
+import dev.regent.agent.engine.postgres.recovery.SyncControl;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.slots.SlotTakeover;
+import dev.regent.agent.engine.postgres.wal.ContinuedTimelines;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.witness.UnfinishedFetch;
+import dev.regent.agent.guard.Guard;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Promotes through the guard, onto exactly the timeline that the ledger reserved (S5).
+ *
+ * <ol>
+ *   <li>One reload closes the server to clients and sets the initial synchronous rule.
+ *   <li>Clients are disconnected, and every complete record that was received is replayed.
+ *   <li>Empty history files take up the timelines below the reserved one.
+ *   <li>The guard promotes the server, and standby.signal is put back at once (H1).
+ *   <li>The users' replication slots are recreated, before any client or standby looks for them.
+ * </ol>
+ *
+ * <p>The end-of-recovery LSN in the result is where the new timeline's history says that it leaves
+ * its parent: everything that recovery made visible lies before it (R6), so a standby whose flush
+ * LSN is at least that has it all. It is in a file, so a daemon that restarts in the middle answers
+ * the same.
+ */
+public record PromotionJob(ServerContext server, DataDirectory directory, SyncControl sync) {
+  private static final Waits.Pace PROMOTING =
+      new Waits.Pace(Duration.ofMillis(3), Duration.ofSeconds(30));
+
+  public JobResult run(Job.Promote job) throws JobFailed, IOException {
+    if (server.isInRecovery()) {
+      UnfinishedFetch.cleanUp(server);
+      prepare(job);
+      SlotTakeover.forPromotion(server).disconnectConsumers();
+      new Replay(server).finish();
+      ReservedTimelines reserved = new ReservedTimelines(server);
+      TimelineId current = FlushPosition.identify(server.sql()).timeline();
+      if (job.ownTimeline().equals(Optional.of(current))) {
+        new ContinuedTimelines(server.layout()).add(Set.of(job.timeline()));
+      }
+      reserved.reserve(current, job.timeline());
+      try {
+        promote(job);
+      } catch (JobFailed aborted) {
+        reserved.release();
+        throw aborted;
+      }
+      reserved.keep();
+    }
+    directory.putStandbySignal(server.layout().data());
+    if (!server.config().isOpen()) {
+      server.endClients();
+    }
+    JobResult.Promoted promoted = promoted(job);
+    SlotTakeover.forPromotion(server).run(server.sql(), promoted.endOfRecovery());
+    return promoted;
+  }
+
+  private void prepare(Job.Promote job) throws JobFailed, IOException {
+    ConfigFiles config = server.config();
+    ConfigFiles.Dynamic wanted =
+        config.dynamic().followingNothing().withSync(ConfigFiles.standbyNames(job.initial()));
+    config.writeDynamic(wanted);
+    config.writeHba(false);
+    sync.promotingUnder(job.initial());
+    if (config.needsReload()) {
+      server.reloadSeen();
+    }
+  }
+
+  private void promote(Job.Promote job) throws JobFailed, IOException {
+    if (server.guard().promote(job.token()) instanceof Guard.Answer.Refused(String reason)) {
+      throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to promote: " + reason);
+    }
+    // The archive may supply more WAL to replay, so wait for as long as there is progress.
+    Replay replay = new Replay(server);
+    if (!server.waits().whileAdvancing(() -> !server.isInRecovery(), replay::done, PROMOTING)) {
+      throw JobFailed.retry(
+          ProblemCode.PROMOTE_TIMEOUT,
+          "the promotion has made no progress for %s; see %s"
+              .formatted(DurationFormat.of(PROMOTING.patience()), server.settings().logFile()));
+    }
+  }
+
+  private JobResult.Promoted promoted(Job.Promote job) throws JobFailed, IOException {
+    TimelineId timeline = FlushPosition.identify(server.sql()).timeline();
+    if (!timeline.equals(job.timeline())) {
+      throw JobFailed.stop(
+          ProblemCode.WRONG_TIMELINE,
+          "promoted onto timeline " + timeline + ", not " + job.timeline());
+    }
+    Lsn begin =
+        new FlushPosition(server.layout())
+            .history(timeline)
+            .begin()
+            .orElseThrow(() ->
+                JobFailed.stop(
+                    ProblemCode.NO_HISTORY, "there is no history file for timeline " + timeline));
+    return new JobResult.Promoted(job.token(), timeline, begin);
+  }
+}

@@ -1,0 +1,357 @@
+package dev.regent.agent.engine.postgres.primary;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.archive.ArchiverPause;
+import dev.regent.agent.engine.postgres.archive.SegmentPadding;
+import dev.regent.agent.engine.postgres.health.HostRequirements;
+import dev.regent.agent.engine.postgres.health.HostRequirements.Finding;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.slots.SwitchoverSlots;
+import dev.regent.agent.engine.postgres.sql.NodeSenders;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.ShutdownCheckpoint;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.guard.Guard;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shuts the primary down cleanly for a switchover (R3).
+ *
+ * <p>The result is the end of the shutdown checkpoint record. The stopped server's pg_control gives
+ * the record's start, and the record gives its own length. It is the old primary's last record, so
+ * a target with {@code flushed >= end} has all of its WAL.
+ *
+ * <p><b>Failure modes.</b> After {@code target-unfit}, {@code archiver-behind}, {@code
+ * target-lags}, {@code target-silent} and {@code transaction-open}, the primary keeps serving.
+ * After {@code stop-bound}, the server is still stopping, and is closed to clients. After {@code
+ * stopped-immediately}, it was killed at the time limit, and the target may lack an unknown amount
+ * of WAL. After {@code not-streaming}, the server has stopped, but a target at the other site may
+ * lack its last WAL.
+ */
+public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drain) {
+  private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
+  private static final Duration QUICK_CHECKPOINT = Duration.ofMillis(200);
+  private static final int CHECKPOINTS_MAX = 3;
+  private static final long LAG_MAX_BYTES = 16L * 1024 * 1024;
+  private static final Duration STEP = Duration.ofMillis(5);
+  private static final Duration ANSWER = Duration.ofSeconds(1);
+  private static final Duration RECEIPT_STEP = Duration.ofMillis(250);
+  private static final Duration RECEIPT_LIMIT = Duration.ofSeconds(2);
+
+  /** What a subscriber that takes over needs from the stop. An ordinary switchover has none. */
+  public interface Drain {
+    /** Does nothing. */
+    Drain NONE = new Drain() {};
+
+    /** Runs when no client is admitted any more. After a failure, the primary keeps serving. */
+    default void afterClose() throws JobFailed, IOException {}
+
+    /** Runs when the server has shut down. After a failure, the stop is not reported. */
+    default void afterStop(ControlFile control) throws JobFailed {}
+  }
+
+  public JobResult run(Job.StopForSwitchover job) throws JobFailed, IOException {
+    Optional<WalFiles> wal = Optional.empty();
+    if (!server.processes().left().isEmpty()) {
+      wal = prepareUnlessStopping(job);
+      if (!FastShutdown.stop(server, job.bound())) {
+        throw boundReached(job);
+      }
+    }
+    Optional<ShutdownCheckpoint> last =
+        ShutdownCheckpoint.read(server.files(), server.layout().data());
+    Lsn end =
+        wal.isPresent() && last.isPresent() && !job.drainsCopy()
+            ? wal.get().endOfRecord(server.files(), last.get().timeline(), last.get().start())
+            : endByProgram();
+    if (job.toOtherSite()) {
+      requireReceived(target(job).orElseThrow(), end);
+    }
+    return new JobResult.Stopped(end);
+  }
+
+  private Lsn endByProgram() throws JobFailed, IOException {
+    ControlFile control = ControlFile.read(server);
+    if (!control.state().equals(ControlFile.SHUT_DOWN)) {
+      throw JobFailed.stop(
+          ProblemCode.NOT_SHUT_DOWN,
+          "PostgreSQL did not shut down cleanly; its state is " + control.state());
+    }
+    drain.afterStop(control);
+    return new WalFiles(server.layout().wal(), control.segmentBytes())
+        .endOfRecord(server.files(), control.timeline(), control.checkpoint());
+  }
+
+  private Optional<Peer> target(Job.StopForSwitchover job) {
+    return server.peers().now().stream()
+        .filter(peer -> peer.node().equals(job.target()))
+        .findFirst();
+  }
+
+  /**
+   * Asks a target at the other site for its position, because it does not report to this site's
+   * leader. A shutdown is clean even if the WAL sender has lost its connection, and after a
+   * handover without the last WAL neither site could serve (X2).
+   */
+  private void requireReceived(Peer target, Lsn end) throws JobFailed, IOException {
+    if (!server.waits().until(() -> hasReceived(target, end), RECEIPT_STEP, RECEIPT_LIMIT)) {
+      throw JobFailed.stop(
+          ProblemCode.NOT_STREAMING,
+          "%s did not confirm the last WAL at %s, so this site stays active;"
+                  .formatted(target.node(), end)
+              + " check the link between the sites, and switch over again");
+    }
+  }
+
+  private boolean hasReceived(Peer target, Lsn end) {
+    try (SqlSession session = server.sessions().on(target.endpoint())) {
+      return session.isTrue(
+          "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) >= ?",
+          end.toString());
+    } catch (JobFailed unknown) {
+      LOG.warn("Could not read the WAL position of {}: {}", target.node(), unknown.getMessage());
+      return false;
+    }
+  }
+
+  /** Returns the server's WAL files, or nothing if an interrupted run has left it stopping. */
+  private Optional<WalFiles> prepareUnlessStopping(Job.StopForSwitchover job)
+      throws JobFailed, IOException {
+    ArchiverPause archiver = new ArchiverPause(server);
+    try {
+      server.requireWritable();
+      long segmentBytes = FlushPosition.segmentBytes(server.sql());
+      Optional<Peer> target = target(job);
+      if (target.isPresent()) {
+        requireTargetAble(target.get());
+      }
+      doShutdownWorkEarly(job, target, archiver);
+      for (NodeId standby : receivers(job)) {
+        requireTargetNear(new Job.StopForSwitchover(standby, job.bound(), job.immediateOnBound()));
+      }
+      try (SwitchoverSlots slots = new SwitchoverSlots(server, target)) {
+        pausePoolers(job);
+        turnAway(job.drainsCopy() || slots.isWanted());
+        new OtherWalSenders(server.sql(), receivers(job)).end();
+        slots.send();
+      }
+      return Optional.of(new WalFiles(server.layout().wal(), segmentBytes));
+    } catch (JobFailed | IOException failed) {
+      if (failed instanceof JobFailed.Sql sql
+          && sql.state().equals(JobFailed.Sql.CANNOT_CONNECT_NOW)) {
+        return Optional.empty();
+      }
+      archiver.resume();
+      throw failed;
+    }
+  }
+
+  /** Writes and archives as much as possible while the primary still serves. */
+  private void doShutdownWorkEarly(
+      Job.StopForSwitchover job, Optional<Peer> target, ArchiverPause archiver)
+      throws JobFailed, IOException {
+    boolean isLittleDirty = checkpointWhileMuchIsDirty();
+    // A target at the other site would not write the remaining segments to this site's archive.
+    if (archiver.drain(job) && target.isPresent() && !job.toOtherSite()) {
+      checkpointWhileMuchIsDirty();
+      archiver.pause(job);
+    }
+    SegmentPadding padding = new SegmentPadding(server);
+    if (!isForUpgrade(job) && padding.fill()) {
+      // A checkpoint near the end of a segment also creates the next one.
+      server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      // A long restartpoint would still be writing during the promotion.
+      if (isLittleDirty && target.isPresent()) {
+        padding.prepare(target.get());
+      }
+    }
+  }
+
+  private boolean isForUpgrade(Job.StopForSwitchover job) {
+    return job.target().equals(server.settings().node());
+  }
+
+  /** Returns who must receive the last WAL. Cascading standbys get it through these. */
+  private List<NodeId> receivers(Job.StopForSwitchover job) throws JobFailed {
+    if (!isForUpgrade(job)) {
+      return List.of(job.target());
+    }
+    List<List<String>> connected =
+        server
+            .sql()
+            .rows("SELECT application_name FROM pg_stat_replication WHERE ?", NodeSenders.IS_NODE);
+    return server.peers().now().stream()
+        .map(Peer::node)
+        .filter(node -> connected.contains(List.of(node.name())))
+        .toList();
+  }
+
+  /** What this machine lacks too is no reason to stay here. */
+  private void requireTargetAble(Peer target) throws JobFailed {
+    List<Finding> lacking;
+    try {
+      lacking =
+          new HostRequirements(server.sessions(), server.sessions().own())
+              .unshared(new HostRequirements(server.sessions(), target.endpoint()).findings());
+    } catch (JobFailed unknown) {
+      // Whether the target is alive is decided by its replication, which is checked next.
+      LOG.warn(
+          "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
+      return;
+    }
+    if (!lacking.isEmpty()) {
+      throw JobFailed.retry(
+          ProblemCode.TARGET_UNFIT,
+          "%s could not serve clients correctly. Its machine lacks %s. Install that, or promote it"
+                  .formatted(target.node(), HostRequirements.describe(lacking))
+              + " anyway with regent failover and then run REINDEX where a collation differs.");
+    }
+  }
+
+  /** A node that is shutting down would end the transaction in any case. */
+  private void pausePoolers(Job.StopForSwitchover job) throws JobFailed {
+    Optional<String> blocker = pgbouncers.pause();
+    if (blocker.isEmpty()) {
+      return;
+    }
+    if (job.immediateOnBound()
+        || server.warnings().now().stream().anyMatch(one -> one.is(WarningCode.STOPPING))) {
+      LOG.warn("The switchover ends {}", blocker.get());
+      return;
+    }
+    pgbouncers.cancelPause();
+    throw JobFailed.retry(
+        ProblemCode.TRANSACTION_OPEN,
+        "%s did not finish within %s; try again later"
+                .formatted(blocker.get(), DurationFormat.of(PgBouncers.PAUSE_LIMIT))
+            + (isForUpgrade(job) ? "" : ", or use --immediate to end it"));
+  }
+
+  /** Unless {@code endsClients} is set, open sessions work on until the shutdown ends them. */
+  private void turnAway(boolean endsClients) throws JobFailed, IOException {
+    try {
+      if (endsClients) {
+        server.close();
+      } else {
+        // The file makes the probes report a closed server. The shutdown itself refuses new
+        // clients.
+        server.config().writeHba(false);
+      }
+      drain.afterClose();
+    } catch (JobFailed | IOException stillOpen) {
+      pgbouncers.cancelPause();
+      throw stillOpen;
+    }
+  }
+
+  /**
+   * A checkpoint that was quick leaves little to write for the one at shutdown. Returns whether the
+   * first one was quick.
+   */
+  private boolean checkpointWhileMuchIsDirty() throws JobFailed {
+    for (int count = 0; count < CHECKPOINTS_MAX; count++) {
+      long start = server.waits().now();
+      server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      if (!server.waits().passed(start, QUICK_CHECKPOINT)) {
+        return count == 0;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Waits for the target to catch up while the primary still serves, because no server accepts
+   * writes between the stop and the end of the target's replay.
+   *
+   * <p>The preceding checkpoint has written WAL, which a healthy target acknowledges within a round
+   * trip. This detects a frozen target, which keeps its connection and would delay the shutdown.
+   */
+  private void requireTargetNear(Job.StopForSwitchover job) throws JobFailed, IOException {
+    if (!server.waits().until(() -> isNear(job), STEP, job.bound())) {
+      throw JobFailed.retry(
+          ProblemCode.TARGET_LAGS,
+          "%s has had more than %d MB of WAL to receive or to replay for %d s, and has %s now;"
+                  .formatted(job.target(), LAG_MAX_BYTES >> 20, job.bound().toSeconds(), lag(job))
+              + " switch over when status shows less");
+    }
+    String written = server.sql().value("SELECT pg_current_wal_flush_lsn()");
+    Waits.Condition confirmed =
+        () ->
+            server
+                .sql()
+                .isTrue(
+                    "SELECT count(*) > 0 FROM pg_stat_replication"
+                        + " WHERE application_name = ? AND flush_lsn >= ? AND ?",
+                    job.target(),
+                    written,
+                    NodeSenders.IS_NODE);
+    if (!server.waits().until(confirmed, STEP, ANSWER)) {
+      throw JobFailed.retry(
+          ProblemCode.TARGET_SILENT,
+          "%s did not confirm position %s within %s"
+              .formatted(job.target(), written, DurationFormat.of(ANSWER)));
+    }
+  }
+
+  /**
+   * Returns whether the target has little WAL left to receive, and either little to replay or a
+   * short replay lag.
+   */
+  private boolean isNear(Job.StopForSwitchover job) throws JobFailed {
+    return server
+        .sql()
+        .isTrue(
+            "SELECT count(*) > 0 FROM pg_stat_replication WHERE application_name = ?"
+                + " AND state = 'streaming' AND pg_current_wal_flush_lsn() - flush_lsn < ?"
+                + " AND (pg_current_wal_flush_lsn() - replay_lsn < ? OR replay_lag < ?) AND ?",
+            job.target(),
+            LAG_MAX_BYTES,
+            LAG_MAX_BYTES,
+            job.bound().toMillis() + " ms",
+            NodeSenders.IS_NODE);
+  }
+
+  private String lag(Job.StopForSwitchover job) throws JobFailed {
+    return server
+        .sql()
+        .value(
+            "SELECT coalesce(pg_size_pretty(max(pg_current_wal_flush_lsn() - replay_lsn)),"
+                + " 'unknown') FROM pg_stat_replication WHERE application_name = ? AND ?",
+            job.target(),
+            NodeSenders.IS_NODE);
+  }
+
+  private JobFailed boundReached(Job.StopForSwitchover job) {
+    if (!job.immediateOnBound()) {
+      return JobFailed.retry(
+          ProblemCode.STOP_BOUND,
+          "PostgreSQL did not stop within " + DurationFormat.of(job.bound()));
+    }
+    return switch (server.guard().kill(true)) {
+      case Guard.Answer.Done() ->
+          JobFailed.stop(
+              ProblemCode.STOPPED_IMMEDIATELY,
+              "killed because it did not stop within " + DurationFormat.of(job.bound()));
+      case Guard.Answer.Refused(String reason) ->
+          JobFailed.retry(ProblemCode.GUARD_REFUSED, reason);
+    };
+  }
+}

@@ -1,0 +1,159 @@
+package dev.regent.agent.engine.postgres.process;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.ProcessStat;
+import dev.regent.agent.linux.process.ProcessUsage;
+import dev.regent.agent.linux.process.Processes;
+import dev.regent.controller.task.WorkCounter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The processes of the data directory, by the same definition as the guard uses (V4). */
+public record DataProcesses(Layout layout) {
+  /**
+   * Matches titles like {@code postgres: startup recovering 0000...}, with or without a {@code
+   * cluster_name}.
+   */
+  private static final Pattern RECOVERS = Pattern.compile("postgres: (.*: )?startup[ \\x00]");
+
+  /** Identifies a process. The start time distinguishes it from a later one with the same PID. */
+  public record Identity(long pid, long startTicks) {}
+
+  /** Returns the process in postmaster.pid, if it is alive and works in the data directory. */
+  public Optional<Identity> postmaster() {
+    try {
+      Optional<String> text = layout.files().read(layout.postmasterPid());
+      if (text.isEmpty()) {
+        return Optional.empty();
+      }
+      long pid = firstNumber(text.get());
+      return worksHere(pid) ? identity(pid) : Optional.empty();
+    } catch (IOException | NumberFormatException beingWritten) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns whether the postmaster is sleeping in the call that waits for connections: {@code
+   * select}, or {@code epoll} since PostgreSQL 16. Returns false if the kernel does not tell.
+   */
+  public static boolean isWaitingForClients(Identity postmaster) {
+    return ProcessStat.read(postmaster.pid())
+            .filter(found -> found.state() == 'S' && found.startTicks() == postmaster.startTicks())
+            .isPresent()
+        && isPolling(postmaster.pid());
+  }
+
+  private static boolean isPolling(long pid) {
+    try {
+      String sleepsIn = ProcessStat.waitChannel(pid);
+      return sleepsIn.contains("poll") || sleepsIn.contains("select");
+    } catch (IOException untold) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns whether a PostgreSQL lock file of this data directory is stale, although its PID
+   * exists. That is the case if the process works in another directory or is a zombie. Returns
+   * false when in doubt.
+   */
+  public boolean isOfNobody(Path lockFile) {
+    try {
+      String text = layout.files().read(lockFile).orElse("");
+      boolean ours =
+          text.lines()
+              .skip(1)
+              .findFirst()
+              .filter(directory -> Path.of(directory).equals(layout.data().normalize()))
+              .isPresent();
+      Optional<ProcessStat> named = ProcessStat.read(firstNumber(text));
+      return ours && named.isPresent() && (!named.get().isAlive() || !worksHere(named.get().pid()));
+    } catch (IOException | IllegalArgumentException beingWritten) {
+      return false;
+    }
+  }
+
+  private static long firstNumber(String lockFile) {
+    return Long.parseLong(lockFile.lines().findFirst().orElse("0").strip());
+  }
+
+  private boolean worksHere(long pid) throws IOException {
+    return Processes.worksIn(pid, layout.data());
+  }
+
+  /** Returns all live processes of the data directory. */
+  public List<Long> left() {
+    WorkCounter.PROCESS_SCANS.add();
+    return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
+  }
+
+  /** Signals a process that PostgreSQL named, if it is one of PostgreSQL's user. */
+  public void signal(long pid, int signal) {
+    var _ = account().signal(pid, signal);
+  }
+
+  /** Signals the postmaster, if there is one. */
+  public void signalPostmaster(int signal) {
+    postmaster().ifPresent(postmaster -> signal(postmaster.pid(), signal));
+  }
+
+  /** The engine looked the user up when it opened. */
+  private Account account() {
+    try {
+      return layout.files().account();
+    } catch (IOException missing) {
+      throw new UncheckedIOException(missing);
+    }
+  }
+
+  /**
+   * Returns the postmaster's children that are waiting for their client's first message. Until it
+   * arrives, they have the same process title as the postmaster.
+   */
+  public List<Long> waitingForClients() {
+    Optional<Long> postmaster = postmaster().map(Identity::pid);
+    Optional<String> its = postmaster.flatMap(ProcessStat::commandLine);
+    return its.isEmpty()
+        ? List.of()
+        : left().stream()
+            .filter(pid -> !postmaster.equals(Optional.of(pid)))
+            .filter(pid -> ProcessStat.commandLine(pid).equals(its))
+            .toList();
+  }
+
+  /**
+   * Returns the {@link ProcessUsage} of the startup process, or empty if there is none. It shows
+   * progress even before the server answers, and during the replay of a single record.
+   */
+  public Optional<Long> recoveryWork() {
+    return startupProcesses().map(ProcessUsage::of).max(Long::compare);
+  }
+
+  /** Returns the startup process and the programs that it runs. */
+  public List<Long> recovering() {
+    return startupProcesses().flatMap(pid -> WorkWatch.withDescendants(pid).stream()).toList();
+  }
+
+  private Stream<Long> startupProcesses() {
+    return left().stream()
+        .filter(pid -> ProcessStat.commandLine(pid).filter(DataProcesses::recovers).isPresent());
+  }
+
+  private static boolean recovers(String title) {
+    return RECOVERS.matcher(title).lookingAt();
+  }
+
+  /** Returns empty if the process does not exist or is a zombie. */
+  static Optional<Identity> identity(long pid) {
+    return ProcessStat.read(pid)
+        .filter(ProcessStat::isAlive)
+        .map(found -> new Identity(found.pid(), found.startTicks()));
+  }
+}

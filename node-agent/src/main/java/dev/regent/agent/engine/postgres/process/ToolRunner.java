@@ -1,0 +1,321 @@
+package dev.regent.agent.engine.postgres.process;
+
+import dev.regent.agent.engine.container.Container;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.Login;
+import dev.regent.agent.linux.files.OpenFile;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.agent.linux.process.Priority;
+import dev.regent.agent.linux.process.Processes;
+import dev.regent.controller.task.WorkCounter;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.Secrets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs tools such as initdb, pg_rewind and pg_basebackup as the user that runs PostgreSQL, each in
+ * its own process group.
+ *
+ * <p><b>Failure modes.</b> If a tool is canceled or exceeds its time limit, its whole group is
+ * killed. If the daemon dies, the next daemon identifies the group by PID and start time, and kills
+ * it before doing anything else (H3).
+ */
+public final class ToolRunner {
+  /** A line of {@code pg_rewind --progress}, with the kB that are done and the total. */
+  public static final Pattern PROGRESS =
+      Pattern.compile("(?m)^ *(\\d{1,15})/(\\d{1,15}) kB \\(\\d+%\\) copied\\R?");
+
+  private static final int TAIL_CHARACTERS = 2000;
+  private static final int MOST_OUTPUT_BYTES = 1 << 20;
+  private static final Pattern NOTE = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
+
+  private final Layout layout;
+  private final PostgresFiles files;
+  private final Account account;
+  private final Optional<Login> user;
+  private final Optional<Container> container;
+  private final Condition condition;
+
+  public ToolRunner(PostgresSettings settings, PostgresFiles files) throws IOException {
+    this.layout = Layout.of(settings);
+    this.files = files;
+    this.account = settings.account();
+    this.user = ProgramEnvironment.login(settings);
+    this.container = settings.container();
+    this.condition = () -> {};
+  }
+
+  private ToolRunner(ToolRunner other, Condition condition) {
+    this.layout = other.layout;
+    this.files = other.files;
+    this.account = other.account;
+    this.user = other.user;
+    this.container = other.container;
+    this.condition = condition;
+  }
+
+  /** Something that must stay true while a program runs. */
+  public interface Condition {
+    void require() throws JobFailed;
+  }
+
+  /**
+   * Returns a runner whose {@link #runWhileWorking} and {@link #runWhileRoomLasts} end the program
+   * within a second when the condition fails. They also fail if it does so at the program's exit.
+   */
+  public ToolRunner onlyWhile(Condition required) {
+    return new ToolRunner(this, required);
+  }
+
+  /** Kills the tool that an earlier daemon left running, if any. */
+  public void endLeftovers() throws IOException {
+    Optional<String> noted = files.read(layout.helperPid());
+    if (noted.isPresent()) {
+      noted.flatMap(ToolRunner::alive).ifPresent(account::killGroup);
+      files.delete(layout.helperPid());
+    }
+  }
+
+  /** Returns the processes of the program that a job is running, or none if they are unknown. */
+  public static List<Long> running(Layout layout) {
+    try {
+      Optional<Long> program = layout.files().read(layout.helperPid()).flatMap(ToolRunner::alive);
+      return program.map(WorkWatch::withDescendants).orElse(List.of());
+    } catch (IOException removedMeanwhile) {
+      return List.of();
+    }
+  }
+
+  private static Optional<Long> alive(String noted) {
+    Matcher note = NOTE.matcher(noted.strip());
+    return note.matches()
+        ? Optional.of(Long.parseLong(note.group(1)))
+            .filter(pid -> Processes.isAlive(pid, Long.parseLong(note.group(2))))
+        : Optional.empty();
+  }
+
+  /** Runs a program, waits for it to exit, and returns its output. */
+  public String run(Tool tool, List<String> command, Duration limit) throws JobFailed, IOException {
+    return run(tool, command, "", limit);
+  }
+
+  /** Runs a program with text on its standard input, for values that must not appear in argv. */
+  public String run(Tool tool, List<String> command, String input, Duration limit)
+      throws JobFailed, IOException {
+    return runUntil(tool, command, input, within(tool, limit));
+  }
+
+  /** Runs a program for as long as it works, and ends it if it does nothing for the patience. */
+  public String runWhileWorking(Tool tool, List<String> command, Duration patience)
+      throws JobFailed, IOException {
+    return runUntil(tool, command, "", process -> awaitWhileWorking(tool, process, patience));
+  }
+
+  /** Runs a program that makes a copy, and ends it when the live server needs the room (F9). */
+  public void runWhileRoomLasts(
+      Tool tool, List<String> command, Duration limit, BooleanSupplier needsRoom)
+      throws JobFailed, IOException {
+    Waits waits = new Waits(System::nanoTime);
+    long start = waits.now();
+    runUntil(
+        tool,
+        command,
+        "",
+        process -> {
+          while (!waits.passed(start, limit) && !process.waitFor(100, TimeUnit.MILLISECONDS)) {
+            condition.require();
+            if (needsRoom.getAsBoolean()) {
+              throw JobFailed.retry(
+                  ProblemCode.NO_SPACE,
+                  tool.name() + " was ended, because this node is short of disk space");
+            }
+          }
+          if (process.isAlive()) {
+            throw timeout(tool, limit);
+          }
+        });
+  }
+
+  /** Waits for the end of a program, or fails. */
+  private interface Ending {
+    void await(Process process) throws JobFailed, InterruptedException;
+  }
+
+  private String runUntil(Tool tool, List<String> command, String input, Ending ending)
+      throws JobFailed, IOException {
+    condition.require();
+    Path output = output(tool);
+    Process process = start(command, output);
+    note(process);
+    try {
+      return finish(tool, process, input, ending);
+    } finally {
+      forgetNoted();
+    }
+  }
+
+  /** Records the program of a job, so that the next daemon can end it. */
+  public void note(Process process) throws IOException {
+    // No process survives a power loss, so the note need not either.
+    files.replaceIfDifferent(
+        layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
+  }
+
+  /** Removes the record of {@link #note} after the program has ended. */
+  public void forgetNoted() throws IOException {
+    files.deleteUnsynced(layout.helperPid());
+  }
+
+  /**
+   * Runs a program concurrently with the current job. It must change no files and exit on its own.
+   */
+  public String runBeside(Tool tool, List<String> command, String input, Duration limit)
+      throws JobFailed, IOException {
+    return finish(tool, start(command, output(tool)), input, within(tool, limit));
+  }
+
+  private String finish(Tool tool, Process process, String input, Ending ending)
+      throws JobFailed, IOException {
+    try {
+      try (var stdin = process.getOutputStream()) {
+        stdin.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException closedEarly) {
+        // The program exited before reading all input. Its exit code and output explain why.
+      }
+      ending.await(process);
+      condition.require();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
+    } finally {
+      Libc.killGroup(process.pid());
+    }
+    Path output = output(tool);
+    String text = files.readTail(output, MOST_OUTPUT_BYTES);
+    if (process.exitValue() != 0) {
+      throw JobFailed.retry(
+          tool.failed(),
+          tool.name()
+              + " ended with "
+              + process.exitValue()
+              + ": "
+              + tail(Secrets.hide(PROGRESS.matcher(text).replaceAll("")))
+              + " ("
+              + output
+              + ")");
+    }
+    return text;
+  }
+
+  /** Returns the file that receives what the program prints. */
+  public Path output(Tool tool) {
+    return layout.run().resolve("helper-" + tool.name() + ".log");
+  }
+
+  /** Returns the prefix that runs a command as PostgreSQL's user, in its container if any. */
+  private List<String> asOsUser(Path directory) throws IOException {
+    return container.isPresent()
+        ? container.get().running().entering(directory)
+        : account.commandPrefix();
+  }
+
+  /** Returns the command prefix for the server itself, which must not outlive its guard (H3). */
+  public List<String> asServer() throws IOException {
+    List<String> words =
+        new ArrayList<>(container.isPresent() ? container.get().running().joining() : List.of());
+    words.addAll(asOsUser(layout.data()));
+    if (!words.isEmpty()) {
+      words.add("--pdeathsig=QUIT");
+    }
+    return words;
+  }
+
+  /** Returns the name of PostgreSQL's user, as the server sees it on its Unix socket. */
+  public String userName() throws IOException {
+    return container.isPresent()
+        ? container.get().running().userName()
+        : user.map(Login::name).orElseGet(() -> System.getProperty("user.name"));
+  }
+
+  /** Returns the environment of every program that runs as PostgreSQL's user. */
+  public Map<String, String> environment() throws IOException {
+    return ProgramEnvironment.of(
+        container.isPresent() ? container.get().running().environment() : System.getenv(), user);
+  }
+
+  private Process start(List<String> command, Path output) throws IOException {
+    WorkCounter.PROGRAM_STARTS.add();
+    files.deleteUnsynced(output);
+    try (OpenFile file = files.openForOutput(output)) {
+      return builder(command).redirectOutput(file.asOutput()).start();
+    }
+  }
+
+  /** Prepares a program that the caller starts, talks to and ends. */
+  public ProcessBuilder builder(List<String> command) throws IOException {
+    List<String> whole = new ArrayList<>(List.of("setsid"));
+    whole.addAll(asOsUser(layout.run()));
+    whole.addAll(command);
+    ProcessBuilder builder = Priority.ordinary(whole);
+    builder.environment().clear();
+    builder.environment().putAll(environment());
+    if (SessionOptions.areNeededBy(command)) {
+      builder.environment().put("PGOPTIONS", SessionOptions.forAnyRole(Versions.of(layout)));
+    }
+    builder.directory(layout.run().toFile());
+    return builder.redirectErrorStream(true);
+  }
+
+  private static Ending within(Tool tool, Duration limit) {
+    return process -> {
+      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw timeout(tool, limit);
+      }
+    };
+  }
+
+  private static JobFailed timeout(Tool tool, Duration limit) {
+    return JobFailed.retry(
+        tool.timeout(), tool.name() + " did not end within " + DurationFormat.of(limit));
+  }
+
+  private void awaitWhileWorking(Tool tool, Process process, Duration patience)
+      throws JobFailed, InterruptedException {
+    WorkWatch work =
+        new WorkWatch(
+            new Waits(System::nanoTime), () -> WorkWatch.withDescendants(process.pid()), patience);
+    while (!process.waitFor(1, TimeUnit.SECONDS)) {
+      condition.require();
+      if (work.hasStalled()) {
+        throw JobFailed.retry(
+            tool.timeout(), tool.name() + " made no progress for " + DurationFormat.of(patience));
+      }
+    }
+  }
+
+  private static long startTime(long pid) {
+    return DataProcesses.identity(pid).map(DataProcesses.Identity::startTicks).orElse(0L);
+  }
+
+  private static String tail(String text) {
+    return text.substring(Math.max(0, text.length() - TAIL_CHARACTERS)).strip();
+  }
+}

@@ -1,0 +1,73 @@
+package dev.regent.agent.engine.postgres.recovery;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.linux.files.FileTrees;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.config.settings.parameters.RemovedSettings;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the directories that PostgreSQL needs but does not create itself. They are usually below
+ * /run, where a reboot removes them and Debian's pg_ctlcluster would bring them back.
+ */
+record VolatileDirectories(ServerContext server) {
+  private static final Logger LOG = LoggerFactory.getLogger(VolatileDirectories.class);
+
+  private static final String SOCKETS = "unix_socket_directories";
+  private static final String STATISTICS = "stats_temp_directory";
+  private static final String DEFAULT_STATISTICS = "pg_stat_tmp";
+
+  /**
+   * Creates those that are missing, and returns the settings that this start must override. The
+   * configuration files must have been written.
+   */
+  Map<String, String> create() throws JobFailed, IOException {
+    if (server.settings().container().isPresent()) {
+      // The paths are the container's.
+      return Map.of();
+    }
+    for (String entry :
+        server.settings().extraSettings().getOrDefault(SOCKETS, "").split(",", -1)) {
+      if (entry.strip().startsWith("/")) {
+        createForSockets(Path.of(entry.strip()).normalize());
+      }
+    }
+    boolean keepsStatistics = !RemovedSettings.isGone(STATISTICS, Versions.of(server.layout()));
+    return keepsStatistics ? createForStatistics(server.startValue(STATISTICS)) : Map.of();
+  }
+
+  /** The path is from the node's configuration, so root may create it in a directory of root's. */
+  private void createForSockets(Path directory) throws IOException {
+    if (server.files().notExists(directory)) {
+      PostgresFiles files = new PostgresFiles(server.files()::account, directory);
+      files.makeDirectory(directory);
+      new FileTrees(files).ensureDirectory(directory, "rwxr-xr-x");
+    }
+  }
+
+  /** PostgreSQL's user can choose this path, so only that user creates it. */
+  private Map<String, String> createForStatistics(String value) {
+    try {
+      Path directory = server.layout().data().resolve(value);
+      if (!server.files().isDirectory(directory)) {
+        new FileTrees(server.files()).ensureDirectory(directory, "rwx------");
+      }
+      return Map.of();
+    } catch (IOException | InvalidPathException failed) {
+      LOG.warn(
+          "PostgreSQL uses {} until its next start, because its {} cannot be created: {}",
+          DEFAULT_STATISTICS,
+          STATISTICS,
+          Failure.describe(failed));
+      return Map.of(STATISTICS, DEFAULT_STATISTICS);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package dev.regent.agent.engine.postgres.recovery;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Stops the receipt of WAL durably (S2). Afterwards primary_conninfo is empty on disk, no WAL
+ * receiver is running, and none can start. The marker file is written last, so that its presence
+ * proves all of this.
+ */
+public record WalReceiverStop(ServerContext server, DataDirectory directory) {
+  private static final Duration STEP = Duration.ofMillis(2);
+  private static final Duration PATIENCE = Duration.ofMillis(100);
+  private static final Duration CONFIRM = Duration.ofMillis(50);
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /**
+   * The view pg_stat_wal_receiver omits a receiver that is connecting, and pg_stat_activity is slow
+   * to plan.
+   */
+  public static final String RECEIVERS =
+      "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'walreceiver'";
+
+  public void cut(Job.Cut job) throws JobFailed, IOException {
+    if (job.closes() && Versions.reloadsUpstream(server.layout())) {
+      server.config().writeHba(false);
+    }
+    stop();
+    directory.markCut(job.revision());
+  }
+
+  /**
+   * Stops receiving for now: a restart follows nothing either, but nothing is promised. PostgreSQL
+   * 12 can only be shut down for that.
+   */
+  public void stop() throws JobFailed, IOException {
+    ConfigFiles config = server.config();
+    config.writeDynamic(config.dynamic().followingNothing());
+    if (server.processes().postmaster().isEmpty()) {
+      // The server is not running. Starter sets no upstream either, so the promise holds.
+      return;
+    }
+    if (!Versions.reloadsUpstream(server.layout())) {
+      if (!server.sql().value("SHOW primary_conninfo").isEmpty()) {
+        FastShutdown.stopOrKill(server);
+      }
+    } else if (config.needsReload() || receiverIsThere()) {
+      server.reloadSeen();
+      endReceiver();
+    }
+  }
+
+  /**
+   * Waits until no WAL receiver runs or can start.
+   *
+   * <p>The startup process stops the receiver when it next waits for WAL. If a query or a pause
+   * blocks replay, it may never get there, so the receiver is then terminated directly. The startup
+   * process may also be about to start a receiver with the old setting. The receiver's absence is
+   * therefore checked again, after the startup process was seen asleep or a short wait has passed.
+   */
+  private void endReceiver() throws JobFailed, IOException {
+    long start = server.waits().now();
+    boolean gone = server.waits().until(() -> isGone(start), STEP, LIMIT);
+    if (!gone) {
+      throw JobFailed.retry(
+          ProblemCode.RECEIVER_LIVES,
+          "the WAL receiver did not stop within " + DurationFormat.of(LIMIT));
+    }
+    // After this wait, any receiver that was requested earlier has appeared.
+    var _ = server.waits().until(this::isAsleep, STEP, CONFIRM);
+    if (!server.waits().until(() -> isGone(start), STEP, LIMIT)) {
+      throw JobFailed.retry(
+          ProblemCode.RECEIVER_LIVES, "the WAL receiver started again after it was stopped");
+    }
+  }
+
+  /**
+   * Returns whether the startup process is sleeping between two attempts to get WAL. It then has no
+   * request for a receiver pending, and handles the reload signal before it makes another.
+   */
+  private boolean isAsleep() throws JobFailed {
+    return server
+        .sql()
+        .isTrue(
+            "SELECT count(*) > 0 FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'"
+                + " AND wait_event = 'RecoveryRetrieveRetryInterval'");
+  }
+
+  private boolean isGone(long start) throws JobFailed {
+    List<List<String>> receivers = server.sql().rows(RECEIVERS);
+    if (!receivers.isEmpty() && server.waits().passed(start, PATIENCE)) {
+      receivers.forEach(
+          row -> server.processes().signal(Long.parseLong(row.getFirst()), Libc.SIGTERM));
+    }
+    return receivers.isEmpty();
+  }
+
+  private boolean receiverIsThere() throws JobFailed {
+    return !server.sql().rows(RECEIVERS).isEmpty();
+  }
+}

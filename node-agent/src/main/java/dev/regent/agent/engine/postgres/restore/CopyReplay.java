@@ -1,0 +1,92 @@
+package dev.regent.agent.engine.postgres.restore;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** Runs a copy's recovery up to its target, for as long as it makes progress. */
+record CopyReplay(ServerContext server, CopyServer process) {
+  static final Waits.Pace PACE = new Waits.Pace(Duration.ofMillis(150), Duration.ofMinutes(5));
+
+  /** The state of the copy's replay. */
+  record Look(boolean isPaused, boolean awaitsWal, Lsn position, Optional<Instant> lastCommit) {}
+
+  /** Starts the server, and returns where it has stopped, or nothing if it has exited. */
+  Optional<Look> run(StopPoint target, TimelineId timeline) throws JobFailed, IOException {
+    while (true) {
+      process.start(Optional.of(target), timeline);
+      await(() -> look().filter(Look::isPaused).isPresent());
+      if (!process.needsHigherSettings()) {
+        return look();
+      }
+      process.stop();
+    }
+  }
+
+  /** Waits until the server has replayed all the WAL that it can get. */
+  void awaitEndOfWal() throws JobFailed, IOException {
+    await(() -> look().filter(Look::awaitsWal).isPresent());
+  }
+
+  /** Waits for a condition, or for the server to exit. */
+  private void await(Waits.Condition condition) throws JobFailed, IOException {
+    Waits.Condition isOver = () -> !process.isRunning() || condition.holds();
+    if (!server.waits().whileAdvancing(isOver, this::progress, PACE)) {
+      throw RestoredCopy.failed(
+          "the copy's recovery has made no progress for %s; see %s"
+              .formatted(DurationFormat.of(PACE.patience()), process.log()));
+    }
+  }
+
+  /** In standby mode, asking for a missing segment again and again is work but not progress. */
+  private long progress() throws JobFailed, IOException {
+    Optional<Look> look = look();
+    return look.isPresent() && server.files().exists(server.layout().standbySignal())
+        ? look.get().position().value()
+        : server.processes().recoveryWork().orElse(0L);
+  }
+
+  /** Returns nothing while the server accepts no connection. */
+  Optional<Look> look() throws JobFailed, IOException {
+    if (!process.isConsistent()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(query());
+    } catch (IOException failed) {
+      // A server that is about to exit ends its sessions first.
+      if (server.waits().until(() -> !process.isRunning(), PACE.step(), Duration.ofSeconds(5))) {
+        return Optional.empty();
+      }
+      throw failed;
+    }
+  }
+
+  private Look query() throws IOException {
+    List<String> row =
+        process
+            .sql()
+            .rows(
+                "SELECT pg_is_wal_replay_paused(), EXISTS (SELECT FROM pg_stat_activity"
+                    + " WHERE wait_event = 'RecoveryRetrieveRetryInterval'),"
+                    + " pg_last_wal_replay_lsn(),"
+                    + " (extract(epoch FROM pg_last_xact_replay_timestamp()) * 1e6)::bigint")
+            .getFirst();
+    return new Look(
+        row.get(0).equals("t"),
+        row.get(1).equals("t"),
+        Lsn.parse(row.get(2)),
+        Optional.of(row.get(3))
+            .filter(micros -> !micros.isEmpty())
+            .map(micros -> Instant.EPOCH.plus(Long.parseLong(micros), ChronoUnit.MICROS)));
+  }
+}

@@ -1,0 +1,36 @@
+package dev.regent.agent.engine.postgres.restore;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+
+/** The last segments that a paused copy has replayed, as far as they are still in its pg_wal. */
+record ReplayedWal(WalDump dump, Lsn start) {
+
+  /**
+   * Fails if the copy has left the history that it should follow. Where the segment with a fork is
+   * missing, PostgreSQL reads that of the parent timeline, and can replay abandoned transactions.
+   */
+  static ReplayedWal upTo(ServerContext copy, WalFiles wal, WalPosition end, TimelineId followed)
+      throws JobFailed {
+    Lsn last = new Lsn((end.lsn().value() - 1) / wal.segmentBytes() * wal.segmentBytes());
+    for (TimelineId one = end.timeline(); one.compareTo(followed) <= 0; one = one.next()) {
+      if (has(copy, wal, one, last.value())) {
+        long start = last.value();
+        while (has(copy, wal, one, start - wal.segmentBytes())) {
+          start -= wal.segmentBytes();
+        }
+        return new ReplayedWal(new WalDump(copy, wal.directory(), one, end.lsn()), new Lsn(start));
+      }
+    }
+    throw RestoredCopy.lacks(wal.segmentName(end.timeline(), last));
+  }
+
+  private static boolean has(ServerContext copy, WalFiles wal, TimelineId timeline, long position) {
+    return copy.files()
+        .exists(wal.directory().resolve(wal.segmentName(timeline, new Lsn(position))));
+  }
+}

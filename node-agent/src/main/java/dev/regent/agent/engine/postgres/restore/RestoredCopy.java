@@ -1,0 +1,394 @@
+package dev.regent.agent.engine.postgres.restore;
+
+import dev.regent.agent.engine.postgres.backup.Backup;
+import dev.regent.agent.engine.postgres.backup.BackupFailed;
+import dev.regent.agent.engine.postgres.backup.Catalog;
+import dev.regent.agent.engine.postgres.backup.PgBackRest;
+import dev.regent.agent.engine.postgres.backup.RestoreSource;
+import dev.regent.agent.engine.postgres.backup.WalArchive;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.server.CopyProgress;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.side.SideServer;
+import dev.regent.agent.engine.postgres.sql.PlainSql;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.restore.RestorePoint;
+import dev.regent.protocol.restore.RestoreTarget;
+import dev.regent.protocol.restore.TablespaceMap;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A copy of the database that is restored from the repository beside a server's data directory, and
+ * runs on another port. Nothing here changes that server or writes to the repository.
+ *
+ * <p>Every method blocks, and an interrupt cancels it. The copy's server ends with the platform
+ * thread that started it, so one thread must use an instance from beginning to end.
+ */
+public final class RestoredCopy {
+  public static final int PORT_OFFSET = 10_000;
+  private static final int PORTS = 65_536;
+
+  private final ServerContext live;
+  private final CopyFiles files;
+  private final PgBackRest tool;
+  private final ServerContext server;
+  private final ArchiveFetcher fetcher;
+  private final CopyServer process;
+  private final CopyReplay replay;
+  private CopyProgress progress;
+  private TimelineId archived = TimelineId.NONE;
+  private TablespaceMap mappings = TablespaceMap.NONE;
+
+  RestoredCopy(ServerContext live, CopyFiles files, ArchiveFetcher fetcher) {
+    this.live = live;
+    this.files = files;
+    this.fetcher = fetcher;
+    this.tool = fetcher.tool();
+    this.server = fetcher.copy();
+    this.process = new CopyServer(server, fetcher.restoreCommand(), live.layout());
+    this.replay = new CopyReplay(server, process);
+    this.progress = server.copying();
+  }
+
+  /** Returns the copy of this name, on any free port. It has no files yet, or old ones. */
+  public static RestoredCopy beside(ServerContext live, String name, PgBackRest tool)
+      throws IOException {
+    return of(live, new CopyFiles(live.layout(), name), tool, SideServer.freePort(0));
+  }
+
+  /** Returns the copy that an operator inspects. It has a usual port and reports its progress. */
+  public static RestoredCopy forOperator(ServerContext live, PgBackRest tool) throws IOException {
+    int port = SideServer.freePort((live.settings().endpoint().port() + PORT_OFFSET) % PORTS);
+    RestoredCopy copy = of(live, RestoreSwap.copyOf(live.layout()), tool, port);
+    copy.progress = live.copying();
+    return copy;
+  }
+
+  private static RestoredCopy of(ServerContext live, CopyFiles files, PgBackRest tool, int port)
+      throws IOException {
+    ServerContext server = live.beside(files.directory(), files.run(), port);
+    return new RestoredCopy(live, files, new ArchiveFetcher(server, tool, ArchiveFetcher.PATIENCE));
+  }
+
+  /** Chooses where the following restores put these tablespaces. */
+  public void mapTablespaces(TablespaceMap chosen) {
+    mappings = chosen;
+  }
+
+  /**
+   * Restores the copy, and returns when it has paused at the target, closed to clients. A target
+   * that the catalog rules out is refused before an existing copy is touched.
+   *
+   * @param history the timeline to follow; by default the newest one in the archive
+   */
+  public RestorePoint restore(RestoreTarget target, Optional<TimelineId> history)
+      throws JobFailed, IOException {
+    try {
+      RestoreSource source = RestoreSource.find(tool, target, history);
+      requireOwn(source.current().systemId());
+      archived = source.highestTimeline();
+      Order order = new Order(target, source.timeline(), source.catalog());
+      List<Backup> backups = candidates(order);
+      Optional<RestorePoint> point = resume(order);
+      for (int i = 0; point.isEmpty() && i < backups.size(); i++) {
+        point = restore(order, backups.get(i));
+        if (point.isEmpty() && !process.lastErrors().matches(".*recovery (target|stop point).*")) {
+          break;
+        }
+      }
+      if (point.isEmpty()) {
+        throw missed(order, backups.getLast());
+      }
+      return point.get();
+    } catch (BackupFailed failed) {
+      throw failed(failed.reason());
+    }
+  }
+
+  /** Makes sure that the copy is paused at a point that an earlier restore has reported. */
+  void returnTo(RestorePoint point, RestoreTarget target, TimelineId timeline)
+      throws JobFailed, IOException {
+    Optional<Lsn> paused =
+        replay.look().filter(CopyReplay.Look::isPaused).map(CopyReplay.Look::position);
+    if (paused.equals(Optional.of(point.position().lsn()))) {
+      requireRepository();
+      return;
+    }
+    WalPosition reached = restore(target, Optional.of(timeline)).position();
+    if (!reached.equals(point.position())) {
+      throw failed(
+          "the copy had to be started again, and stopped at %s instead of %s"
+              .formatted(reached, point.position()));
+    }
+  }
+
+  /** Fails unless the repository can be read and belongs to this database. This is quick. */
+  public void requireRepository() throws JobFailed, IOException {
+    try {
+      requireOwn(tool.info().systemId());
+    } catch (BackupFailed failed) {
+      throw failed(failed.reason());
+    }
+  }
+
+  private void requireOwn(Optional<SystemId> stanza) throws JobFailed, IOException {
+    String place = tool.repository().place();
+    if (stanza.isEmpty()) {
+      throw failed(
+          "the repository %s has no backups of this database; check that it is mounted"
+              .formatted(place));
+    }
+    Optional<SystemId> own = ControlFile.systemIdOf(live.files(), live.layout().data());
+    if (own.isPresent() && !own.equals(stanza)) {
+      throw failed(
+          "the repository %s belongs to another database cluster; check what is mounted there"
+              .formatted(place));
+    }
+  }
+
+  private record Order(RestoreTarget target, TimelineId timeline, Catalog catalog) {}
+
+  /**
+   * Returns the backups to try, newest first. Only the WAL shows whether a transaction or a restore
+   * point lies after a backup.
+   */
+  private List<Backup> candidates(Order order) throws JobFailed, IOException, BackupFailed {
+    Catalog catalog = order.catalog();
+    List<Backup> usable = catalog.inOrderOfChoice(order.timeline());
+    if (usable.isEmpty()) {
+      throw failed(
+          "the repository has no usable backup for timeline "
+              + order.timeline()
+              + (catalog.hasHistory(order.timeline())
+                  ? ""
+                  : ", whose history file is not in the archive"));
+    }
+    new CopyVersion(live, server).use(catalog.major());
+    Optional<String> gap = catalog.firstMissing(order.timeline(), usable.getFirst());
+    if (order.target() instanceof RestoreTarget.End) {
+      if (gap.isPresent()) {
+        throw lacks(gap.get());
+      }
+      return List.of(usable.getFirst());
+    }
+    return order.target() instanceof RestoreTarget.Time(Instant at)
+        ? List.of(catalog.backupFor(order.timeline(), at))
+        : usable;
+  }
+
+  /** Continues the replay of an existing copy, if it has not passed the target. */
+  private Optional<RestorePoint> resume(Order order) throws JobFailed, IOException, BackupFailed {
+    List<String> note = live.files().read(files.targetNote()).orElse("").lines().toList();
+    Layout layout = server.layout();
+    boolean isInRecovery =
+        live.files().exists(layout.standbySignal())
+            || live.files().exists(Layout.recoverySignal(layout.data()));
+    Optional<Backup> backup =
+        order.catalog().backups().stream().filter(one -> note.contains(one.label())).findFirst();
+    if (note.size() < 3
+        || backup.isEmpty()
+        || !isInRecovery
+        || !note.get(1).equals(order.timeline().toString())
+        || !isNotBefore(order.target(), note.get(2))
+        || !files.follows(mapped(backup.get()))) {
+      return Optional.empty();
+    }
+    process.stop();
+    // Replay resumes at a restartpoint, which may follow the last commit.
+    Optional<Instant> lastCommit = note.stream().skip(3).findFirst().map(Instant::parse);
+    return replay(order, backup.get(), stopPoint(order), lastCommit);
+  }
+
+  private static boolean isNotBefore(RestoreTarget target, String reached) {
+    return (target instanceof RestoreTarget.Time(Instant at) && reached.matches("[\\d:.TZ-]+"))
+        ? !at.isBefore(Instant.parse(reached))
+        : target.text().equals(reached);
+  }
+
+  private Optional<RestorePoint> restore(Order order, Backup backup)
+      throws JobFailed, IOException, BackupFailed {
+    restoreFiles(backup);
+    return replay(order, backup, stopPoint(order), Optional.empty());
+  }
+
+  private void restoreFiles(Backup backup) throws JobFailed, IOException, BackupFailed {
+    Map<String, Path> mapped = mapped(backup);
+    files.requireSpace(backup, mapped);
+    try (var _ = progress.of(List.of(files.directory()), backup.databaseBytes())) {
+      files.restore(tool, backup, mapped);
+    }
+  }
+
+  private Map<String, Path> mapped(Backup backup) throws JobFailed, IOException {
+    return new MappedTablespaces(live, tool).byOid(backup, mappings);
+  }
+
+  private StopPoint stopPoint(Order order) throws JobFailed, IOException {
+    return switch (order.target()) {
+      case RestoreTarget.Time(Instant at) -> StopPoint.at(at);
+      case RestoreTarget.Name(String name) -> StopPoint.named(name);
+      case RestoreTarget.BeforeXid(long xid) -> StopPoint.beforeTransaction(xid);
+      case RestoreTarget.End() ->
+          StopPoint.afterRecord(
+              new ArchiveEnd(fetcher, order.catalog()).lastRecord(order.timeline()));
+    };
+  }
+
+  /** Returns nothing if the server exits before the stop point. */
+  private Optional<RestorePoint> replay(
+      Order order, Backup backup, StopPoint stop, Optional<Instant> earlierCommit)
+      throws JobFailed, IOException, BackupFailed {
+    String note =
+        String.join("\n", backup.label(), order.timeline().toString(), order.target().text(), "");
+    live.files().write(files.targetNote(), note);
+    Optional<CopyReplay.Look> reached = replay.run(stop, order.timeline());
+    if (reached.isEmpty()) {
+      fetcher.requireDelivered(process.lastErrors());
+      live.files().delete(files.targetNote());
+      return Optional.empty();
+    }
+    // A copy that turns out to have left its history must not be continued.
+    live.files().delete(files.targetNote());
+    WalArchive archive = order.catalog().archive();
+    Lsn lsn = reached.get().position();
+    WalPosition end = new WalPosition(archive.history(order.timeline()).ownerOf(lsn), lsn);
+    WalFiles wal = new WalFiles(server.layout().wal(), archive.segmentBytes());
+    ReplayedWal replayed = ReplayedWal.upTo(server, wal, end, order.timeline());
+    Optional<Instant> lastCommit = reached.get().lastCommit().or(() -> earlierCommit);
+    live.files().write(files.targetNote(), note + lastCommit.map(Instant::toString).orElse(""));
+    Optional<Lsn> drop = new UnfinishedDrops(process.sql(), replayed).earlierStop(backup);
+    if (drop.isPresent()) {
+      restoreFiles(backup);
+      return replay(order, backup, StopPoint.beforeRecord(drop.get()), Optional.empty());
+    }
+    return Optional.of(new RestorePoint(end, lastCommit, backup.label()));
+  }
+
+  private JobFailed missed(Order order, Backup oldest) throws IOException {
+    return failed(
+        "recovery did not reach %s%s: %s; see %s"
+            .formatted(
+                order.target().text(),
+                order
+                    .catalog()
+                    .firstMissing(order.timeline(), oldest)
+                    .map(", and the archive lacks the WAL segment %s"::formatted)
+                    .orElse(""),
+                process.lastErrors(),
+                process.log()));
+  }
+
+  /** Returns the highest timeline that the archive had at the last restore. */
+  public TimelineId highestArchivedTimeline() {
+    return archived;
+  }
+
+  /** Returns the copy's own server. Regent's passwords work there only after {@link #promote}. */
+  public ServerContext server() {
+    return server;
+  }
+
+  /** Returns a superuser's connection to the running copy, which needs no password. */
+  public PlainSql sql() throws IOException {
+    return process.sql();
+  }
+
+  public boolean isRunning() {
+    return process.isRunning();
+  }
+
+  /**
+   * Lets clients read the tables that were locked exclusively at the target, as a table is just
+   * before it is dropped. Only the end of recovery releases such a lock. The copy then runs as a
+   * standby of a timeline that is never used, so the next {@link #restore} begins at a backup.
+   */
+  private void releaseLocks() throws JobFailed, IOException {
+    if (process.sql().rows("SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock'").isEmpty()) {
+      return;
+    }
+    live.files().write(files.targetNote(), "recovery has ended");
+    process.endRecovery();
+    process.stop();
+    promotion().restart();
+  }
+
+  /** Checks that every database opens, and admits the clients that the live server admits. */
+  public void admitClients() throws JobFailed, IOException {
+    releaseLocks();
+    new DatabaseCheck(server, process.sql()).run();
+    followAccessRules();
+  }
+
+  /** Gives a copy that admits clients the rules that the live server has now. */
+  public void followAccessRules() throws IOException {
+    process.admit(live.config().access().toOpenWith().text());
+  }
+
+  /**
+   * Ends the recovery on exactly this timeline, and gives Regent's roles this node's passwords. The
+   * copy is then writable, but closed to clients. Fails unless every database opens.
+   */
+  public void promote(TimelineId timeline) throws JobFailed, IOException {
+    new CopyVersion(live, server).requireSameSystem();
+    live.files().delete(files.targetNote());
+    promotion().promote(timeline);
+    new DatabaseCheck(server, process.sql()).run();
+  }
+
+  /** Shuts a promoted copy down. It is then a data directory that Regent can start. */
+  public void finish() throws JobFailed, IOException {
+    promotion().finish();
+  }
+
+  /** Moves a finished copy on to a later timeline. */
+  void promoteAgain(TimelineId timeline) throws JobFailed, IOException {
+    promotion().restart();
+    promote(timeline);
+  }
+
+  private CopyPromotion promotion() {
+    return new CopyPromotion(live.layout(), fetcher, replay);
+  }
+
+  /** Stops the server. Returns whether the files can serve for another target. */
+  public boolean stop() throws JobFailed, IOException {
+    process.stop();
+    return live.files().exists(files.targetNote());
+  }
+
+  /** Keeps the tablespaces of a finished copy that is moved into place from being discarded. */
+  public Path release() throws IOException {
+    files.release();
+    return files.directory();
+  }
+
+  /** Kills the copy and deletes its files. */
+  public void discard() throws JobFailed, IOException {
+    files.delete();
+  }
+
+  /** Deletes what an earlier daemon has left of the copy of this name. */
+  public static void discard(ServerContext live, String name) throws JobFailed, IOException {
+    new CopyFiles(live.layout(), name).delete();
+  }
+
+  static JobFailed lacks(String segment) {
+    return failed("the archive lacks the WAL segment %s; name an earlier time".formatted(segment));
+  }
+
+  static JobFailed failed(String why) {
+    return JobFailed.stop(ProblemCode.RESTORE_FAILED, why);
+  }
+}

@@ -1,0 +1,37 @@
+package dev.regent.agent.engine.postgres.restore;
+
+import dev.regent.protocol.Lsn;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/**
+ * A recovery target as PostgreSQL takes it. A server that runs out of WAL before its target exits
+ * with an error, so every restore has one.
+ */
+record StopPoint(String setting, String value, boolean isInclusive) {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  static StopPoint at(Instant time) {
+    return new StopPoint("recovery_target_time", TIME.format(time), true);
+  }
+
+  static StopPoint named(String name) {
+    return new StopPoint("recovery_target_name", name, true);
+  }
+
+  static StopPoint beforeTransaction(long xid) {
+    return new StopPoint("recovery_target_xid", Integer.toUnsignedString((int) xid), false);
+  }
+
+  static StopPoint beforeRecord(Lsn start) {
+    return new StopPoint("recovery_target_lsn", start.toString(), false);
+  }
+
+  static StopPoint afterRecord(Lsn start) {
+    return new StopPoint("recovery_target_lsn", start.toString(), true);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.regent.agent.engine.postgres.server;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.process.Tool;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.report.ProblemCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The contents of a stopped server's global/pg_control. They are read with pg_controldata, which
+ * knows the format of its version.
+ */
+public record ControlFile(
+    String state,
+    TimelineId timeline,
+    Lsn checkpoint,
+    long segmentBytes,
+    Map<String, String> fields) {
+
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  // The place and the values of the state are the same in all versions (catalog/pg_control.h).
+  private static final int STATE_OFFSET = 16;
+  private static final int DB_SHUTDOWNED = 1;
+  private static final int DB_SHUTDOWNED_IN_RECOVERY = 2;
+  private static final int DB_IN_PRODUCTION = 6;
+
+  public static final String SHUT_DOWN = "shut down";
+
+  public static ControlFile read(ServerContext server) throws JobFailed, IOException {
+    return read(server, server.layout().data());
+  }
+
+  /** Reads the control file of another directory of the same major version. */
+  public static ControlFile read(ServerContext server, Path directory)
+      throws JobFailed, IOException {
+    String program = server.settings().program("pg_controldata");
+    String output =
+        server.helpers().run(Tool.PG_CONTROLDATA, List.of(program, directory.toString()), LIMIT);
+    Map<String, String> fields = new TreeMap<>();
+    for (String line : output.lines().toList()) {
+      int colon = line.indexOf(':');
+      if (colon > 0) {
+        fields.put(line.substring(0, colon), line.substring(colon + 1).strip());
+      }
+    }
+    return new ControlFile(
+        field(fields, "Database cluster state"),
+        new TimelineId(Integer.parseInt(field(fields, "Latest checkpoint's TimeLineID"))),
+        Lsn.parse(field(fields, "Latest checkpoint location")),
+        Long.parseLong(field(fields, "Bytes per WAL segment")),
+        fields);
+  }
+
+  /** Returns whether the server has written everything that a clean shutdown writes. */
+  static boolean isShutDown(Layout layout) {
+    return hasState(layout, Set.of(DB_SHUTDOWNED, DB_SHUTDOWNED_IN_RECOVERY));
+  }
+
+  /** Returns whether the server is a primary that has not begun its shutdown checkpoint. */
+  public static boolean isInProduction(Layout layout) {
+    return hasState(layout, Set.of(DB_IN_PRODUCTION));
+  }
+
+  /** Returns false while the file cannot be read. */
+  private static boolean hasState(Layout layout, Set<Integer> states) {
+    try {
+      return states.contains(beginning(layout.files(), layout.data()).getInt(STATE_OFFSET));
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  private static ByteBuffer beginning(PostgresFiles files, Path directory) throws IOException {
+    Path file = directory.resolve("global/pg_control");
+    ByteBuffer bytes = files.readAt(file, 0, STATE_OFFSET + Integer.BYTES);
+    if (bytes.limit() < STATE_OFFSET + Integer.BYTES) {
+      throw new IOException(file + " is truncated");
+    }
+    return bytes.order(ByteOrder.nativeOrder());
+  }
+
+  /**
+   * Returns the system identifier, which is the first eight bytes of pg_control in every version.
+   */
+  public static Optional<SystemId> systemIdOf(PostgresFiles files, Path directory) {
+    try {
+      return Optional.of(
+          new SystemId(Long.toUnsignedString(beginning(files, directory).getLong())));
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static String field(Map<String, String> fields, String name) throws JobFailed {
+    String value = fields.get(name);
+    if (value == null) {
+      throw JobFailed.stop(ProblemCode.BAD_CONTROL_FILE, "pg_controldata shows no '" + name + "'");
+    }
+    return value;
+  }
+}

@@ -1,0 +1,64 @@
+package dev.regent.agent.engine.postgres.server;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.sql.Roles;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Sql;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Brings the passwords and authorities in force to a server that may be running. */
+public record ServerSecrets(ServerContext server) {
+  /** Rewrites the server's password file and certificates, and has it load them. */
+  public void write() throws IOException {
+    server.config().writePassfile();
+    // A start may use the last certificate, but a rotation is about to distrust its authority.
+    if (server.settings().security().isPresent()) {
+      server.settings().security().get().requireCurrentCertificate();
+    }
+    new ServerTls(server.settings()).writeFiles(server.files());
+    server.reloadUnanswered();
+  }
+
+  /** Returns the server's time, if its roles have the passwords in force. */
+  public Optional<String> timeIfAltered() throws JobFailed {
+    Roles roles = new Roles(server.settings().secrets());
+    try (SqlSession session = server.sessions().fresh()) {
+      return roles.repair(roles.seen(session)).isEmpty()
+          ? Optional.of(session.value("SELECT now()"))
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * Ends the sessions of Regent's roles that began before this time (A5).
+   *
+   * @return false while a login from before that time could still finish
+   */
+  public boolean endSessionsBefore(String time) throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      boolean isLast =
+          session.isTrue(
+              "SELECT now() > ?::timestamptz + current_setting('authentication_timeout')::interval",
+              time);
+      session.run(
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)"
+              + " WHERE client_port IS NOT NULL AND pid <> pg_backend_pid()"
+              + " AND backend_start < ?::timestamptz AND pg_get_userbyid(usesysid) = ANY (?)",
+          time,
+          Sql.array(RolePasswords.ROLES));
+      return isLast;
+    }
+  }
+
+  /** On the primary, gives Regent's roles the passwords in force. */
+  public void alterRoles() throws JobFailed {
+    Roles roles = new Roles(server.settings().secrets());
+    try (SqlSession session = server.sessions().fresh()) {
+      for (Sql statement : roles.repair(roles.seen(session))) {
+        session.run(statement);
+      }
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package dev.regent.agent.engine.postgres.server;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.process.Tool;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.protocol.Lsn;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a clean change of the primary from a failover, by the last record before the new timeline.
+ * A timeline's first segment starts with a copy of its parent's last records.
+ *
+ * @param tool names the log file of pg_waldump, which two callers must not share
+ */
+public record TimelineStart(ServerContext server, Tool tool) {
+  private static final Logger LOG = LoggerFactory.getLogger(TimelineStart.class);
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** A checkpoint record and a page header fit into this many bytes. */
+  private static final long LAST_RECORD_BYTES = 160;
+
+  /** Returns whether the timeline is known to begin with the end of a shutdown checkpoint. */
+  public boolean followsShutdown(TimelineHistory history, long segmentBytes) throws IOException {
+    Lsn begin = history.begin().orElse(Lsn.ZERO);
+    long back = Math.min(LAST_RECORD_BYTES, begin.value() % segmentBytes);
+    // Unless a file is named, pg_waldump takes the segment size from any, even an empty one.
+    WalFiles wal = new WalFiles(server.layout().wal(), segmentBytes);
+    List<String> command =
+        List.of(
+            server.settings().program("pg_waldump"),
+            "--start=" + new Lsn(begin.value() - back),
+            "--end=" + begin,
+            wal.directory().resolve(wal.segmentName(history.timeline(), begin)).toString());
+    try {
+      return server
+          .helpers()
+          .runBeside(tool, command, "", LIMIT)
+          .contains("desc: CHECKPOINT_SHUTDOWN");
+    } catch (JobFailed unknown) {
+      LOG.debug("Found no shutdown checkpoint before {}: {}", begin, unknown.getMessage());
+      return false;
+    }
+  }
+}

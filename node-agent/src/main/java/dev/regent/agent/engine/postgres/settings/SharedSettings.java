@@ -1,0 +1,195 @@
+package dev.regent.agent.engine.postgres.settings;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.postgres.server.PeriodicChecks;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.server.ServerTls;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.config.settings.parameters.RemovedSettings;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the cluster-wide settings to this node's server (M14). They take effect immediately, and
+ * are applied again if the data directory is replaced by a copy with older ones.
+ */
+public final class SharedSettings implements PeriodicChecks.Check {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
+
+  private static final String HEAD =
+      "# Written by Regent for the whole database; to change it: regent settings, regent hba\n";
+
+  private static final String UNSIGNED =
+      "the ledger has settings that no data node signed, or older ones, and they are not used;"
+          + " see regent explain unsigned-settings";
+  private static final Duration STEP = Duration.ofMillis(10);
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  private final ServerContext server;
+  private final Optional<SignedSettings> signed;
+  private volatile Optional<ServerSettings> wanted = Optional.empty();
+  private boolean needsReload;
+
+  public SharedSettings(ServerContext server) {
+    this.server = server;
+    this.signed =
+        server
+            .settings()
+            .security()
+            .map(security ->
+                new SignedSettings(server.settings().database(), security, server.layout()));
+  }
+
+  public Optional<SignedSettings> signed() {
+    return signed;
+  }
+
+  /**
+   * Returns the reasons to refuse settings before PostgreSQL validates them, since validation loads
+   * the files that they name.
+   */
+  public List<String> refusals(ServerSettings settings) {
+    if (signed.filter(one -> !one.isSigned(settings)).isPresent()) {
+      return List.of("they are not signed by this node's authority.pem");
+    }
+    var before = wanted.orElse(ServerSettings.NONE).parameters().entrySet();
+    return settings.parameters().entrySet().stream()
+        .filter(one ->
+            new ServerTls(server.settings()).fixed().containsKey(one.getKey())
+                && !before.contains(one))
+        .map(one ->
+            one.getKey() + " is Regent's; a certificate of your own needs postgres-tls = require")
+        .toList();
+  }
+
+  /** Applies the settings in the background. Never blocks. */
+  public void use(ServerSettings settings) {
+    if (!wanted.equals(Optional.of(settings))) {
+      wanted = Optional.of(settings);
+      server.writers().start("settings", this::bringIn);
+    }
+  }
+
+  /** Applies the settings. If the server does not answer now, {@link #run} applies them later. */
+  private void bringIn() {
+    try {
+      write();
+      try (SqlSession session = server.sessions().fresh()) {
+        run(session);
+      }
+    } catch (JobFailed notNow) {
+      LOG.info("the settings are not applied yet: {}", notNow.getMessage());
+    } catch (IOException failed) {
+      LOG.warn("Could not write the cluster's settings", failed);
+    }
+  }
+
+  @Override
+  public synchronized void run(SqlSession session) throws JobFailed, IOException {
+    write();
+    reloadIfNeeded(session);
+    new OverrideCheck(server).run(session);
+  }
+
+  private void reloadIfNeeded(SqlSession session) throws JobFailed, IOException {
+    if (needsReload) {
+      String before = session.value("SELECT now() FROM pg_reload_conf()");
+      needsReload = false;
+
+      if (server
+          .waits()
+          .until(() -> session.isTrue(ServerContext.LOADED_SINCE, before), STEP, LIMIT)) {
+        new PendingRestart(server).run(session);
+      }
+    }
+  }
+
+  private synchronized void write() throws IOException {
+    Layout layout = server.layout();
+    Optional<ServerSettings> told = wanted;
+    Optional<ServerSettings> counts = signed.isPresent() ? signed.get().admit(told) : told;
+    if (layout.files().read(layout.owner()).isEmpty()) {
+      return;
+    }
+    if (counts.isPresent()) {
+      write(counts.get());
+    }
+    if (signed.isPresent() && told.isPresent()) {
+      ServerSettings here = written(layout);
+      boolean differ =
+          !here.parameters().equals(known(told.get(), Versions.of(layout)).parameters())
+              || !here.accessRules().equals(told.get().accessRules());
+      server
+          .warnings()
+          .set(WarningCode.UNSIGNED_SETTINGS, Optional.of(UNSIGNED).filter(_ -> differ));
+    }
+  }
+
+  private void write(ServerSettings settings) throws IOException {
+    Layout layout = server.layout();
+    needsReload |=
+        server
+            .files()
+            .writeIfDifferent(layout.sharedSettings(), text(known(settings, Versions.of(layout))));
+    needsReload |= server.config().writeSettings(Versions.of(layout));
+    if (writeRules(settings.accessRules())) {
+      // Every data node validated these rules before they were committed.
+      server.config().access().keep(server.config().access().written());
+      needsReload |= server.config().access().refresh();
+    }
+  }
+
+  private boolean writeRules(Optional<String> rules) throws IOException {
+    Layout layout = server.layout();
+    if (rules.isPresent()) {
+      return server.files().writeIfDifferent(layout.sharedRules(), HEAD + rules.get() + "\n");
+    }
+    server.files().delete(layout.sharedRules());
+    return false;
+  }
+
+  /**
+   * Leaves out what this version no longer knows. The ledger has that until an upgrade has
+   * finished.
+   */
+  public static ServerSettings known(ServerSettings settings, int major) {
+    return new ServerSettings(
+        settings.since(),
+        RemovedSettings.translated(settings.parameters(), major),
+        settings.accessRules());
+  }
+
+  /** Reads the cluster-wide settings that are stored in a data directory. */
+  public static ServerSettings written(Layout layout) throws IOException {
+    if (layout.files().read(layout.owner()).isEmpty()) {
+      throw new IOException("it has no copy of the database yet");
+    }
+    return new ServerSettings(
+        Revision.NONE,
+        ConfigFiles.written(layout.files(), layout.sharedSettings()),
+        layout
+            .files()
+            .read(layout.sharedRules())
+            .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
+  }
+
+  /** The file in which a data directory has these settings. */
+  public static String text(ServerSettings settings) {
+    return HEAD
+        + settings.parameters().entrySet().stream()
+            .map(one -> one.getKey() + " = " + Quote.setting(one.getValue()) + "\n")
+            .collect(Collectors.joining());
+  }
+}

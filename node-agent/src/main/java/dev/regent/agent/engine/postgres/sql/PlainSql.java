@@ -1,0 +1,155 @@
+package dev.regent.agent.engine.postgres.sql;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.engine.postgres.layout.Release;
+import dev.regent.agent.engine.postgres.process.SessionOptions;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.engine.sql.Sql;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.RawText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Queries a server that Regent does not manage, with psql over the Unix socket, as the operating
+ * system user that runs the server.
+ *
+ * @param programs the directory with the psql of the server's version
+ * @param prefix the command prefix that switches to the user that runs PostgreSQL
+ * @param socket the directory of the socket
+ * @param role a superuser role
+ */
+public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
+  private static final long LIMIT_SECONDS = 30;
+
+  /** Separates columns. It is random, so that no name or value in the server can contain it. */
+  private static final String COLUMN = "<" + UUID.randomUUID() + ">";
+
+  private static final String START = COLUMN + "\n";
+
+  /**
+   * Begins each psql session. The owner of the database can change neither the session's role nor
+   * what a name refers to, and no password verifier is logged.
+   */
+  public static final String PREAMBLE =
+      "SET ROLE NONE; SET search_path = pg_catalog; SET client_encoding = 'SQL_ASCII';"
+          + " SET client_min_messages = error; SET default_transaction_read_only = off;"
+          + " SET log_statement = none; SET log_min_duration_statement = -1;"
+          + " SET synchronous_commit = local; SET lc_messages = 'C';\n";
+
+  /**
+   * Runs one statement and returns its rows. NULL becomes an empty string.
+   *
+   * @throws IOException with psql's error message
+   */
+  public List<List<String>> rows(@CompileTimeConstant String template, Object... values)
+      throws IOException {
+    return rowsIn(run(Sql.of(template, values), SessionOptions.forSuperuser(major())));
+  }
+
+  /** Runs a query about pg_settings, in which {@link SessionOptions} would hide some values. */
+  public List<List<String>> settings(@CompileTimeConstant String query) throws IOException {
+    return rowsIn(run(Sql.of(query), ""));
+  }
+
+  private static List<List<String>> rowsIn(String output) {
+    // Each row ends with a zero byte. Warnings from the login come before the start mark.
+    List<String> rows =
+        List.of(output.substring(output.indexOf(START) + START.length()).split("\0", -1));
+    return rows.subList(0, rows.size() - 1).stream()
+        .map(row -> List.of(row.split(COLUMN, -1)))
+        .toList();
+  }
+
+  /** Runs statements in one transaction, and discards their output. */
+  public void run(List<Sql> statements) throws IOException {
+    run(
+        Sql.of("BEGIN;\n?;\nCOMMIT", Sql.join(";\n", statements)),
+        SessionOptions.forSuperuser(major()));
+  }
+
+  private String run(Sql sql, String options) throws IOException {
+    String input = PREAMBLE + "\\echo " + START + sql.text() + ";\n";
+    Optional<LoginFailed> first = Optional.empty();
+    for (String database : MaintenanceDatabase.ALL) {
+      try {
+        return psql(arguments(database, options), input);
+      } catch (LoginFailed failed) {
+        first = first.or(() -> Optional.of(failed));
+      }
+    }
+    throw first.orElseThrow();
+  }
+
+  /** The server cannot be asked for its version before the options are chosen. */
+  private int major() throws IOException {
+    String text = psql(List.of("--version"), "");
+    return Release.in(text)
+        .orElseThrow(() ->
+            new IOException("psql in %s printed no version: %s".formatted(programs, text.strip())))
+        .major();
+  }
+
+  private String psql(List<String> arguments, String input) throws IOException {
+    List<String> command = new ArrayList<>(prefix);
+    command.add(programs.resolve("psql").toString());
+    command.addAll(arguments);
+    Process psql =
+        new ProcessBuilder(command)
+            .directory(Path.of("/").toFile())
+            .redirectErrorStream(true)
+            .start();
+    try {
+      try (var stdin = psql.getOutputStream()) {
+        stdin.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException endedBefore) {
+        // psql has already exited. Its exit code and output explain why.
+      }
+      String output = RawText.decode(psql.getInputStream().readAllBytes());
+      if (!psql.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || psql.exitValue() != 0) {
+        String message =
+            "PostgreSQL at port %d, asked as %s by the socket in %s: %s"
+                .formatted(port, role, socket, output.replace(START, "").strip());
+        throw output.contains(START) ? new IOException(message) : new LoginFailed(message);
+      }
+      return output;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while psql ran", stopped);
+    } finally {
+      psql.destroyForcibly();
+    }
+  }
+
+  /** Returns the command prefix that switches to this user, if the caller is root. */
+  public static List<String> as(String osUser) throws IOException {
+    return Account.named(osUser).detachedPrefix();
+  }
+
+  private List<String> arguments(String database, String options) {
+    return List.of(
+        "-XAtqw",
+        "--set=ON_ERROR_STOP=1",
+        "--field-separator=" + COLUMN,
+        "--record-separator-zero",
+        "--host=" + socket,
+        "--port=" + port,
+        "--username=" + role,
+        "dbname=%s options=%s".formatted(database, Quote.conninfo(options)));
+  }
+
+  /** No statement has been sent, so another database can be tried. */
+  private static final class LoginFailed extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    LoginFailed(String message) {
+      super(message);
+    }
+  }
+}

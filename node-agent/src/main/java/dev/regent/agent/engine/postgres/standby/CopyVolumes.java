@@ -1,0 +1,195 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.layout.LinkedDirectories;
+import dev.regent.agent.engine.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.linux.files.Room;
+import dev.regent.agent.linux.files.Volumes;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.text.ByteFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where the parts of a new copy go on this node, and whether their volumes have room for them (F9).
+ * Each tablespace, and a pg_wal that is a link, needs its room on its own volume.
+ */
+record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer.Sizes sizes) {
+  private static final Logger LOG = LoggerFactory.getLogger(CopyVolumes.class);
+
+  /** The markers must be written before anything is deleted. */
+  private static final long MARKER_BYTES = 1 << 20;
+
+  /** Returns where a copy is written. Nothing beside a mount point is on the same volume. */
+  static Path side(DataDirectory directory) throws IOException {
+    return directory.isMountPoint()
+        ? directory.layout().place().resolve("pg_regent_new")
+        : directory.layout().sibling(BaseBackup.NEW);
+  }
+
+  /** Returns the path after which the new WAL directory is named, if pg_wal is a link. */
+  Optional<Path> walOrigin() throws IOException {
+    Path wal = server.layout().wal();
+    return server.files().isSymbolicLink(wal)
+        ? Optional.of(RelocatedDirectories.origin(server.files(), wal))
+        : Optional.empty();
+  }
+
+  /** A tablespace stays on the volume where this node has it, and otherwise follows the source. */
+  Path origin(UpstreamServer.Tablespace tablespace) throws IOException {
+    Path own = server.layout().data().resolve("pg_tblspc").resolve(tablespace.oid());
+    if (server.files().isSymbolicLink(own) && server.files().isDirectory(own)) {
+      return RelocatedDirectories.origin(server.files(), own);
+    }
+    return tablespace.location().toString().contains(".regent_" + Layout.TABLESPACES)
+        ? unmapped().resolve(tablespace.oid())
+        : RelocatedDirectories.origin(server.files(), tablespace.location());
+  }
+
+  Path unmapped() throws IOException {
+    return server.layout().sibling(Layout.TABLESPACES);
+  }
+
+  /**
+   * Returns whether the copy can be made now, without giving up the data directory first.
+   *
+   * @param keepsOld whether the present data directory stays beside the finished copy
+   */
+  boolean fitsBeside(boolean keepsOld) throws IOException {
+    return !directory.isMountPoint() && fits(keepsOld);
+  }
+
+  private boolean fits(boolean keepsOld) throws IOException {
+    return lacking(keepsOld, List.of()).isEmpty();
+  }
+
+  /** Returns whether the copy would fit without the data directory and the kept ones. */
+  boolean fitsInPlace() throws IOException {
+    return lackingInPlace().isEmpty();
+  }
+
+  /** Returns the needs of a backup, which is larger than the source if that has shrunk since. */
+  CopyVolumes forBackup(long bytes) {
+    long data = sizes.data() + Math.max(0, bytes - sizes.all());
+    return new CopyVolumes(
+        server, directory, new UpstreamServer.Sizes(data, sizes.wal(), sizes.tablespaces()));
+  }
+
+  /** Fails unless the copy {@link #fitsInPlace}. */
+  void requireRoomInPlace() throws JobFailed, IOException {
+    Optional<Volumes.Need> lack = lackingInPlace();
+    if (lack.isPresent()) {
+      throw tooSmall(lack.get());
+    }
+  }
+
+  /**
+   * Deletes kept directories until the copy fits, the oldest first (D1). If the copy would not fit
+   * without them either, this deletes none and fails.
+   */
+  void makeRoom(boolean keepsOld, Job.Follow job) throws JobFailed, IOException {
+    if (fits(keepsOld)) {
+      return;
+    }
+    List<Path> kept = directory.kept();
+    Optional<Volumes.Need> lack = lacking(keepsOld, kept);
+    if (lack.isEmpty()) {
+      deleteKeptUntilItFits(keepsOld, List.of());
+      lack = lacking(keepsOld, List.of());
+    }
+    if (lack.isPresent()) {
+      throw keepsOld && !job.toOtherSite() && fitsInPlace()
+          ? noRoomForTwo(lack.get(), job)
+          : tooSmall(lack.get());
+    }
+  }
+
+  /** Does the same as {@link #makeRoom} for a copy that overwrites the data directory. */
+  void makeRoomInPlace() throws JobFailed, IOException {
+    requireRoomInPlace();
+    deleteKeptUntilItFits(false, List.of(server.layout().place()));
+  }
+
+  private void deleteKeptUntilItFits(boolean keepsOld, List<Path> overwritten) throws IOException {
+    for (Path one : directory.kept()) {
+      if (lacking(keepsOld, overwritten).isPresent()) {
+        LOG.warn("Deleting {} before its time, because a new copy needs the room", one);
+        directory.deleteKept(one);
+      }
+    }
+  }
+
+  private Optional<Volumes.Need> lackingInPlace() throws IOException {
+    List<Path> deleted = new ArrayList<>(directory.kept());
+    deleted.add(server.layout().place());
+    Optional<Volumes.Need> lack = lacking(false, deleted);
+    return lack.isPresent() ? lack : Volumes.tooSmall(Map.of(side(directory), MARKER_BYTES));
+  }
+
+  /** Returns the first volume that would lack room after these data directories were deleted. */
+  private Optional<Volumes.Need> lacking(boolean keepsOld, List<Path> deleted) throws IOException {
+    Path side = side(directory);
+    Map<Path, Long> needs = new LinkedHashMap<>(Map.of(side, sizes.data()));
+    Path wal = walOrigin().map(origin -> Layout.beside(origin, BaseBackup.NEW)).orElse(side);
+    needs.merge(wal, sizes.wal(), Long::sum);
+    for (UpstreamServer.Tablespace tablespace : sizes.tablespaces()) {
+      needs.merge(Layout.beside(origin(tablespace), BaseBackup.NEW), tablespace.bytes(), Long::sum);
+    }
+    for (Path one : deleted) {
+      List<Path> parts = new ArrayList<>(new LinkedDirectories(server.layout()).ownEntries(one));
+      parts.add(one);
+      for (Path part : parts) {
+        needs.merge(part, -server.files().sizeOfTree(part), Long::sum);
+      }
+    }
+    if (deleted.contains(server.layout().place())) {
+      // Unarchived WAL has a second link outside pg_wal, so its room does not become free (D3).
+      long held = server.files().sizeOfTree(new UnarchivedWal(server).directory());
+      needs.merge(wal, held, Long::sum);
+    }
+    // A node that keeps no old directory is of more use with little room than with no data.
+    return keepsOld ? Room.lacking(needs) : Volumes.tooSmall(needs);
+  }
+
+  private static JobFailed tooSmall(Volumes.Need need) {
+    return JobFailed.retry(
+        ProblemCode.NO_SPACE,
+        "a new copy lacks %s in %s, where %s are free; free some space, or enlarge the volume"
+            .formatted(missing(need), need.place(), ByteFormat.of(need.usable())));
+  }
+
+  /** A member of S may be copied only in protection mode, where commits would wait for it (I14). */
+  private JobFailed noRoomForTwo(Volumes.Need need, Job.Follow job) {
+    String before =
+        job.remedy().allowsRewind()
+            ? "run"
+            : "add a standby or change to availability mode, and then run";
+    return JobFailed.retry(
+        ProblemCode.NO_SPACE,
+        ("a new copy beside the old data directory lacks %s in %s, where %s are free. Enlarge the"
+                + " volume, or %s regent reinit --node %s --in-place, which deletes the old"
+                + " directory first, with any commits that only this node has")
+            .formatted(
+                missing(need),
+                need.place(),
+                ByteFormat.of(need.usable()),
+                before,
+                server.settings().node()));
+  }
+
+  private static String missing(Volumes.Need need) {
+    return ByteFormat.of(need.bytes() - need.usable());
+  }
+}

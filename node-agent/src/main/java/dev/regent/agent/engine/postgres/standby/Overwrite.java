@@ -1,0 +1,151 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.LinkedDirectories;
+import dev.regent.agent.engine.postgres.layout.RelocatedDirectories;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.linux.files.FileTrees;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.protocol.Revision;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives up a data directory before its replacement exists, so that a volume needs no room for two
+ * (D1). The node must not be a member of S.
+ *
+ * <p>The marker is on disk before anything changes, and stays until a whole copy is in place. So
+ * the directory is neither started nor a candidate, even after a reboot (S2). Its links and the
+ * node's own files stay, and tell the next attempt which volumes to use.
+ */
+record Overwrite(ServerContext server, DataDirectory directory) {
+  private static final Logger LOG = LoggerFactory.getLogger(Overwrite.class);
+  private static final String EMPTIED = "overwritten";
+  private static final String LOST_AND_FOUND = "lost+found";
+
+  /** Returns whether the directory has been given up, and no copy has replaced it yet. */
+  boolean isUnderWay() throws IOException {
+    return directory.isNotIntactFor(EMPTIED)
+        || directory.isNotIntactFor(DataDirectory.BEING_REPAIRED);
+  }
+
+  /** Deletes the database's files. A repetition completes an interrupted deletion. */
+  void empty() throws JobFailed, IOException {
+    Path place = server.layout().place();
+    if (!directory.isNotIntactFor(EMPTIED)) {
+      LOG.warn("Deleting the database in {}, to replace it in place", place);
+    }
+    // An unfinished repair may have removed the owner's name.
+    directory.mark(place);
+    begin(EMPTIED);
+    for (Path entry : new LinkedDirectories(server.layout()).ownEntries(place)) {
+      server.files().deleteTree(entry);
+    }
+    for (Path entry : server.files().list(place, NodeFiles::isOfDatabase)) {
+      if (!server.files().isSymbolicLink(entry) && !entry.endsWith("pg_tblspc")) {
+        server.files().deleteTree(entry);
+      }
+    }
+  }
+
+  /**
+   * Gives an emptied mount point the contents of a copy that lies in it. The control file comes
+   * last. After an interruption the directory is still being overwritten, and is copied again.
+   */
+  void moveUp(Path copy) throws IOException {
+    PostgresFiles files = server.files();
+    Path place = server.layout().place();
+    files.deleteTree(copy.resolve(LOST_AND_FOUND));
+    for (Path old : files.list(place, one -> !one.equals(copy) && !one.endsWith(LOST_AND_FOUND))) {
+      // The owner marker and the link to the WAL must never be missing, so a rename replaces them.
+      Path next = copy.resolve(old.getFileName());
+      if (files.notExists(next, NOFOLLOW_LINKS)
+          || files.isDirectory(next, NOFOLLOW_LINKS)
+          || files.isDirectory(old, NOFOLLOW_LINKS)) {
+        files.deleteTree(old);
+      }
+    }
+    List<Path> entries = new ArrayList<>(files.list(copy, one -> !one.endsWith("global")));
+    entries.add(copy.resolve("global"));
+    for (Path entry : entries) {
+      new FileTrees(files).move(entry, place.resolve(entry.getFileName()));
+    }
+    files.delete(copy);
+  }
+
+  /** Removes only what pgBackRest cannot handle, because it reuses the files that are equal. */
+  void prepareRepair() throws JobFailed, IOException {
+    begin(DataDirectory.BEING_REPAIRED);
+    server.files().deleteUnsynced(server.layout().postmasterPid());
+    new NodeFiles(directory).prepareForRewind();
+    for (Path link : RelocatedDirectories.linksIn(server.files(), server.layout().data())) {
+      // pgBackRest fails on a link that root has made, because it cannot change the owner.
+      Path draft = server.layout().data().resolve("pgsql_tmp.regent_link");
+      server.files().link(draft, server.files().readLink(link));
+      new FileTrees(server.files()).move(draft, link);
+    }
+  }
+
+  /**
+   * Empties a linked pg_wal, and hides it from pgBackRest. That would delete everything else at the
+   * top of the volume, such as unarchived WAL (D3).
+   */
+  void unlinkWal() throws IOException {
+    Path wal = server.layout().wal();
+    if (server.files().isSymbolicLink(wal)) {
+      for (Path entry : new LinkedDirectories(server.layout()).entriesOf(wal, Optional.empty())) {
+        server.files().deleteTree(entry);
+      }
+      server.files().write(walNote(), server.files().readLink(wal).toString());
+      server.files().delete(wal);
+    }
+  }
+
+  /** Puts back the link that {@link #unlinkWal} has removed, if there is one. */
+  void relinkWal() throws IOException {
+    Optional<String> target = server.files().read(walNote());
+    if (target.isEmpty()) {
+      return;
+    }
+    if (isUnderWay() && !directory.isAbsent()) {
+      server.files().deleteTree(server.layout().wal());
+      server.files().link(server.layout().wal(), Path.of(target.get()));
+    }
+    server.files().delete(walNote());
+  }
+
+  private Path walNote() throws IOException {
+    return server.layout().sibling("wal_link");
+  }
+
+  /** Without its control file, the directory cannot be started by hand either. */
+  private void begin(String marker) throws JobFailed, IOException {
+    directory.markNotIntact(marker);
+    server.kill();
+    server.files().delete(server.layout().data().resolve("global/pg_control"));
+  }
+
+  /** Records that an operator's order has been acted on. */
+  void noteOrder(Revision order) throws IOException {
+    server.files().write(orderNote(), order.toString());
+  }
+
+  /** Returns whether this order's copy is in place, which a repeated job must not delete again. */
+  boolean hasReplacedFor(Revision order) throws IOException {
+    return server.files().read(orderNote()).equals(Optional.of(order.toString()))
+        && !isUnderWay()
+        && !directory.isAbsent();
+  }
+
+  private Path orderNote() throws IOException {
+    return server.layout().sibling("overwritten_for");
+  }
+}

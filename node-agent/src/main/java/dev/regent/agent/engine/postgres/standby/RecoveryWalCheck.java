@@ -1,0 +1,70 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.protocol.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Checks that the WAL exists with which the next recovery begins. Without it, PostgreSQL starts as
+ * a standby, waits for that file forever, and accepts no session that could find out why.
+ */
+record RecoveryWalCheck(ServerContext server) {
+  /** A segment's name has 8 digits for its timeline, followed by 16 for its position. */
+  private static final int TIMELINE_DIGITS = 8;
+
+  private static final String FIRST = "Latest checkpoint's REDO WAL file";
+  private static final String REDO = "Latest checkpoint's REDO location";
+  private static final Pattern LABEL_START = Pattern.compile("START WAL LOCATION: (\\w+/\\w+)");
+
+  static Lsn redoOf(ControlFile control) {
+    return Lsn.parse(control.fields().getOrDefault(REDO, "0/0"));
+  }
+
+  /** Returns where recovery begins. Its start moves that from the label to the control file. */
+  Lsn beginning() throws JobFailed, IOException {
+    Path label = server.layout().data().resolve("backup_label");
+    Matcher start = LABEL_START.matcher(server.files().read(label).orElse(""));
+    return start.find() ? Lsn.parse(start.group(1)) : redoOf(ControlFile.read(server));
+  }
+
+  /** Returns the position from which neither this node nor the primary has the WAL to recover. */
+  Optional<Lsn> gap(UpstreamServer upstream) throws JobFailed, IOException {
+    WalSupply supply = WalSupply.of(server, upstream);
+    Lsn beginning = beginning();
+    Lsn missing = supply.firstMissing(beginning);
+    // A server that is running may have removed the segment at a restartpoint just now.
+    return supply.ensureFrom(missing)
+            || !server.startValue("restore_command").isEmpty()
+            || !beginning().equals(beginning)
+        ? Optional.empty()
+        : Optional.of(missing);
+  }
+
+  /**
+   * Returns whether the first segment that recovery needs is missing. Returns false where that does
+   * not matter: if the server is running, an archive may have the segment, or a backup label sets
+   * the start.
+   */
+  boolean lacksBeginning() throws JobFailed, IOException {
+    boolean needed =
+        server.processes().postmaster().isEmpty()
+            && server.files().notExists(server.layout().data().resolve("backup_label"))
+            && !server.settings().extraSettings().containsKey("restore_command");
+    String first = needed ? ControlFile.read(server).fields().getOrDefault(FIRST, "") : "";
+    return !first.isEmpty() && !isHere(first);
+  }
+
+  /** Accepts any timeline, because recovery takes the newest segment for a position. */
+  private boolean isHere(String name) throws IOException {
+    String place = name.substring(TIMELINE_DIGITS);
+    return server.files().list(server.layout().wal()).stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .anyMatch(file -> file.length() == name.length() && file.endsWith(place));
+  }
+}

@@ -1,0 +1,394 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
+import dev.regent.agent.engine.postgres.auth.ClientAccess;
+import dev.regent.agent.engine.postgres.backup.DeltaRestore;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.recovery.RecoveryTarget;
+import dev.regent.agent.engine.postgres.recovery.Starter;
+import dev.regent.agent.engine.postgres.recovery.WalReceiverStop;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.slots.LogicalAnchor;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this server a standby of a primary, with its present data, after a rewind, or from a new
+ * copy (D1, D2).
+ *
+ * <p>The server is first started without an upstream, so that its exact end of WAL is known. That
+ * position is compared with the upstream's history. If it is past the fork, the server has
+ * diverged.
+ *
+ * <p><b>Failure modes.</b> {@code wrong-system-id}, {@code upstream-unreachable} and {@code
+ * not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job permits no
+ * remedy.
+ */
+public record Rejoin(
+    ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
+  private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
+  private static final Set<String> ARCHIVING = Set.of("on", "always");
+
+  public void follow(Job.Follow job, StallWatch stalls) throws JobFailed, IOException {
+    BaseBackup copy = new BaseBackup(server, directory, job);
+    copy.resume();
+    if (directory.isAbsent()) {
+      clone(job, copy);
+      stalls.succeeded();
+      return;
+    }
+    directory.requireOurs();
+    if (directory.isWhole()) {
+      new RecoveryTarget(server).requireNone();
+    }
+    SystemId own = systemId(job.upstream());
+    if (!own.equals(job.upstream().systemId())) {
+      throw foreign(own, job.upstream());
+    }
+    try (UpstreamServer upstream = stalls.connect(job.upstream())) {
+      try {
+        upstream.require(own);
+        keepUnarchived(upstream, Set.of("on"));
+        remedyStall(job, upstream, stalls);
+        join(job, upstream, copy);
+      } catch (JobFailed failed) {
+        stalls.failed(failed, upstream);
+        throw failed;
+      }
+    }
+    stalls.succeeded();
+    new CheckpointWal(server).discard();
+  }
+
+  private void remedyStall(Job.Follow job, UpstreamServer upstream, StallWatch stalls)
+      throws JobFailed, IOException {
+    switch (stalls.next(job, upstream)) {
+      case NONE -> {}
+      case RESTART -> {
+        var _ = new PatientShutdown(server).stopOrKill();
+      }
+      case COPY -> {
+        releaseSlot();
+        replace(upstream, new BaseBackup(server, directory, job));
+        stalls.copied();
+      }
+    }
+  }
+
+  /** Frees the slot on the primary for a copy. A server that has readers keeps running. */
+  void releaseSlot() throws JobFailed, IOException {
+    if (isConsistent()) {
+      new WalReceiverStop(server, directory).stop();
+    } else {
+      server.kill();
+    }
+  }
+
+  /** Takes a new copy on an operator's order. */
+  public void reinitialize(Job.CopyAnew job) throws JobFailed, IOException {
+    new Reinitialization(this, job).run();
+  }
+
+  void clone(Job.Follow job, BaseBackup copy) throws JobFailed, IOException {
+    try (UpstreamServer upstream = UpstreamServer.connect(server.sessions(), job.upstream())) {
+      upstream.require(job.upstream().systemId());
+      keepUnarchived(upstream, ARCHIVING);
+      if (!new BackupRepair(copy, upstream).restoreFirstCopy()) {
+        copy.take(upstream);
+      }
+      followCopied(job, upstream, copy);
+    }
+  }
+
+  private void join(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    Rewind rewind = new Rewind(server, directory);
+    if (copy.isUnprovenBackup()) {
+      followCopied(job, upstream, copy);
+    } else if ((copy.isFresh() || rewind.isDone()) && isConsistent()) {
+      // The server is consistent by itself now. Its upstream may have changed since, so check for
+      // divergence as usual.
+      directory.markIntact();
+      joinRunning(job, upstream, copy);
+      copy.removeOldKept();
+    } else if (copy.isFresh()) {
+      followCopied(job, upstream, copy);
+    } else if (rewind.isDone()) {
+      followRewound(job, upstream, copy);
+    } else if (new BackupRepair(copy, upstream).isUnderWay()) {
+      repairOrRebuild(job, upstream, copy);
+    } else if (!directory.isWhole()) {
+      requirePermission(job, ProblemCode.NOT_INTACT, "a rewind or a copy here did not finish");
+      rebuild(job, upstream, copy);
+    } else if (new RecoveryWalCheck(server).lacksBeginning()) {
+      requirePermission(
+          job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
+      rebuild(job, upstream, copy);
+    } else {
+      placeAnchor(job);
+      starter.startAlone();
+      joinRunning(job, upstream, copy);
+      // A rewind that was about to begin may no longer be needed.
+      directory.markIntact();
+    }
+  }
+
+  /**
+   * Keeps the WAL that this node has not archived (D3). A former primary removes none before it
+   * follows another, because a restartpoint needs a new checkpoint record.
+   *
+   * @param modes the values of {@code archive_mode} under which the next step would lose that WAL
+   */
+  private void keepUnarchived(UpstreamServer primary, Set<String> modes)
+      throws JobFailed, IOException {
+    if (!unarchived.waiting().isEmpty()
+        && directory.isWhole()
+        && (!isConsistent() || modes.contains(server.sql().value("SHOW archive_mode")))) {
+      unarchived.keepWaiting(primary.history());
+    }
+  }
+
+  /** Tests for consistency with a login, since a server in recovery accepts none before that. */
+  private boolean isConsistent() throws IOException {
+    if (server.processes().postmaster().isEmpty()) {
+      return false;
+    }
+    try (SqlSession _ = server.sessions().fresh()) {
+      return true;
+    } catch (JobFailed notYet) {
+      return false;
+    }
+  }
+
+  private void joinRunning(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    LostWalCheck lostWal = new LostWalCheck(server, upstream);
+    lostWal.inherit();
+    StreamingCheck following = new StreamingCheck(server, job.through());
+    if (following.isReceiving(job.upstream()) && directory.cut().isEmpty()) {
+      admit(job);
+      following.await(upstream);
+      return;
+    }
+    new WalReceiverStop(server, directory).stop();
+    if (server.processes().postmaster().isEmpty()) {
+      starter.startAlone();
+    }
+    WalPosition end = server.end();
+    TimelineHistory history = upstream.history();
+    Lsn theirs = upstream.flushed();
+    if (!history.contains(end)) {
+      lostWal.requireNoLoss(job, end);
+      requirePermission(job, ProblemCode.DIVERGED, divergedText(job, end, history));
+      rewind(job, upstream, copy, end);
+    } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {
+      requirePermission(job, ProblemCode.AHEAD, end + " here is ahead of " + theirs + " there");
+      rebuild(job, upstream, copy);
+    } else if (!new WalSupply(server, upstream, history, theirs).ensureFrom(end.lsn())) {
+      requirePermission(
+          job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
+      repairOrRebuild(job, upstream, copy);
+    } else if (Versions.reloadsUpstream(server.layout())) {
+      attach(job, upstream);
+    } else {
+      startFollowing(job, upstream);
+    }
+  }
+
+  /** Follows the upstream without a restart. A standby handles a timeline switch by itself. */
+  private void attach(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
+    upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
+    ConfigFiles config = server.config();
+    directory.removeCut();
+    config.writeDynamic(config.following(Optional.of(job.upstream())));
+    config.whileOpening(() -> {
+      config.writeHba(job.readers());
+      server.reloadProven();
+    });
+    if (!job.readers()) {
+      server.endClients();
+    }
+    new StreamingCheck(server, job.through()).await(upstream);
+  }
+
+  private void rewind(Job.Follow job, UpstreamServer upstream, BaseBackup copy, WalPosition end)
+      throws JobFailed, IOException {
+    if (job.remedy().allowsRewind() && rewound(upstream, end)) {
+      followRewound(job, upstream, copy);
+    } else {
+      rebuild(job, upstream, copy);
+    }
+  }
+
+  private boolean rewound(UpstreamServer upstream, WalPosition end) throws JobFailed, IOException {
+    upstream.requireCheckpointed();
+    keepUnarchived(upstream, ARCHIVING);
+    unarchived.protectFromRewind(upstream.session());
+    return new Rewind(server, directory).run(upstream, end);
+  }
+
+  private void followRewound(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    if (new Rewind(server, directory).complete(upstream)) {
+      startFollowing(job, upstream);
+    } else {
+      requirePermission(job, ProblemCode.WAL_GONE, "the WAL that the rewound node needs is gone");
+      rebuild(job, upstream, copy);
+    }
+  }
+
+  private void rebuild(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    replace(upstream, copy);
+    followCopied(job, upstream, copy);
+  }
+
+  private void replace(UpstreamServer upstream, BaseBackup copy) throws JobFailed, IOException {
+    if (!directory.isIntact()) {
+      // The running server has no clients, and might hold the slot that the copy needs.
+      server.kill();
+    }
+    prepareReplacement(upstream);
+    copy.take(upstream);
+  }
+
+  /** Keeps the WAL that must outlast the data directory (D3), and drops what a rewind has kept. */
+  void prepareReplacement(UpstreamServer upstream) throws JobFailed, IOException {
+    keepUnarchived(upstream, ARCHIVING);
+    new CheckpointWal(server).discard();
+  }
+
+  /** The primary has every commit of this directory, so it may be repaired in place (D1). */
+  private void repairOrRebuild(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    BackupRepair repair = new BackupRepair(copy, upstream);
+    Optional<DeltaRestore> found = repair.find();
+    if (found.isPresent()) {
+      prepareReplacement(upstream);
+      repair.begin();
+    }
+    if (repair.isUnderWay() && repair.finish(found)) {
+      followCopied(job, upstream, copy);
+    } else {
+      rebuild(job, upstream, copy);
+    }
+  }
+
+  /**
+   * Starts following from a new copy. If it is a restored backup that cannot catch up, the upstream
+   * is copied instead.
+   */
+  private void followCopied(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
+      throws JobFailed, IOException {
+    boolean isBackup = copy.isUnprovenBackup();
+    BackupCopy backup = new BackupCopy(server);
+    try {
+      startFollowing(job, upstream);
+    } catch (JobFailed failed) {
+      if (!isBackup || !BackupCopy.isToBlame(failed)) {
+        throw failed;
+      }
+      backup.giveUp(upstream, String.valueOf(failed.getMessage()));
+      rebuild(job, upstream, copy);
+      return;
+    }
+    if (isBackup) {
+      backup.finish();
+    }
+    copy.removeOldKept();
+  }
+
+  /**
+   * Starts the server with its upstream, as a directory needs that becomes consistent only with the
+   * upstream's WAL.
+   */
+  void startFollowing(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
+    upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
+    directory.removeCut();
+    if (!Versions.reloadsUpstream(server.layout())) {
+      FastShutdown.stopOrKill(server);
+    }
+    placeAnchor(job);
+    if (server.processes().postmaster().isPresent()) {
+      // The server still runs from an earlier attempt, with another upstream or none.
+      server.config().writeDynamic(server.config().following(Optional.of(job.upstream())));
+      server.reloadUnanswered();
+    }
+    if (!directory.isIntact()) {
+      upstream.writeRecord();
+    }
+    starter.start(Optional.of(job.upstream()));
+    new StreamingCheck(server, job.through()).await(upstream);
+    directory.markIntact();
+    admit(job);
+  }
+
+  /**
+   * Places the anchor for logical slots. A failure is logged, and never keeps the standby from
+   * following.
+   */
+  private void placeAnchor(Job.Follow job) throws IOException {
+    try {
+      new LogicalAnchor(server).place(job.upstream().endpoint());
+    } catch (JobFailed notNow) {
+      LOG.warn(
+          "Logical replication slots will not move to the new primary: {}", notNow.getMessage());
+    }
+  }
+
+  private void admit(Job.Follow job) throws JobFailed, IOException {
+    if (job.readers()) {
+      new ClientAccess(server).open();
+    } else {
+      server.close();
+    }
+  }
+
+  /** An unfinished rewind or overwrite may leave no pg_control. That directory is replaced. */
+  private SystemId systemId(Upstream upstream) throws JobFailed, IOException {
+    boolean broken =
+        new Rewind(server, directory).isUnfinished()
+            || new Overwrite(server, directory).isUnderWay();
+    return ControlFile.systemIdOf(server.files(), server.layout().data())
+        .or(() -> Optional.of(upstream.systemId()).filter(_ -> broken))
+        .orElseThrow(() ->
+            JobFailed.stop(
+                ProblemCode.NO_CONTROL_FILE, "no pg_control in " + server.layout().data()));
+  }
+
+  private JobFailed foreign(SystemId own, Upstream upstream) {
+    return JobFailed.stop(
+        ProblemCode.WRONG_SYSTEM_ID,
+        "system identifier here is %s, that of %s is %s; they cannot replicate from each other"
+            .formatted(own, upstream.node(), upstream.systemId()));
+  }
+
+  private String divergedText(Job.Follow job, WalPosition end, TimelineHistory history) {
+    return "%s on this node is not in the history of %s, which is on timeline %s with forks %s"
+        .formatted(end, job.upstream().node(), history.timeline(), history.forks());
+  }
+
+  private static void requirePermission(Job.Follow job, ProblemCode code, String what)
+      throws JobFailed {
+    if (!job.remedy().allowsCopy()) {
+      throw JobFailed.retry(code, what + "; a rewind or rebuild is not permitted yet");
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.postgres.backup.BackupFailed;
+import dev.regent.agent.engine.postgres.backup.PgBackRest;
+import dev.regent.agent.engine.postgres.backup.Repository;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.LinkedDirectories;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.agent.engine.postgres.process.Tool;
+import dev.regent.agent.engine.postgres.process.ToolRunner;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.RewindProgress;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
+import dev.regent.agent.engine.postgres.sql.Roles;
+import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Runs pg_rewind on a data directory that has diverged.
+ *
+ * <ol>
+ *   <li>The directory is marked as not intact, so that it is no candidate (S2).
+ *   <li>The server is stopped cleanly. pg_rewind's own recovery would fail on standby.signal.
+ *   <li>The diverged WAL (D1), the {@link CheckpointWal} and the node's own files are saved.
+ *   <li>The marker records that pg_rewind begins, and pg_rewind runs.
+ *   <li>The node's files, the signal file and the owner are put back, and the marker records that.
+ *   <li>The checkpoint's WAL is put back.
+ * </ol>
+ *
+ * <p>After an interruption before step 4 the next attempt rewinds again, and after one in step 4 or
+ * 5 it takes a base backup. Step 6 is repeated. "No rewind required" counts as a failure, because
+ * the server would loop forever on its forked timeline.
+ */
+record Rewind(ServerContext server, DataDirectory directory) {
+  private static final String BEGUN = "rewind";
+  private static final String DONE = "rewound";
+
+  /** How long pg_rewind may do nothing. It may work for any length of time. */
+  private static final Duration PATIENCE = Duration.ofHours(1);
+
+  /** Returns whether the directory was rewound. If not, it must be reinitialized. */
+  boolean run(UpstreamServer upstream, WalPosition end) throws JobFailed, IOException {
+    WalPosition fork =
+        upstream
+            .history()
+            .divergence(new FlushPosition(server.layout()).history(end.timeline()))
+            .orElse(new WalPosition(end.timeline(), end.lsn()));
+    long segmentBytes = FlushPosition.segmentBytes(server.sql());
+    if (upstream.session().database().equals(MaintenanceDatabase.USUAL)) {
+      Roles.allowRewind(upstream.session());
+    }
+    directory.markNotIntact(DataDirectory.TO_BE_REWOUND);
+    try (var _ = RewindProgress.begin(server)) {
+      Optional<String> failure =
+          new PatientShutdown(server).stopOrKill()
+              ? rewind(upstream, new WalFiles(server.layout().wal(), segmentBytes), fork, end)
+              : Optional.of("the shutdown of PostgreSQL made no progress");
+      report(failure);
+      return failure.isEmpty();
+    }
+  }
+
+  /** Completes a rewind that {@link #isDone}; returns whether the server can recover from it. */
+  boolean complete(UpstreamServer upstream) throws JobFailed, IOException {
+    new CheckpointWal(server).putBack();
+    Optional<Lsn> gap = new RecoveryWalCheck(server).gap(upstream);
+    if (gap.isPresent()) {
+      report(gap.map("neither this node nor the primary has the WAL from %s any more"::formatted));
+    }
+    return gap.isEmpty();
+  }
+
+  private void report(Optional<String> failure) {
+    server
+        .warnings()
+        .set(
+            WarningCode.REWIND_FAILED,
+            failure.map(
+                why -> "the rewind failed, so this node needed a full base backup: " + why));
+  }
+
+  /** Returns why the directory was not rewound, if it was not. */
+  private Optional<String> rewind(
+      UpstreamServer upstream, WalFiles wal, WalPosition fork, WalPosition end)
+      throws JobFailed, IOException {
+    LinkedDirectories linked = new LinkedDirectories(server.layout());
+    DivergedWalBackup diverged = new DivergedWalBackup(server);
+    Optional<String> noRoom = diverged.obstacle(wal, fork, end);
+    Optional<String> obstacle = obstacle(linked).or(() -> noRoom);
+    if (obstacle.isPresent()) {
+      return obstacle;
+    }
+    List<String> command =
+        command(upstream.upstream(), upstream.rewindRole(), upstream.session().database());
+    diverged.keepWal(wal, fork, end);
+    new CheckpointWal(server).keep(upstream, fork.lsn());
+    NodeFiles own = new NodeFiles(directory);
+    own.save();
+    upstream.requireNotExcluded();
+    directory.markNotIntact(BEGUN);
+    directory.putPlainStandbySignal();
+    try {
+      own.prepareForRewind();
+      String output =
+          runWithArchive(server.helpers().onlyWhile(upstream::requireNotExcluded), command);
+      own.restoreInto(server.layout().data());
+      directory.mark(server.layout().data());
+      if (output.contains("no rewind required")) {
+        return Optional.of("pg_rewind did not recognize that the timelines have diverged");
+      }
+    } catch (JobFailed failed) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw failed;
+      }
+      upstream.requireNotExcluded();
+      return Optional.of(String.valueOf(failed.getMessage()));
+    } catch (FileSystemException refused) {
+      return Optional.of(Failure.describe(refused));
+    }
+    dropSourcesOwn(linked);
+    directory.markNotIntact(DONE);
+    own.discard();
+    return Optional.empty();
+  }
+
+  /** Returns why pg_rewind must not run on this directory, if it must not. */
+  private Optional<String> obstacle(LinkedDirectories linked) throws IOException {
+    if (server.layout().mayHaveEncryptedPages()) {
+      return Optional.of("pg_rewind can corrupt tables that pg_tde has encrypted");
+    }
+    return linked.nested().stream()
+        .findFirst()
+        .map("pg_rewind would have deleted %s, which belongs to a copy"::formatted);
+  }
+
+  /** pg_rewind also copies the source's .ready files, and the copies on the source's volumes. */
+  private void dropSourcesOwn(LinkedDirectories linked) throws IOException {
+    ArchiveStatus copied = new ArchiveStatus(server.layout().wal(), server.files());
+    copied.settleAll(copied.waitingFiles());
+    for (Path place : linked.nested()) {
+      if (linked.usersOf(place).isEmpty()) {
+        server.files().deleteTree(place);
+      }
+    }
+  }
+
+  /**
+   * After a restore the fork can be far back, and its WAL only in the archive. pg_rewind reads that
+   * WAL before it changes anything, so it can be run again with the archive.
+   */
+  private String runWithArchive(ToolRunner tools, List<String> command)
+      throws JobFailed, IOException {
+    try {
+      return tools.runWhileWorking(Tool.PG_REWIND, command, PATIENCE);
+    } catch (JobFailed failed) {
+      Optional<String> repository = server.files().read(server.layout().repository());
+      if (repository.isEmpty() || !String.valueOf(failed.getMessage()).contains("WAL record at")) {
+        throw failed;
+      }
+      return runFromArchive(tools, command, repository.get());
+    }
+  }
+
+  private String runFromArchive(ToolRunner tools, List<String> command, String repository)
+      throws JobFailed, IOException {
+    // pg_rewind replaces this file with the source's.
+    Path auto = server.layout().data().resolve("postgresql.auto.conf");
+    try {
+      PgBackRest tool =
+          PgBackRest.beside(server.settings(), Repository.fromStored(repository), "rewind");
+      String fetch = Quote.setting(tool.restoreCommand(server.layout().data()));
+      server
+          .files()
+          .write(
+              auto, server.files().read(auto).orElse("") + "\nrestore_command = " + fetch + "\n");
+    } catch (BackupFailed failed) {
+      throw new IOException(failed.reason(), failed);
+    }
+    List<String> fetching = new ArrayList<>(command);
+    fetching.add("--restore-target-wal");
+    return tools.runWhileWorking(Tool.PG_REWIND, fetching, PATIENCE);
+  }
+
+  /** Whether pg_rewind began and left nothing that can be started. */
+  boolean isUnfinished() throws IOException {
+    return directory.isNotIntactFor(BEGUN);
+  }
+
+  /** Returns whether a rewind has succeeded, and its result is not yet known to be consistent. */
+  boolean isDone() throws IOException {
+    return directory.isNotIntactFor(DONE);
+  }
+
+  private List<String> command(Upstream upstream, String role, String database) {
+    List<String> command = new ArrayList<>(List.of(server.settings().program("pg_rewind")));
+    command.add("--progress");
+    command.add("--target-pgdata=" + server.layout().data());
+    command.add(
+        "--source-server=" + server.config().conninfo(upstream, role) + " dbname=" + database);
+    if (Versions.of(server.layout()) >= 13) {
+      command.add("--no-ensure-shutdown");
+    }
+    return command;
+  }
+}

@@ -1,0 +1,177 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.server.Sessions;
+import dev.regent.agent.engine.postgres.slots.Slots;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.SystemId;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.report.ProblemCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A session on the primary that this node is to follow, with the queries about that primary. */
+record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
+    implements AutoCloseable {
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(10);
+  private static final Duration SIZE_LIMIT = Duration.ofMinutes(2);
+
+  static UpstreamServer connect(Sessions sessions, Upstream upstream) throws JobFailed {
+    try {
+      return new UpstreamServer(upstream, sessions.remote(upstream.endpoint()), sessions);
+    } catch (JobFailed.Sql refused) {
+      throw JobFailed.retry(
+          ProblemCode.UPSTREAM_UNREACHABLE, upstream.node() + ": " + refused.getMessage());
+    }
+  }
+
+  /**
+   * Checks that the server is a primary on the job's timeline, with the system identifier {@code
+   * own} (D2).
+   */
+  void require(SystemId own) throws JobFailed {
+    FlushPosition.Identity identity = FlushPosition.identify(session);
+    if (!identity.systemId().equals(own.digits())) {
+      throw wrongSystem(own, new SystemId(identity.systemId()));
+    }
+    if (session.isTrue("SELECT pg_is_in_recovery()")
+        || !identity.timeline().equals(upstream.timeline())) {
+      throw JobFailed.retry(
+          ProblemCode.UPSTREAM_NOT_PROMOTED,
+          "%s is on timeline %s, expected a primary on timeline %s"
+              .formatted(upstream.node(), identity.timeline(), upstream.timeline()));
+    }
+  }
+
+  /** Fails if the node has been excluded since this session was opened (K6). */
+  void requireNotExcluded() throws JobFailed {
+    sessions.requireNotExcluded(upstream.endpoint());
+  }
+
+  JobFailed wrongSystem(SystemId own, SystemId theirs) {
+    return JobFailed.stop(
+        ProblemCode.WRONG_SYSTEM_ID,
+        "system identifier here is %s, at %s it is %s; they cannot replicate from each other"
+            .formatted(own, upstream.node(), theirs));
+  }
+
+  TimelineHistory history() throws JobFailed {
+    return TimelineHistory.read(session, upstream.timeline());
+  }
+
+  /**
+   * Writes one WAL record. A rewound server is consistent only at the insert position that
+   * pg_rewind read here. At the start of a page, that lies beyond all WAL until another record is
+   * written.
+   */
+  void writeRecord() throws JobFailed {
+    session.run("SELECT pg_logical_emit_message(true, 'regent', '')");
+  }
+
+  Lsn flushed() throws JobFailed {
+    return Lsn.parse(session.value("SELECT pg_current_wal_flush_lsn()"));
+  }
+
+  /** Asks the server whether it still has the segment with this position. */
+  boolean hasWalFrom(WalPosition position) throws JobFailed, IOException {
+    if (position.lsn().isAtLeast(flushed())) {
+      // There is nothing to send yet, and at the start of a segment its file need not exist.
+      return true;
+    }
+    long bytes = FlushPosition.segmentBytes(session);
+    Lsn start = position.lsn().roundDown(bytes);
+    return request(new WalPosition(history().ownerOf(new Lsn(start.value() + bytes)), start))
+        .isServed();
+  }
+
+  SegmentRequest request(WalPosition segment) {
+    return new SegmentRequest(sessions, upstream.endpoint(), segment);
+  }
+
+  /**
+   * Returns the role for pg_rewind, which cannot use a WAL sender. If clients are close to taking
+   * all connections, only the superuser can count on getting one, from the reserved ones. The
+   * database's own connection limit does not apply to a superuser either. Regent's rewind role has
+   * its privileges only in the database postgres.
+   */
+  String rewindRole() throws JobFailed {
+    boolean crowded =
+        session.isTrue(
+            "SELECT (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend')"
+                + " >= 0.75 * (current_setting('max_connections')::int - sum(setting::int))"
+                + " OR (SELECT datconnlimit >= 0 OR datname <> 'postgres' FROM pg_database"
+                + " WHERE datname = current_database())"
+                + " FROM pg_settings"
+                + " WHERE name IN ('superuser_reserved_connections', 'reserved_connections')");
+    return crowded ? RolePasswords.SUPERUSER_ROLE : RolePasswords.REWIND_ROLE;
+  }
+
+  void ensureSlot(String slot) throws JobFailed {
+    Slots.ensure(session, slot);
+  }
+
+  /**
+   * Ensures that the primary's control file shows its timeline. Before its first checkpoint,
+   * pg_rewind up to version 15 compares the old timelines and reports "no rewind required".
+   */
+  void requireCheckpointed() throws JobFailed {
+    final String shown = "SELECT timeline_id FROM pg_control_checkpoint()";
+    if (!session.value(shown).equals(upstream.timeline().toString())) {
+      session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+    }
+    String now = session.value(shown);
+    if (!now.equals(upstream.timeline().toString())) {
+      throw JobFailed.retry(
+          ProblemCode.UPSTREAM_CONTROL_FILE,
+          upstream.node() + "'s control file shows timeline " + now);
+    }
+  }
+
+  /** A tablespace outside the data directory. */
+  record Tablespace(String oid, Path location, long bytes) {}
+
+  /**
+   * The space that a copy needs, in bytes.
+   *
+   * @param data the size of the data directory without pg_wal
+   */
+  record Sizes(long data, long wal, List<Tablespace> tablespaces) {
+    /** Returns what pg_basebackup writes, which includes little of the WAL. */
+    long all() {
+      return data + tablespaces.stream().mapToLong(Tablespace::bytes).sum();
+    }
+  }
+
+  /** The server reads the size of every file for this, which takes long if there are many. */
+  Sizes sizes() throws JobFailed {
+    long data = 0;
+    List<Tablespace> tablespaces = new ArrayList<>();
+    for (List<String> row :
+        session.rows("SELECT oid, pg_tablespace_location(oid) FROM pg_tablespace")) {
+      long bytes =
+          Long.parseLong(
+              session.valueWithin(
+                  SIZE_LIMIT, "SELECT coalesce(pg_tablespace_size(?::oid), 0)", row.get(0)));
+      if (row.get(1).startsWith("/")) {
+        tablespaces.add(new Tablespace(row.get(0), Path.of(row.get(1)), bytes));
+      } else {
+        data += bytes;
+      }
+    }
+    String wal = session.valueWithin(SIZE_LIMIT, "SELECT sum(size) FROM pg_ls_waldir()");
+    return new Sizes(data, Long.parseLong(wal), tablespaces);
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

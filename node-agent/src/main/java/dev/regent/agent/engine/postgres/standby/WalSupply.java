@@ -1,0 +1,185 @@
+package dev.regent.agent.engine.postgres.standby;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.SegmentHeader;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a standby can get all the WAL that it needs, by making the standby's requests
+ * to the primary.
+ *
+ * <p>A WAL sender reads the last segment of a timeline from the file of the next timeline. With
+ * archiving on, a second promotion in the same segment renames that file to {@code .partial}, and
+ * the WAL sender then calls the segment removed. The file of the newest timeline has the same WAL,
+ * and recovery prefers it, so this class fetches that file into the standby's pg_wal.
+ *
+ * <p>Source: WalSndSegmentOpen in walsender.c, and XLogFileReadAnyTLI in xlogrecovery.c.
+ *
+ * @param flushed the end of the primary's WAL
+ */
+record WalSupply(
+    ServerContext server, UpstreamServer upstream, TimelineHistory history, Lsn flushed) {
+  private static final Logger LOG = LoggerFactory.getLogger(WalSupply.class);
+
+  /** PostgreSQL ignores a file with this name, and removes it after a crash. */
+  private static final String DRAFT = "xlogtemp.0";
+
+  private static final int PADDING_BYTES = 1 << 16;
+
+  static WalSupply of(ServerContext server, UpstreamServer upstream) throws JobFailed {
+    return new WalSupply(server, upstream, upstream.history(), upstream.flushed());
+  }
+
+  /** Returns whether a standby can go on from this position, which is in the primary's history. */
+  boolean ensureFrom(Lsn from) throws JobFailed, IOException {
+    for (WalPosition request : requests(from)) {
+      if (!isBeingWritten(request)
+          && !upstream.request(request).isServed()
+          && !fetchNewest(request)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the start of the first segment, from this position on, that pg_wal lacks here. */
+  Lsn firstMissing(Lsn from) throws JobFailed, IOException {
+    Lsn segment = startOf(from);
+    while (isHere(newest(segment))) {
+      segment = endOf(segment);
+    }
+    return segment;
+  }
+
+  /** Returns the requests for the standby's first segment, and for the last of each timeline. */
+  private List<WalPosition> requests(Lsn from) throws JobFailed {
+    List<WalPosition> requests = new ArrayList<>();
+    if (!from.isAtLeast(flushed)) {
+      requests.add(new WalPosition(history.ownerOf(new Lsn(from.value() + 1)), startOf(from)));
+    }
+    for (WalPosition fork : history.lineage()) {
+      if (!from.isAtLeast(fork.lsn()) && !startOf(fork.lsn()).equals(fork.lsn())) {
+        requests.add(new WalPosition(fork.timeline(), startOf(fork.lsn())));
+      }
+    }
+    return requests.stream().distinct().toList();
+  }
+
+  /** The primary is writing the file that serves this request, so a role change need not ask. */
+  private boolean isBeingWritten(WalPosition request) throws JobFailed {
+    List<WalPosition> forks = history.lineage();
+    return request.lsn().equals(startOf(flushed))
+        && (request.timeline().equals(history.timeline())
+            || request.timeline().equals(forks.getLast().timeline()));
+  }
+
+  /** Returns whether pg_wal has the refused segment from a newer timeline afterwards. */
+  private boolean fetchNewest(WalPosition refused) throws JobFailed, IOException {
+    WalPosition segment = newest(refused.lsn());
+    return !segment.equals(refused) && (isHere(segment) || fetch(segment));
+  }
+
+  private boolean fetch(WalPosition segment) throws JobFailed, IOException {
+    PostgresFiles files = server.files();
+    Path draft = server.layout().wal().resolve(DRAFT);
+    files.write(draft, "");
+    try {
+      if (!download(segment, draft)) {
+        return false;
+      }
+      // Without its history, the file would make this node's position look newer than it is (S2).
+      fetchHistories(segment.timeline());
+      markAsArchived(fileOf(segment));
+      files.rename(draft, fileOf(segment));
+    } finally {
+      files.deleteUnsynced(draft);
+    }
+    LOG.info(
+        "Fetched WAL segment {}, because {} does not send that WAL on the earlier timeline",
+        fileOf(segment).getFileName(),
+        upstream.upstream().node());
+    return true;
+  }
+
+  private boolean download(WalPosition segment, Path draft) throws JobFailed, IOException {
+    long size = segmentBytes();
+    try (FileChannel file = server.files().open(draft, StandardOpenOption.WRITE)) {
+      long written = Math.min(size, flushed.bytesSince(segment.lsn()));
+      if (!upstream.request(segment).copyTo(file, written)) {
+        return false;
+      }
+      while (written < size) {
+        written += file.write(ByteBuffer.allocate((int) Math.min(PADDING_BYTES, size - written)));
+      }
+      file.force(true);
+      return true;
+    }
+  }
+
+  /** The newest comes first, because recovery hangs if the newest history file is empty. */
+  private void fetchHistories(TimelineId newest) throws JobFailed, IOException {
+    for (int number = newest.number(); number > 1; number--) {
+      String name = TimelineHistory.fileName(new TimelineId(number));
+      Path file = server.layout().wal().resolve(name);
+      if (server.files().notExists(file)) {
+        String text =
+            upstream.session().value("SELECT pg_read_file(?, 0, 1000000, true)", "pg_wal/" + name);
+        markAsArchived(file);
+        server.files().write(file, text);
+      }
+    }
+  }
+
+  /** The primary archives these files, and a WAL receiver would mark them in the same way. */
+  private void markAsArchived(Path file) throws IOException {
+    ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
+    String name = String.valueOf(file.getFileName());
+    if (!status.isDone(name)) {
+      status.settle(name);
+    }
+  }
+
+  /** Returns the segment on the timeline from whose file recovery reads it. */
+  private WalPosition newest(Lsn segment) throws JobFailed {
+    return new WalPosition(history.ownerOf(endOf(segment)), segment);
+  }
+
+  private boolean isHere(WalPosition segment) throws JobFailed, IOException {
+    Path file = fileOf(segment);
+    return server.files().exists(file) && SegmentHeader.of(server.files(), file).isPresent();
+  }
+
+  private Path fileOf(WalPosition segment) throws JobFailed {
+    WalFiles wal = new WalFiles(server.layout().wal(), segmentBytes());
+    return wal.directory().resolve(wal.segmentName(segment.timeline(), segment.lsn()));
+  }
+
+  private Lsn startOf(Lsn position) throws JobFailed {
+    return position.roundDown(segmentBytes());
+  }
+
+  private Lsn endOf(Lsn segment) throws JobFailed {
+    return new Lsn(segment.value() + segmentBytes());
+  }
+
+  private long segmentBytes() throws JobFailed {
+    return FlushPosition.segmentBytes(upstream.session());
+  }
+}

@@ -1,0 +1,156 @@
+package dev.regent.agent.engine.postgres.upgrade.online;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.upgrade.Databases;
+import dev.regent.agent.engine.postgres.upgrade.lists.FewNames;
+import dev.regent.agent.engine.sql.Quote;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Compares the rows of the live server and its copy while clients write and the copy applies (U11).
+ *
+ * <p>The two servers have no common snapshot. Checksums first find the buckets of a table that are
+ * unequal, perhaps only because of replication lag. The rows in those buckets are then judged from
+ * four moments in the order of commits: on the copy, the live server, the copy, and the live
+ * server. A row version that one server has at both of its moments must be on the other server in
+ * between. Lag can therefore never look like a difference, and only rows that are written between
+ * the first moment and the last go unjudged.
+ */
+record ContentComparison(
+    ReplicationBarrier barrier, TableReader live, TableReader copy, TableReader liveLater) {
+  private static final String LOCK_NOT_AVAILABLE = "55P03";
+  private static final Duration LOCK_LIMIT = Duration.ofMinutes(1);
+
+  /** This limits the temporary files of one query to a few hundred megabytes. */
+  private static final long MAX_SORTED_ROWS = 10_000_000;
+
+  /** Names the tables of all databases whose rows differ, if any do. */
+  static Optional<String> differences(CopyServer server) throws JobFailed, IOException {
+    FewNames found = new FewNames();
+    for (String database : new Databases(server.server()).names()) {
+      try (SqlSession sender = new Databases(server.live()).open(database);
+          SqlSession receiver = new Databases(server.server()).open(database);
+          TableReader live = TableReader.open(server.live(), database);
+          TableReader copy = TableReader.open(server.server(), database);
+          TableReader liveLater = TableReader.open(server.live(), database)) {
+        var barrier = new ReplicationBarrier(sender, receiver, server.live().waits());
+        var comparison = new ContentComparison(barrier, live, copy, liveLater);
+        barrier.awaitCopy();
+        SortedRows tables = ComparedTable.list(sender);
+        while (tables.hasNext()) {
+          ComparedTable table = ComparedTable.next(tables);
+          String name = Quote.forMessage(table.name() + " in " + database);
+          if (comparison.differsOnceUnlocked(table, name)) {
+            found.add(name);
+          }
+        }
+      }
+    }
+    return found.text();
+  }
+
+  private boolean differsOnceUnlocked(ComparedTable table, String name)
+      throws JobFailed, IOException {
+    long start = barrier.waits().now();
+    while (true) {
+      try {
+        return differs(table);
+      } catch (JobFailed.Sql failed) {
+        if (!failed.state().equals(LOCK_NOT_AVAILABLE)
+            || barrier.waits().passed(start, LOCK_LIMIT)) {
+          throw OnlineUpgrade.failed(
+              "the rows of %s could not be compared: %s; remove the cause, and try again"
+                  .formatted(name, SqlSession.briefly(failed)));
+        }
+        endTransactions();
+      }
+    }
+  }
+
+  private boolean differs(ComparedTable table) throws JobFailed, IOException {
+    for (BitSet buckets : unequalBuckets(table)) {
+      // Of two identical rows, the copy may delete the other one, which can mislead one attempt.
+      if (rowsDiffer(table, buckets) && (!table.key().isEmpty() || rowsDiffer(table, buckets))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the buckets whose checksums are unequal, in portions that one query can sort. */
+  private List<BitSet> unequalBuckets(ComparedTable table) throws JobFailed {
+    live.begin(table);
+    copy.begin(table);
+    SortedRows originals = live.buckets(table);
+    SortedRows copies = copy.buckets(table);
+    List<BitSet> portions = new ArrayList<>();
+    long rows = 0;
+    while (originals.hasNext() || copies.hasNext()) {
+      long bucket = SortedRows.nextKey(originals, copies);
+      Optional<List<String>> original = originals.take(bucket);
+      Optional<List<String>> copied = copies.take(bucket);
+      if (!original.equals(copied)) {
+        if (rows >= portions.size() * MAX_SORTED_ROWS) {
+          portions.add(new BitSet());
+        }
+        portions.getLast().set((int) bucket);
+        rows += Long.parseLong(original.or(() -> copied).orElseThrow().get(1));
+      }
+    }
+    live.end();
+    copy.end();
+    return portions;
+  }
+
+  private boolean rowsDiffer(ComparedTable table, BitSet buckets) throws JobFailed, IOException {
+    // The less the copy lags, the closer together the four moments are.
+    barrier.awaitCopy();
+    live.begin(table);
+    liveLater.begin(table);
+    String horizon = barrier.horizonOfCopy();
+    barrier.awaitLive();
+    SortedRows before = live.positions(table, buckets);
+    barrier.awaitCopy();
+    copy.begin(table);
+    SortedRows copies = copy.ages(table, buckets, horizon);
+    barrier.awaitLive();
+    SortedRows after = liveLater.positions(table, buckets);
+    boolean differs = false;
+    while (!differs && (before.hasNext() || copies.hasNext())) {
+      differs = nextValueDiffers(before, copies, after);
+    }
+    endTransactions();
+    return differs;
+  }
+
+  /** Consumes the rows with the next hash. A table without a key can have many of them. */
+  private static boolean nextValueDiffers(SortedRows before, SortedRows copies, SortedRows after)
+      throws JobFailed {
+    long hash = SortedRows.nextKey(before, copies);
+    long onLive = 0;
+    long unchangedOnLive = 0;
+    for (var row = before.take(hash); row.isPresent(); row = before.take(hash)) {
+      onLive++;
+      unchangedOnLive += after.skipTo(hash, Long.parseLong(row.get().getLast())) ? 1 : 0;
+    }
+    long onCopy = 0;
+    long unchangedOnCopy = 0;
+    for (var row = copies.take(hash); row.isPresent(); row = copies.take(hash)) {
+      onCopy++;
+      unchangedOnCopy += row.get().getLast().equals("t") ? 1 : 0;
+    }
+    return unchangedOnLive > onCopy || unchangedOnCopy > onLive;
+  }
+
+  private void endTransactions() throws JobFailed {
+    live.end();
+    copy.end();
+    liveLater.end();
+  }
+}

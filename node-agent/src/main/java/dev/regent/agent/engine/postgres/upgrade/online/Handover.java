@@ -1,0 +1,262 @@
+package dev.regent.agent.engine.postgres.upgrade.online;
+
+import dev.regent.agent.engine.postgres.auth.ClientAccess;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.primary.Switchover;
+import dev.regent.agent.engine.postgres.server.ControlFile;
+import dev.regent.agent.engine.postgres.sql.NodeSenders;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.upgrade.PrimaryChecks;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.engine.sql.Sql;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The source's part of a switch: it proves that the copies on all data nodes have every change
+ * (U8).
+ */
+final class Handover implements Switchover.Drain, AutoCloseable {
+  private static final Duration STEP = Duration.ofMillis(1);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
+
+  /** How long one step may take. During a switch, clients are waiting for it. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** The processes that can write and are not Regent's: clients, autovacuum, and extensions. */
+  private static final String WRITERS =
+      " FROM pg_stat_activity WHERE datid IS NOT NULL AND backend_type <> 'walsender'"
+          + " AND usename IS DISTINCT FROM session_user";
+
+  private final CopyServer copy;
+  private final int switches;
+  private final SessionPairs databases;
+
+  /** The checksum of each database's objects from just before they were compared. */
+  private final Map<String, String> compared = new TreeMap<>();
+
+  /** The transaction ID that comes next if nothing was written after the last markers. */
+  private OptionalLong nextTransaction = OptionalLong.empty();
+
+  Handover(CopyServer copy, int switches, SessionPairs databases) {
+    this.databases = databases;
+    this.copy = copy;
+    this.switches = switches;
+  }
+
+  /** Connects to each database of the copy, on both servers. */
+  static Handover open(CopyServer copy, int switches) throws JobFailed {
+    return new Handover(copy, switches, new SessionPairs(copy, Runtime.getRuntime().maxMemory()));
+  }
+
+  /** Returns why the copies are behind, unless a new change reaches all of them quickly. */
+  Optional<String> lag() throws JobFailed, IOException {
+    return sendMarkers(false) ? unflushed() : Optional.of(behind());
+  }
+
+  private String behind() {
+    return "the copy is more than %s behind; wait until it has caught up, or see %s"
+        .formatted(DurationFormat.of(PATIENCE), copy.server().settings().logFile());
+  }
+
+  /** Returns what stands in the way of a switch, each with its remedy. */
+  List<String> obstacles() throws JobFailed, IOException {
+    List<String> found = new ArrayList<>(new PrimaryChecks(copy.live()).obstacles());
+    found.addAll(new ReplicationChecks(copy.live()).ofDatabases());
+    shared().copyPasswords();
+    List<String> differences = new ArrayList<>(shared().ofSharedObjects());
+    differences.addAll(localDifferences());
+    describe(differences).ifPresent(found::add);
+    lag().ifPresent(found::add);
+    return found;
+  }
+
+  /** Compares the objects of each database, unless they were equal and have not changed since. */
+  private List<String> localDifferences() throws JobFailed {
+    List<String> found = new ArrayList<>();
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        String checksum = use.pair().checksumOfLocalObjects();
+        if (!checksum.equals(compared.get(name))) {
+          found.addAll(use.pair().ofLocalObjects());
+        }
+        if (found.isEmpty()) {
+          compared.put(name, checksum);
+        } else if (found.size() >= CatalogComparison.MAX_DIFFERENCES) {
+          break;
+        }
+      }
+    }
+    return found;
+  }
+
+  private Optional<String> describe(List<String> differences) {
+    return differences.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the copy differs in %s; undo that change, or repeat it on the copy with %s"
+                .formatted(
+                    Quote.forMessage(MessageText.few(differences, ", ")), copy.psqlCommand()));
+  }
+
+  /** Does what need not be done while clients wait. The slots are for the way back. */
+  void prepare() throws JobFailed, IOException {
+    Publisher next = new Publisher(copy.server());
+    next.dropSlots();
+    next.createSlots(switches + 1);
+    // This would leave a held session with a deadline that is too short for many sequences.
+    try (SqlSession session = copy.server().sessions().fresh()) {
+      session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+    }
+    // This also loads what the markers need while clients wait.
+    if (!sendMarkers(true)) {
+      throw OnlineUpgrade.failed(behind());
+    }
+  }
+
+  @Override
+  public void afterClose() throws JobFailed, IOException {
+    try {
+      drain();
+    } catch (JobFailed | IOException failed) {
+      new ClientAccess(copy.live()).open();
+      throw OnlineUpgrade.failed(Failure.describe(failed));
+    } finally {
+      close();
+    }
+    copy.server().processes().signalPostmaster(Libc.SIGINT);
+  }
+
+  private void drain() throws JobFailed, IOException {
+    SqlSession live = shared().live();
+    if (!copy.server()
+        .waits()
+        .until(
+            () -> live.isTrue("SELECT count(pg_terminate_backend(pid)) = 0" + WRITERS),
+            STEP,
+            PATIENCE)) {
+      throw OnlineUpgrade.failed("some sessions did not end within " + DurationFormat.of(PATIENCE));
+    }
+    long first = Long.parseLong(live.value("SELECT txid_snapshot_xmin(txid_current_snapshot())"));
+    List<String> differences = new ArrayList<>(shared().ofSharedObjects());
+    differences.addAll(localDifferences());
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        if (ReplicationChecks.hasLargeObjects(use.pair().live())) {
+          differences.add("the large objects of " + name);
+        }
+      }
+    }
+    OnlineUpgrade.requireNone(describe(differences).stream().toList());
+    if (!sendMarkers(true)) {
+      throw OnlineUpgrade.failed(behind());
+    }
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        use.pair()
+            .copy()
+            .run(
+                "SELECT count(setval((one ->> 0)::regclass, (one ->> 1)::bigint, (one ->>"
+                    + " 2)::boolean)) FROM regent_upgrade.state, "
+                    + "json_array_elements(sequences) one;"
+                    + " UPDATE regent_upgrade.state SET sequences = NULL, start_lsn ="
+                    + " pg_current_wal_insert_lsn(); ALTER SUBSCRIPTION ? DISABLE",
+                Sql.identifier(new Subscriber(copy, switches).name()));
+      }
+    }
+    OnlineUpgrade.requireNone(unflushed().stream().toList());
+    nextTransaction = OptionalLong.of(first + databases.names().size());
+  }
+
+  /** Commits one transaction in each database, and returns whether all of them reach the copy. */
+  private boolean sendMarkers(boolean withSequences) throws JobFailed, IOException {
+    String marker = UUID.randomUUID().toString();
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        use.pair()
+            .live()
+            .run(
+                "UPDATE regent_upgrade.state SET marker = ?, sequences = ?",
+                marker,
+                withSequences ? Sql.of("regent_upgrade.sequences()") : Sql.of("NULL"));
+      }
+    }
+    for (String name : databases.names()) {
+      try (var use = databases.use(name)) {
+        if (!copy.server()
+            .waits()
+            .until(
+                () ->
+                    use.pair().copy().isTrue("SELECT marker = ? FROM regent_upgrade.state", marker),
+                STEP,
+                PATIENCE)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns which standbys' copies do not flush, within a short time, what this copy has flushed.
+   */
+  private Optional<String> unflushed() throws JobFailed, IOException {
+    SqlSession own = shared().copy();
+    String position = own.value("SELECT pg_current_wal_flush_lsn()");
+    List<String> missing =
+        new ArrayList<>(
+            copy.server().peers().now().stream().map(peer -> peer.node().name()).toList());
+    Waits.Condition allFlushed =
+        () -> {
+          own.rows(
+                  "SELECT application_name FROM pg_stat_replication WHERE flush_lsn >= ? AND ?",
+                  position,
+                  NodeSenders.IS_NODE)
+              .forEach(row -> missing.remove(row.getFirst()));
+          return missing.isEmpty();
+        };
+    return copy.server().waits().until(allFlushed, STEP, PATIENCE)
+        ? Optional.empty()
+        : Optional.of(
+            "the copies on %s are missing or behind; regent status shows why"
+                .formatted(String.join(", ", missing)));
+  }
+
+  /**
+   * Every transaction that writes takes an ID, so the count shows any that followed the markers.
+   */
+  @Override
+  public void afterStop(ControlFile control) throws JobFailed {
+    String expected =
+        nextTransaction.stream()
+            .mapToObj(next -> (next >>> Integer.SIZE) + ":" + Integer.toUnsignedString((int) next))
+            .findFirst()
+            .orElse("unknown");
+    if (!expected.equals(control.fields().get("Latest checkpoint's NextXID"))) {
+      throw OnlineUpgrade.failed(
+          "a background process wrote after the last change had reached the copy; try again, and"
+              + " stop the jobs of extensions if this is repeated");
+    }
+  }
+
+  private CatalogComparison shared() {
+    return databases.shared();
+  }
+
+  @Override
+  public void close() {
+    databases.close();
+  }
+}

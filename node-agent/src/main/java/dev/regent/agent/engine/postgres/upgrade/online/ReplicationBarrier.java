@@ -1,0 +1,58 @@
+package dev.regent.agent.engine.postgres.upgrade.online;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.UUID;
+
+/** Puts snapshots of one database on the live server and on its copy into a known order. */
+record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
+  private static final Duration STEP = Duration.ofMillis(2);
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /** A transaction that stays busy for this long is running a statement, and is not committing. */
+  private static final Duration LONGEST_COMMIT = Duration.ofSeconds(3);
+
+  private static final String BUSY =
+      " FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL"
+          + " AND coalesce(wait_event_type, '') NOT IN ('Client', 'Lock', 'Timeout')";
+  private static final String NONE_LEFT =
+      "SELECT count(*) = 0" + BUSY + " AND backend_xid = ANY (?::xid[])";
+
+  /** Waits until the copy shows every transaction that the live server shows now. */
+  void awaitCopy() throws JobFailed, IOException {
+    String marker = UUID.randomUUID().toString();
+    live.run("UPDATE regent_upgrade.state SET marker = ?", marker);
+    if (!waits.until(
+        () -> copy.isTrue("SELECT marker = ? FROM regent_upgrade.state", marker), STEP, LIMIT)) {
+      throw OnlineUpgrade.failed(
+          "the rows cannot be compared, because the copy is more than %s behind; see regent status"
+              .formatted(DurationFormat.of(LIMIT)));
+    }
+  }
+
+  /**
+   * Waits until the live server shows every transaction that the copy shows now. The copy can be
+   * ahead, because a commit is sent before the synchronous standby has confirmed it.
+   */
+  void awaitLive() throws JobFailed, IOException {
+    String busy = live.value("SELECT coalesce(array_agg(backend_xid), '{}')" + BUSY);
+    long start = waits.now();
+    while (!waits.until(() -> live.isTrue(NONE_LEFT, busy), STEP, LONGEST_COMMIT)
+        && !live.isTrue(NONE_LEFT + " AND wait_event = 'SyncRep'", busy)) {
+      if (waits.passed(start, LIMIT)) {
+        throw OnlineUpgrade.failed(
+            "the rows cannot be compared, because commits are waiting for a synchronous standby;"
+                + " see regent status");
+      }
+    }
+  }
+
+  /** Returns a transaction ID of the copy below which all transactions have ended. */
+  String horizonOfCopy() throws JobFailed {
+    return copy.value("SELECT txid_snapshot_xmin(txid_current_snapshot()) % 4294967296");
+  }
+}

@@ -1,0 +1,140 @@
+package dev.regent.agent.engine.postgres.upgrade.online;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.upgrade.Databases;
+import dev.regent.agent.engine.sql.Sql;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HexFormat;
+
+/**
+ * A session that reads the hashes of one table's rows at a time. Each query takes its snapshot at
+ * once, and does its work when the first row is fetched.
+ */
+final class TableReader implements AutoCloseable {
+  /** Rows are divided into this many buckets by their key. */
+  static final int BUCKETS = 1 << 14;
+
+  private static final Duration SCAN_LIMIT = Duration.ofDays(7);
+
+  /** A user can define a cast for a table's row type, but not for an anonymous row. */
+  private static final String HASH = "hashtextextended(ROW(%2$s)::text COLLATE \"C\", 0)";
+
+  private static final String BUCKET = "hashtext(ROW(%3$s)::text COLLATE \"C\") & " + (BUCKETS - 1);
+  private static final String IN_BUCKETS =
+      " FROM ONLY %1$s WHERE get_bit(decode(?, 'hex'), " + BUCKET + ") = 1";
+
+  private final SqlSession session;
+
+  private TableReader(SqlSession session) {
+    this.session = session;
+  }
+
+  static TableReader open(ServerContext server, String database) throws JobFailed {
+    SqlSession session = new Databases(server).openWithoutTriggers(database);
+    try {
+      TextSettings.useIn(session);
+      session.run(
+          "SET statement_timeout = 0; SET row_security = off; SET constraint_exclusion = off;"
+              + " SET work_mem = '32MB'; SET enable_hashagg = on; SET cursor_tuple_fraction = 1");
+      return new TableReader(session.answerWithin(SCAN_LIMIT));
+    } catch (JobFailed failed) {
+      session.close();
+      throw failed;
+    }
+  }
+
+  /**
+   * Begins the transaction for one query. Its lock keeps TRUNCATE away, which ignores snapshots.
+   *
+   * <p>The planner evaluates constant parts of index and statistics expressions. It must do so with
+   * the rights of the table's owner, and only a SECURITY DEFINER function prevents RESET ROLE.
+   */
+  void begin(ComparedTable table) throws JobFailed {
+    if (!table.plannedAs().isEmpty()) {
+      session.run(
+          "CREATE OR REPLACE FUNCTION pg_temp.as_owner(text) RETURNS void LANGUAGE plpgsql"
+              + " SECURITY DEFINER AS 'BEGIN EXECUTE $1; END'");
+      execute(
+          Sql.of(
+              "'ALTER FUNCTION pg_temp.as_owner(text) OWNER TO ' || ?::oid::regrole",
+              table.plannedAs()));
+    }
+    session.run("BEGIN READ ONLY");
+    if (!table.isView()) {
+      execute(table.statement(Sql.of("LOCK ONLY %1$s IN ACCESS SHARE MODE")));
+    }
+  }
+
+  /** Returns each bucket with its number of rows and the sum of their hashes. */
+  SortedRows buckets(ComparedTable table) throws JobFailed {
+    return declare(
+        table,
+        Sql.of(
+            "SELECT bucket, count(*), sum(hash) FROM (SELECT "
+                + BUCKET
+                + ", "
+                + HASH
+                + " FROM ONLY %1$s OFFSET 0) hashed (bucket, hash) GROUP BY 1 ORDER BY 1"));
+  }
+
+  /** Returns the hash and the physical position of each row in these buckets. */
+  SortedRows positions(ComparedTable table, BitSet buckets) throws JobFailed {
+    return declare(
+        table,
+        Sql.of(
+            "SELECT "
+                + HASH
+                + ", ('x' || encode(tidsend(ctid), 'hex'))::bit(48)::bigint"
+                + IN_BUCKETS
+                + " ORDER BY 1, 2",
+            hex(buckets)));
+  }
+
+  /** Returns the hash of each row in these buckets, and whether it is older than a transaction. */
+  SortedRows ages(ComparedTable table, BitSet buckets, String transaction) throws JobFailed {
+    return declare(
+        table,
+        Sql.of(
+            "SELECT "
+                + HASH
+                + ", age(xmin) NOT BETWEEN 0 AND age(?::xid)"
+                + IN_BUCKETS
+                + " ORDER BY 1",
+            transaction,
+            hex(buckets)));
+  }
+
+  private static String hex(BitSet buckets) {
+    return HexFormat.of().formatHex(Arrays.copyOf(buckets.toByteArray(), BUCKETS / Byte.SIZE));
+  }
+
+  private SortedRows declare(ComparedTable table, Sql query) throws JobFailed {
+    Sql statement = table.statement(Sql.of("DECLARE sorted_rows NO SCROLL CURSOR FOR ?", query));
+    if (table.plannedAs().isEmpty()) {
+      execute(statement);
+    } else {
+      session.run("SELECT pg_temp.as_owner(?)", statement);
+    }
+    return new SortedRows(session);
+  }
+
+  private void execute(Sql expression) throws JobFailed {
+    session.run("DO ?", Sql.of("BEGIN EXECUTE ?; END", expression).text());
+  }
+
+  /** Releases the snapshot and the lock, if there are any. */
+  void end() throws JobFailed {
+    if (!session.isBroken()) {
+      session.run("ROLLBACK");
+    }
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.regent.agent.engine.postgres.witness;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.engine.witness.core.Lineage;
+import dev.regent.protocol.TimelineId;
+import java.io.IOException;
+
+/** The text of a timeline's history file, from which its ancestors' files follow. */
+record HistoryFile(TimelineId timeline, String text) {
+
+  static HistoryFile read(Layout layout, TimelineId timeline) throws IOException {
+    return new HistoryFile(
+        timeline,
+        layout.files().read(layout.wal().resolve(TimelineHistory.fileName(timeline))).orElse(""));
+  }
+
+  Lineage lineage() {
+    return new Lineage(timeline, TimelineHistory.parse(timeline, text).lineage());
+  }
+
+  /**
+   * Returns the file of an earlier timeline. PostgreSQL makes each file from its parent's, an empty
+   * line and one entry. A timeline that was skipped has an empty file (S5).
+   */
+  String textOf(TimelineId earlier) {
+    return earlier.equals(timeline)
+        ? text
+        : text.substring(0, Math.max(0, text.indexOf("\n" + earlier.number() + "\t")));
+  }
+}

@@ -1,0 +1,301 @@
+package dev.regent.agent.engine.postgres.witness;
+
+import dev.regent.agent.engine.postgres.commits.WitnessLossCheck;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.WalFiles;
+import dev.regent.agent.engine.sql.Sql;
+import dev.regent.agent.engine.witness.core.Extent;
+import dev.regent.agent.engine.witness.core.Lineage;
+import dev.regent.agent.engine.witness.core.Stall;
+import dev.regent.agent.engine.witness.core.StoreRules;
+import dev.regent.agent.engine.witness.store.Contents;
+import dev.regent.agent.engine.witness.store.Frame;
+import dev.regent.agent.engine.witness.store.Receipt;
+import dev.regent.agent.engine.witness.store.StoreClient;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.text.ByteFormat;
+import dev.regent.protocol.witness.StoreId;
+import dev.regent.protocol.witness.StoreMark;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection of the relay: it finds where the store continues, and then feeds it. */
+final class RelayConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayConnection.class);
+  private static final long BATCH_BYTES = 4L << 20;
+
+  /** While no commit waits for the witness, one flush serves all commits of this time. */
+  private static final Duration GATHERING = Duration.ofMillis(50);
+
+  private static final long OVERTAKEN_BYTES = 64L << 20;
+  private static final long LEAST_ROOM_BYTES = 1L << 20;
+  private final ServerContext server;
+  private final Relay relay;
+  private final StoreClient store;
+  private final HistoryFile history;
+  private final Lineage lineage;
+  private final long segmentBytes;
+  private final Lsn oldestNeeded;
+  private final Lsn caughtUpAt;
+  private final RolePasswords passwords;
+  private boolean hasFormerKey;
+
+  private record Flush(long bytes, long startNanos) {}
+
+  private record Progress(WalPosition flushed, boolean continues) {}
+
+  private record Target(StoreId id, WalCipher cipher, Lsn start, WalPosition from) {
+    StoreMark mark() {
+      return new StoreMark(id, from);
+    }
+  }
+
+  RelayConnection(ServerContext server, Relay relay, StoreClient store)
+      throws JobFailed, IOException {
+    this.server = server;
+    this.relay = relay;
+    this.store = store;
+    this.passwords = server.settings().secrets();
+    try (SqlSession session = server.sessions().fresh()) {
+      List<String> row =
+          session.row(
+              "SELECT pg_walfile_name(pg_current_wal_lsn()), pg_current_wal_flush_lsn(),"
+                  + " least(pg_current_wal_flush_lsn(), (SELECT restart_lsn FROM "
+                  + "pg_replication_slots"
+                  + " WHERE slot_name = ANY (?) ORDER BY 1 LIMIT 1))",
+              Sql.array(relay.order().keptFor().stream().map(PostgresSettings::slotOf).toList()));
+      this.history = HistoryFile.read(server.layout(), WalFiles.timelineOf(row.get(0)));
+      this.caughtUpAt = Lsn.parse(row.get(1));
+      this.oldestNeeded = Lsn.parse(row.get(2));
+      this.segmentBytes = FlushPosition.segmentBytes(session);
+    }
+    this.lineage = history.lineage();
+    if (!history.timeline().equals(relay.promotion().timeline())) {
+      throw new IOException(
+          "PostgreSQL is not on the ledger's timeline " + relay.promotion().timeline());
+    }
+  }
+
+  /**
+   * Returns when the store should be replaced. Otherwise it ends only by a failure.
+   *
+   * @param stall how the previous connection failed, if the store answered and had room
+   */
+  void run(StoreKeys keys, Optional<Stall> stall) throws JobFailed, IOException {
+    Target target = open(keys, stall);
+    relay.opened(target.start(), target.from().lsn());
+    Receipt receipt = await(beginFlush(0));
+    if (receipt.roomBytes() < LEAST_ROOM_BYTES) {
+      throw new IOException(
+          "its store is full at %s; bring the standby back, free space on the witness, or raise"
+                  .formatted(ByteFormat.of(receipt.bytes()))
+              + " the limit with regent witness-wal enable --max-size");
+    }
+    try {
+      send(target);
+    } catch (JobFailed.Sql failed) {
+      causeOf(failed).ifPresent(cause -> stalled(target, cause));
+      throw failed;
+    } catch (IOException failed) {
+      stalled(target, Stall.Cause.NOT_STORED);
+      throw failed;
+    }
+  }
+
+  private void send(Target target) throws JobFailed, IOException {
+    WalPosition next = target.from();
+    while (!needsNewStore(next)) {
+      Lineage.Stretch stretch = lineage.stretchFrom(next.lsn(), segmentBytes);
+      try (WalStream stream =
+          WalStream.open(server.sessions(), relay.order().plan().node(), stretch)) {
+        next = lineage.at(sendStretch(stream, target, next));
+      }
+    }
+  }
+
+  /** A new store is no remedy for other errors, such as a refused login or a shutdown. */
+  private static Optional<Stall.Cause> causeOf(JobFailed.Sql failed) {
+    return switch (failed.state()) {
+      // undefined_file
+      case "58P01" -> Optional.of(Stall.Cause.WAL_REMOVED);
+      // io_error, data_corrupted, insufficient_privilege
+      case "58030", "XX001", "42501" -> Optional.of(Stall.Cause.WAL_UNREADABLE);
+      default -> Optional.empty();
+    };
+  }
+
+  private void stalled(Target target, Stall.Cause cause) {
+    if (!target.from().lsn().isAtLeast(caughtUpAt)) {
+      relay.stalled(new Stall(target.mark(), cause, now()));
+    }
+  }
+
+  private Target open(StoreKeys keys, Optional<Stall> stall) throws IOException {
+    Optional<Contents> found = store.open(relay.promotion().token());
+    if (found.isPresent()) {
+      new WitnessLossCheck(server, segmentBytes)
+          .run(history.timeline(), found.get().extent().end());
+    }
+    Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
+    var starts = new Stall.Starts(segmentStart(oldestNeeded), segmentStart(caughtUpAt));
+    if (resumed.isEmpty()) {
+      // A standby's replication slot shows what it has flushed, and keeps the WAL after that (N9).
+      return begin(keys, starts.slot());
+    }
+    Optional<Lsn> start =
+        stall
+            .filter(one -> one.at().equals(resumed.get().mark()))
+            .flatMap(one -> one.newStart(relay.order(), starts, now()));
+    if (start.isEmpty()) {
+      return resumed.get();
+    }
+    Lsn end = resumed.get().from().lsn();
+    LOG.warn(
+        "The witness's store cannot be continued at {}; a new one begins at {}", end, start.get());
+    if (!end.isAtLeast(start.get())) {
+      relay.warning().skippedTo(start.get());
+    }
+    return begin(keys, start.get());
+  }
+
+  private Optional<Target> resume(Contents found, StoreKeys keys) throws IOException {
+    StoreId id = found.extent().id();
+    Optional<WalPosition> from =
+        StoreRules.resumeAt(found.extent(), relay.order(), lineage, segmentStart(relay.needed()));
+    Optional<WalCipher> cipher = from.isPresent() ? keys.find(found) : Optional.empty();
+    hasFormerKey = keys.current(id).history(found).isEmpty();
+    if (cipher.isEmpty() || needsNewKey()) {
+      return Optional.empty();
+    }
+    store.begin(new Contents(found.extent(), cipher.get().encrypt(history)));
+    return Optional.of(new Target(id, cipher.get(), found.extent().start(), from.orElseThrow()));
+  }
+
+  private Target begin(StoreKeys keys, Lsn start) throws IOException {
+    StoreId id = new StoreId(new SecureRandom().nextLong());
+    Target target = new Target(id, keys.current(id), start, lineage.at(start));
+    hasFormerKey = false;
+    store.begin(
+        new Contents(
+            new Extent(id, relay.promotion().token(), start, target.from()),
+            target.cipher().encrypt(history)));
+    return target;
+  }
+
+  /** After a burst that was too fast for the relay, it skips the WAL that the standbys have. */
+  private boolean needsNewStore(WalPosition flushed) {
+    return needsNewKey()
+        || (relay.order().counted().isEmpty()
+            && segmentStart(relay.needed()).bytesSince(flushed.lsn()) > OVERTAKEN_BYTES);
+  }
+
+  /** A store on which commits depend keeps its key. */
+  private boolean needsNewKey() {
+    return relay.order().counted().isEmpty()
+        && (hasFormerKey || !passwords.equals(server.settings().secrets()));
+  }
+
+  private Lsn sendStretch(WalStream stream, Target target, WalPosition from)
+      throws JobFailed, IOException {
+    Progress progress = new Progress(from, continuesAt(stream, from));
+    if (progress.continues()) {
+      confirm(stream, target, from);
+    }
+    while (progress.continues()) {
+      progress = sendAndConfirm(stream, target, progress.flushed());
+    }
+    return progress.flushed().lsn();
+  }
+
+  private Progress sendAndConfirm(WalStream stream, Target target, WalPosition from)
+      throws JobFailed, IOException {
+    WalPosition sent = sendBatch(stream, target.cipher(), from);
+    Flush flush = beginFlush(sent.lsn().bytesSince(from.lsn()));
+    // With a backlog, the next batch is encrypted while the witness flushes this one.
+    while (stream.isBehind() && continuesAt(stream, sent)) {
+      WalPosition next = sendBatch(stream, target.cipher(), sent);
+      await(flush);
+      confirm(stream, target, sent);
+      flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
+      sent = next;
+    }
+    // This is done while the witness flushes, so that it delays no commit.
+    boolean continues = continuesAt(stream, sent);
+    target.cipher().prepareFor(sent);
+    Receipt receipt = store.awaitFlush();
+    long endNanos = System.nanoTime();
+    if (continues) {
+      confirm(stream, target, sent);
+    }
+    measure(flush, receipt, endNanos);
+    return new Progress(sent, continues);
+  }
+
+  private boolean continuesAt(WalStream stream, WalPosition position) {
+    return stream.continuesAt(position.lsn()) && !needsNewStore(position);
+  }
+
+  private void confirm(WalStream stream, Target target, WalPosition flushed) throws JobFailed {
+    stream.confirm(flushed.lsn());
+    relay.confirmed(new StoreMark(target.id(), flushed), flushed.lsn().isAtLeast(caughtUpAt));
+  }
+
+  private WalPosition sendBatch(WalStream stream, WalCipher cipher, WalPosition from)
+      throws JobFailed, IOException {
+    WalPosition sent = from;
+    do {
+      ByteBuffer wal = stream.next();
+      if (relay.isUnneeded() && sent.equals(from) && !stream.isBehind() && wal.hasRemaining()) {
+        Waits.pause(GATHERING);
+      }
+
+      for (int at = wal.position(); at < wal.limit(); at += Frame.MOST_WAL_BYTES) {
+        Frame frame =
+            cipher.encrypt(sent, wal.slice(at, Math.min(Frame.MOST_WAL_BYTES, wal.limit() - at)));
+        store.append(frame);
+        sent = frame.end();
+      }
+    } while ((stream.isBehind() || stream.hasNext())
+        && sent.lsn().bytesSince(from.lsn()) < BATCH_BYTES);
+    return sent;
+  }
+
+  private Flush beginFlush(long bytes) throws IOException {
+    Flush flush = new Flush(bytes, System.nanoTime());
+    store.beginFlush(segmentStart(relay.needed()));
+    return flush;
+  }
+
+  private Receipt await(Flush flush) throws IOException {
+    Receipt receipt = store.awaitFlush();
+    measure(flush, receipt, System.nanoTime());
+    return receipt;
+  }
+
+  private void measure(Flush flush, Receipt receipt, long endNanos) {
+    Duration took = Duration.ofNanos(endNanos - flush.startNanos());
+    relay.meter().flushed(receipt, flush.bytes(), took);
+  }
+
+  private MonotonicTime now() {
+    return new MonotonicTime(server.waits().now());
+  }
+
+  private Lsn segmentStart(Lsn lsn) {
+    return lsn.roundDown(segmentBytes);
+  }
+}

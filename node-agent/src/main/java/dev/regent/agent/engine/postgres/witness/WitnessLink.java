@@ -1,0 +1,95 @@
+package dev.regent.agent.engine.postgres.witness;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.recovery.Starter;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.witness.store.StoreClient;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.message.WitnessOrder;
+import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.witness.RelayReport;
+import dev.regent.protocol.witness.WitnessPlan;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A data node's dealings with a witness that keeps WAL. Without an order, it does nothing. */
+public final class WitnessLink {
+  private final ServerContext server;
+  private final Runnable changed;
+  private final StoreKeys keys;
+  private volatile Optional<MemberTls> tls = Optional.empty();
+  private volatile Optional<Relay> relay = Optional.empty();
+  private Optional<StoreProbe> probe = Optional.empty();
+  private Optional<WitnessOrder> ordered = Optional.empty();
+  private Predicate<WitnessPlan> isAllowed = _ -> true;
+
+  public WitnessLink(ServerContext server, Runnable changed) {
+    this.server = server;
+    this.changed = changed;
+    this.keys = new StoreKeys(server);
+  }
+
+  /** In a secured cluster, this must precede the first order. */
+  public void secure(MemberTls own) {
+    tls = Optional.of(own);
+  }
+
+  /** Limits where WAL is sent, and judges the present order again (W3). */
+  public synchronized void relayOnlyIf(Predicate<WitnessPlan> condition) {
+    isAllowed = condition;
+    obey(ordered);
+  }
+
+  public synchronized void obey(Optional<WitnessOrder> told) {
+    ordered = told;
+    Optional<WitnessOrder> order = told.filter(one -> isAllowed.test(one.plan()));
+    Optional<WitnessOrder> relaying = order.filter(one -> one.relay().isPresent());
+    server.peers().relayTo(relaying.map(one -> one.plan().node()));
+    Optional<WitnessOrder> probing = order.filter(_ -> relaying.isEmpty());
+    if (!probing.map(WitnessOrder::endpoint).equals(probe.map(StoreProbe::endpoint))) {
+      probe.ifPresent(StoreProbe::close);
+      probe = probing.map(one -> StoreProbe.start(server.warnings(), this, one));
+    }
+    if (relay.isEmpty() || relaying.isEmpty() || !relay.get().follow(relaying.get())) {
+      relay.ifPresent(Relay::close);
+      relay = relaying.map(one -> Relay.start(server, this, one));
+    }
+  }
+
+  public Optional<RelayReport> report() {
+    return relay.map(Relay::report);
+  }
+
+  /** Every failure is retried, because the witness may come back or be repaired. */
+  public void fetch(Job.FetchWal job, Starter starter) throws JobFailed {
+    try (var store = new StoreConnection(this, job.witness())) {
+      new WalFetch(server, store, starter).run(job, keys);
+    } catch (IOException failed) {
+      throw JobFailed.retry(
+          ProblemCode.WITNESS_FETCH,
+          "cannot get the newest commits from the witness %s: %s"
+              .formatted(job.witness().plan().node(), Failure.describe(failed)));
+    }
+  }
+
+  StoreClient connect(WitnessOrder order) throws IOException {
+    StoreClient client =
+        StoreClient.connect(
+            order.endpoint(),
+            server.settings().database(),
+            tls.map(own -> own.socketsTo(order.plan().node())));
+    tls.ifPresent(own -> own.watch(client, order.plan().node()));
+    return client;
+  }
+
+  StoreKeys keys() {
+    return keys;
+  }
+
+  void changed() {
+    changed.run();
+  }
+}

@@ -1,0 +1,35 @@
+package dev.regent.agent.engine.witness.core;
+
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.witness.StoreId;
+
+/**
+ * The WAL that a store holds without a gap.
+ *
+ * @param writer the token under which it was last opened for writing
+ * @param end the end of the WAL that it holds, on the timeline of that WAL (N4)
+ */
+public record Extent(StoreId id, Token writer, Lsn start, WalPosition end) {
+
+  /** A later timeline may begin before the end. It then replaces the WAL past the fork (N7). */
+  public boolean isContinuedBy(WalPosition next) {
+    return next.equals(end)
+        || (next.timeline().compareTo(end.timeline()) > 0
+            && end.lsn().isAtLeast(next.lsn())
+            && next.lsn().isAtLeast(start));
+  }
+
+  public Extent from(Lsn next) {
+    return new Extent(id, writer, next, end);
+  }
+
+  public Extent to(WalPosition next) {
+    return new Extent(id, writer, start, next);
+  }
+
+  public Extent writtenBy(Token next) {
+    return new Extent(id, next, start, end);
+  }
+}

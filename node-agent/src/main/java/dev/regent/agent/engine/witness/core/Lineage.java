@@ -1,0 +1,65 @@
+package dev.regent.agent.engine.witness.core;
+
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The timelines of a primary's history.
+ *
+ * @param forks each earlier timeline with the position at which it ended, oldest first
+ */
+public record Lineage(TimelineId timeline, List<WalPosition> forks) {
+
+  /** Returns the part of this WAL that belongs to the history, unless its timeline is foreign. */
+  public Optional<WalPosition> clip(WalPosition end) {
+    return end.timeline().equals(timeline)
+        ? Optional.of(end)
+        : forks.stream()
+            .filter(fork -> fork.timeline().equals(end.timeline()))
+            .map(fork -> fork.lsn().isAtLeast(end.lsn()) ? end : fork)
+            .findFirst();
+  }
+
+  /** Returns the position together with the timeline of the byte that follows it. */
+  public WalPosition at(Lsn lsn) {
+    return new WalPosition(
+        forks.stream()
+            .filter(fork -> !lsn.isAtLeast(fork.lsn()))
+            .map(WalPosition::timeline)
+            .findFirst()
+            .orElse(timeline),
+        lsn);
+  }
+
+  /**
+   * WAL of one timeline that one replication connection can read.
+   *
+   * @param source the timeline whose segment files hold it
+   * @param until its end, unless it is on the newest timeline
+   */
+  public record Stretch(Lsn from, TimelineId source, Optional<Lsn> until) {
+    public boolean continuesAt(Lsn lsn) {
+      return until.filter(lsn::isAtLeast).isEmpty();
+    }
+  }
+
+  /**
+   * Returns the stretch that begins at {@code from}. A segment with a fork is read from the newest
+   * timeline in it, as in recovery, because a promotion may rename the older file to .partial.
+   */
+  public Stretch stretchFrom(Lsn from, long segmentBytes) {
+    Optional<Lsn> fork =
+        forks.stream().map(WalPosition::lsn).filter(lsn -> !from.isAtLeast(lsn)).findFirst();
+    Optional<Lsn> forkSegment =
+        fork.map(lsn -> lsn.roundDown(segmentBytes)).filter(lsn -> !from.isAtLeast(lsn));
+    Lsn lastOfSegment = new Lsn(from.value() | (segmentBytes - 1));
+    return new Stretch(from, at(lastOfSegment).timeline(), forkSegment.or(() -> fork));
+  }
+
+  public boolean contains(WalPosition end) {
+    return clip(end).equals(Optional.of(end));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.regent.agent.engine.witness.core;
+
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.message.WitnessOrder;
+import dev.regent.protocol.witness.RelayReport;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Follows the flush positions of the standbys, to notice silence sooner than the reports do (N2).
+ *
+ * @param confirmed the highest position of a data node in S
+ * @param waitingSince since when WAL has waited while that position has not advanced
+ * @param troubledAt when they were last silent, or S last had no data node
+ * @param needed the position before which no standby needs the store (N9)
+ */
+public record StandbyWatch(
+    Lsn confirmed,
+    Optional<MonotonicTime> waitingSince,
+    MonotonicTime troubledAt,
+    RelayReport.Standbys state,
+    Lsn needed) {
+  /** How often the positions are read while WAL is waiting. */
+  public static final Duration INTERVAL = Duration.ofMillis(100);
+
+  private static final Duration SILENCE = Duration.ofMillis(200);
+  private static final Duration STEADINESS = Duration.ofSeconds(10);
+
+  public static StandbyWatch since(MonotonicTime now) {
+    return new StandbyWatch(
+        Lsn.ZERO, Optional.empty(), now, RelayReport.Standbys.RECOVERING, Lsn.ZERO);
+  }
+
+  /** Takes the primary's flush position, and that of each standby that is connected. */
+  public StandbyWatch seen(
+      WitnessOrder order, Lsn written, Map<NodeId, Lsn> flushed, MonotonicTime now) {
+    Lsn best =
+        order.synchronous().stream()
+            .map(node -> flushed.getOrDefault(node, Lsn.ZERO))
+            .reduce(Lsn.ZERO, Lsn::max);
+    Lsn least =
+        order.keptFor().stream()
+            .map(node -> flushed.getOrDefault(node, Lsn.ZERO))
+            .min(Lsn::compareTo)
+            .orElse(Lsn.ZERO);
+    if (order.synchronous().isEmpty()) {
+      return new StandbyWatch(best, Optional.empty(), now, RelayReport.Standbys.RECOVERING, least);
+    }
+    Optional<MonotonicTime> waiting =
+        best.isAtLeast(written)
+            ? Optional.empty()
+            : Optional.of(waitingSince.filter(_ -> confirmed.isAtLeast(best)).orElse(now));
+    if (best.equals(Lsn.ZERO)
+        || waiting.filter(since -> now.since(since).compareTo(SILENCE) >= 0).isPresent()) {
+      return new StandbyWatch(best, waiting, now, RelayReport.Standbys.SILENT, least);
+    }
+    boolean isSteady = now.since(troubledAt).compareTo(STEADINESS) >= 0;
+    return new StandbyWatch(
+        best,
+        waiting,
+        troubledAt,
+        isSteady ? RelayReport.Standbys.STEADY : RelayReport.Standbys.RECOVERING,
+        least);
+  }
+}

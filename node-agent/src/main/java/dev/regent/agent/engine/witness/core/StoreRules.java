@@ -1,0 +1,93 @@
+package dev.regent.agent.engine.witness.core;
+
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.message.WitnessOrder;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.witness.StoreMark;
+import java.util.Optional;
+
+/** Decides how the relay, the witness and a fetching standby treat a store. */
+public final class StoreRules {
+  private StoreRules() {}
+
+  /**
+   * Returns whether the witness's own ledger lets this token write. The seal alone would not
+   * suffice, because it can be lost together with the store (N3).
+   */
+  public static boolean mayWrite(DatabaseState state, Token token) {
+    return !(state.phase() instanceof Phase.Revoked)
+        && state
+            .phase()
+            .leasable()
+            .or(() -> state.lastPromoted().map(Promotion::token))
+            .equals(Optional.of(token));
+  }
+
+  /**
+   * Returns whether the relay runs. It stays out of the way of a promotion, unless R6 admits
+   * clients only after a confirmation, which the witness may have to give in place of a standby.
+   */
+  public static boolean mayRelay(WitnessOrder order, boolean admitsClients) {
+    return admitsClients || order.counted().isPresent() || !order.synchronous().isEmpty();
+  }
+
+  /**
+   * Returns where the relay continues the store, or nothing if it must begin a new one. A store
+   * outlives its token only while S names it (N11).
+   *
+   * @param needed the position before which no standby needs the store
+   */
+  public static Optional<WalPosition> resumeAt(
+      Extent store, WitnessOrder order, Lineage lineage, Lsn needed) {
+    boolean isOurs =
+        store.writer().equals(order.relay().orElseThrow().token())
+            || order.counted().filter(mark -> mark.id().equals(store.id())).isPresent();
+    return lineage
+        .clip(store.end())
+        .map(end -> lineage.at(end.lsn()))
+        .filter(next -> isOurs && next.lsn().isAtLeast(needed) && store.isContinuedBy(next));
+  }
+
+  /** Returns whether this is the store that S names, and has not been rolled back (N6). */
+  public static boolean isCounted(Extent store, StoreMark counted) {
+    return store.id().equals(counted.id()) && store.end().compareTo(counted.flushed()) >= 0;
+  }
+
+  /** How a standby's WAL relates to the store's (N5). */
+  public enum Fit {
+    /** It has everything already. */
+    COMPLETE,
+    /** Its WAL is a prefix of the store's history. */
+    BEHIND,
+    /** It has WAL that is not in that history. */
+    DIVERGED
+  }
+
+  /**
+   * A standby's own WAL.
+   *
+   * @param wasGranted whether it held the token that was revoked last
+   */
+  public record Standby(WalPosition end, Lineage lineage, boolean wasGranted) {}
+
+  /**
+   * A timeline that the store does not know may come from a manual promotion. It counts only if it
+   * forks after the store's end, or if the node was granted and therefore had every commit (S4).
+   */
+  public static Fit fit(Standby standby, WalPosition storeEnd, Lineage lineage) {
+    WalPosition own = standby.end();
+    if (own.timeline().compareTo(storeEnd.timeline()) > 0) {
+      return standby.wasGranted() || standby.lineage().contains(storeEnd)
+          ? Fit.COMPLETE
+          : Fit.DIVERGED;
+    }
+    if (!lineage.contains(own) || !lineage.forks().containsAll(standby.lineage().forks())) {
+      return Fit.DIVERGED;
+    }
+    return own.compareTo(storeEnd) >= 0 ? Fit.COMPLETE : Fit.BEHIND;
+  }
+}

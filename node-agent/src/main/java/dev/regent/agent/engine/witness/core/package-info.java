@@ -1,0 +1,5 @@
+/** The rules of the witness's WAL store and of its users. This package is pure. */
+@NullMarked
+package dev.regent.agent.engine.witness.core;
+
+import org.jspecify.annotations.NullMarked;

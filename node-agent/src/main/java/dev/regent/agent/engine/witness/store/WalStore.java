@@ -1,0 +1,285 @@
+package dev.regent.agent.engine.witness.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.regent.agent.engine.witness.core.Extent;
+import dev.regent.agent.engine.witness.core.Seal;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Durability;
+import dev.regent.protocol.FormationId;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.WalPosition;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The WAL that a witness keeps for one database. It has one writer at a time, and after any failure
+ * of its files it does not answer until a primary begins a new store (N6).
+ */
+public final class WalStore implements Closeable {
+  /** The free space that the store leaves for the journal and the log (N10). */
+  private static final long RESERVE_BYTES = 256L << 20;
+
+  private static final long AMPLE_BYTES = 1L << 30;
+  private static final Duration MEASUREMENT = Duration.ofMillis(10);
+  private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
+
+  private final Path directory;
+  private final FileStore volume;
+  private final FormationId formation;
+  private final LongSupplier maxBytes;
+  private Seal seal;
+  private Optional<FrameLog> log = Optional.empty();
+  private String absence = "it has no WAL";
+  private long writers;
+  private long room;
+  private long volumeRoom;
+  private long measuredAt;
+
+  /** The right to write, which ends with the next writer or with a seal. */
+  record Writer(Token token, long number) {}
+
+  private interface Change {
+    void apply(FrameLog log) throws IOException;
+  }
+
+  public WalStore(Path directory, FormationId formation, LongSupplier maxBytes) throws IOException {
+    this.directory = directory;
+    this.formation = formation;
+    this.maxBytes = maxBytes;
+    this.volume = Files.getFileStore(Objects.requireNonNull(directory.getParent()));
+    Optional<Seal> stored = readSeal();
+    this.seal = stored.orElse(Seal.NONE);
+    try {
+      if (stored.isPresent()) {
+        log = Optional.of(FrameLog.recover(directory));
+      }
+    } catch (IOException damaged) {
+      abandon(damaged);
+    }
+  }
+
+  /** Deletes a store that is no longer used. */
+  public static void delete(Path directory) throws IOException {
+    FrameLog.delete(directory);
+    Files.deleteIfExists(sealOf(directory));
+  }
+
+  synchronized Writer open(Token token) throws IOException {
+    requireAdmitted(token);
+    raise(token.revision());
+    return new Writer(token, ++writers);
+  }
+
+  /** Returns the contents, all of which are on disk, unless there is no usable store. */
+  synchronized Optional<Contents> contents() throws IOException {
+    if (log.isPresent()) {
+      change(FrameLog::flush);
+    }
+    return log.map(FrameLog::contents);
+  }
+
+  /** Continues the store with that identity, or else replaces the present one. */
+  synchronized void begin(Writer writer, Contents wanted) throws IOException {
+    require(writer);
+    Optional<Extent> same =
+        log.map(one -> one.contents().extent())
+            .filter(extent -> extent.id().equals(wanted.extent().id()));
+    if (same.isPresent()) {
+      change(one -> one.describe(wanted.with(same.get().writtenBy(writer.token()))));
+    } else if (wanted.extent().start().equals(wanted.extent().end().lsn())) {
+      close();
+      writeSeal(seal);
+      log = Optional.of(FrameLog.create(directory, wanted));
+    }
+    measureRoom();
+  }
+
+  synchronized void append(Writer writer, Frame frame) throws IOException {
+    require(writer);
+    Extent extent = usable().contents().extent();
+    if (!extent.isContinuedBy(frame.start())) {
+      throw new IOException(
+          "the WAL at %s does not continue its WAL, which ends at %s"
+              .formatted(frame.start(), extent.end()));
+    }
+    if (frame.size() > room) {
+      throw new IOException("its store is full");
+    }
+    room -= frame.size();
+    change(one -> one.append(frame));
+  }
+
+  /** Forces the frames to disk (N1), and deletes the WAL that no standby needs. */
+  synchronized Receipt flush(Writer writer, Lsn needed) throws IOException {
+    require(writer);
+    long start = System.nanoTime();
+    change(FrameLog::flush);
+    Duration took = Duration.ofNanos(System.nanoTime() - start);
+    if (usable().hasFileBefore(needed)) {
+      change(one -> one.dropBefore(needed));
+    }
+    measureRoom();
+    return new Receipt(usable().bytes(), room, took);
+  }
+
+  /** Durably refuses every older token, and then says what it has (N3). */
+  synchronized Contents seal(Revision revision) throws IOException {
+    raise(revision);
+    change(FrameLog::flush);
+    return usable().contents();
+  }
+
+  /** Reads the frames from the file that has {@code from} on, without holding up a writer. */
+  void read(Lsn from, FrameFile.Visitor visitor) throws IOException {
+    List<FrameFile> files = files();
+    int first = files.size() - 1;
+    while (first > 0 && !from.isAtLeast(files.get(first).start().lsn())) {
+      first--;
+    }
+    for (FrameFile file : files.subList(Math.max(0, first), files.size())) {
+      file.read(visitor);
+    }
+  }
+
+  /** Checks that the newest files are in place with their sizes. */
+  public synchronized void checkSizes() throws IOException {
+    if (log.isPresent()) {
+      change(one -> {
+        one.requireDescribed();
+        one.requireSizes();
+      });
+    }
+  }
+
+  /** Verifies one file, which the number selects in turn, and that the next file continues it. */
+  public void verify(int turn) throws IOException {
+    List<FrameFile> files;
+    Optional<FrameLog> checked;
+    synchronized (this) {
+      checked = log;
+      files = log.map(FrameLog::files).orElse(List.of());
+    }
+    if (files.isEmpty()) {
+      return;
+    }
+    int index = Math.floorMod(turn, files.size());
+    FrameFile file = files.get(index);
+    try {
+      WalPosition end = file.read(_ -> {});
+      if (index + 1 < files.size() && !end.lsn().isAtLeast(files.get(index + 1).start().lsn())) {
+        throw new IOException("the WAL after %s is missing from %s".formatted(end, directory));
+      }
+    } catch (IOException damaged) {
+      synchronized (this) {
+        // The writer may have deleted the file in the meantime.
+        if (log.equals(checked) && file.start().compareTo(files().getFirst().start()) >= 0) {
+          abandon(damaged);
+        }
+      }
+    }
+  }
+
+  private synchronized List<FrameFile> files() throws IOException {
+    return usable().files();
+  }
+
+  /** Commits wait for this, so a volume with ample space is not measured for each of them. */
+  private void measureRoom() throws IOException {
+    long now = System.nanoTime();
+    if (volumeRoom < AMPLE_BYTES || now - measuredAt > MEASUREMENT.toNanos()) {
+      volumeRoom = volume.getUsableSpace() - RESERVE_BYTES;
+      measuredAt = now;
+    }
+    room = Math.max(0, Math.min(maxBytes.getAsLong() - usable().bytes(), volumeRoom));
+  }
+
+  private void require(Writer writer) throws IOException {
+    requireAdmitted(writer.token());
+    if (writer.number() != writers) {
+      throw new IOException("a newer connection writes to it");
+    }
+  }
+
+  private void requireAdmitted(Token token) throws IOException {
+    if (!seal.admits(token)) {
+      throw new IOException("it is sealed against the fencing token " + token);
+    }
+  }
+
+  private FrameLog usable() throws IOException {
+    return log.orElseThrow(() -> new IOException(absence));
+  }
+
+  /** After a failed write or fsync, the state of the files is unknown. */
+  private void change(Change change) throws IOException {
+    FrameLog open = usable();
+    try {
+      change.apply(open);
+    } catch (IOException failed) {
+      abandon(failed);
+      throw new IOException(absence, failed);
+    }
+  }
+
+  private void abandon(IOException cause) throws IOException {
+    absence = "its store is unusable: " + Failure.describe(cause);
+    LOG.warn(
+        "The WAL store is unusable until a primary fills a new one: {}", Failure.describe(cause));
+    close();
+  }
+
+  private void raise(Revision revision) throws IOException {
+    Seal next = seal.raisedTo(revision);
+    if (!next.equals(seal)) {
+      writeSeal(next);
+      seal = next;
+    }
+  }
+
+  private void writeSeal(Seal next) throws IOException {
+    AtomicFile.secret(sealOf(directory))
+        .write(formation.hash() + " " + next.revision(), Durability.DURABLE);
+  }
+
+  /** The seal of another formation says nothing about this one's tokens. */
+  private Optional<Seal> readSeal() throws IOException {
+    try (InputStream in = Files.newInputStream(sealOf(directory))) {
+      String prefix = formation.hash() + " ";
+      return Optional.of(new String(in.readNBytes(1024), UTF_8))
+          .filter(text -> text.startsWith(prefix))
+          .flatMap(text -> Revision.parse(text.substring(prefix.length())))
+          .map(Seal::new);
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    }
+  }
+
+  private static Path sealOf(Path directory) {
+    return Path.of(directory + ".seal");
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    Optional<FrameLog> open = log;
+    log = Optional.empty();
+    if (open.isPresent()) {
+      open.get().close();
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** The pure rules for disk space, damaged pages, logins and protective switchovers. */
-@NullMarked
-package dev.regent.agent.health.core;
-
-import org.jspecify.annotations.NullMarked;

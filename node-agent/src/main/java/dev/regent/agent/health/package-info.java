@@ -1,5 +1,0 @@
-/** Watches a data node for the outages that a failover cannot cure. */
-@NullMarked
-package dev.regent.agent.health;
-
-import org.jspecify.annotations.NullMarked;

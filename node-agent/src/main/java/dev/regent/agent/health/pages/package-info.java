@@ -1,5 +1,0 @@
-/** Finds damaged pages in the data directory of a running server. */
-@NullMarked
-package dev.regent.agent.health.pages;
-
-import org.jspecify.annotations.NullMarked;

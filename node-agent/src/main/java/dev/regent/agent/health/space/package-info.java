@@ -1,5 +1,0 @@
-/** Measures a server's volumes, and carries out the rules for disk space. */
-@NullMarked
-package dev.regent.agent.health.space;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Converts Patroni's configuration files to Regent's, for {@code regent import}. */
-@NullMarked
-package dev.regent.agent.importer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package dev.regent.agent.linux.address.clients.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+
+/**
+ * Limits the messages about new connections. Below the limit, each connection is reported at once.
+ * Above it, those of one {@link #INTERVAL} share a message.
+ *
+ * @param spentUntil the time at which the messages so far would have ended at an even pace
+ */
+public record MessageBudget(MonotonicTime spentUntil) {
+  public static final Duration INTERVAL = Duration.ofMillis(10);
+
+  private static final Duration BURST = INTERVAL.multipliedBy(10);
+
+  /** Accounts for one message. */
+  public MessageBudget spend(MonotonicTime now) {
+    return new MessageBudget(MonotonicTime.max(spentUntil, now).plus(INTERVAL));
+  }
+
+  /** Returns how long the next message must wait. */
+  public Duration pause(MonotonicTime now) {
+    return MonotonicTime.max(spentUntil.minus(BURST), now).since(now);
+  }
+}

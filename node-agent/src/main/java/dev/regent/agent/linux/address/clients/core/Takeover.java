@@ -1,0 +1,49 @@
+package dev.regent.agent.linux.address.clients.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rounds of bare ACKs that a new holder still owes the previous holder's clients (E2).
+ *
+ * @param round how many rounds have been sent
+ * @param due the time of the next one
+ */
+public record Takeover(Connections clients, int round, MonotonicTime due) {
+  /**
+   * The pauses between rounds. A packet may be lost, and a client or its router may not have
+   * learned the new hardware address yet. Linux answers only one such ACK on a connection in 500 ms
+   * (net.ipv4.tcp_invalid_ratelimit), so an earlier repetition would be wasted.
+   */
+  private static final List<Duration> PAUSES =
+      List.of(
+          Duration.ofMillis(600),
+          Duration.ofMillis(600),
+          Duration.ofMillis(1200),
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(6));
+
+  /** Returns the work of a node that has just found the address on itself, if there is any. */
+  public static Optional<Takeover> begin(KnownClients known, MonotonicTime now) {
+    Connections clients = known.all();
+    return clients.size() == 0 ? Optional.empty() : Optional.of(new Takeover(clients, 0, now));
+  }
+
+  /** Returns what is left after a round that ended at this time. */
+  public Optional<Takeover> afterRound(MonotonicTime now) {
+    return round < PAUSES.size()
+        ? Optional.of(new Takeover(clients, round + 1, now.plus(PAUSES.get(round))))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns this round's sequence number. A client must answer if it is outside of the receive
+   * window. Inside, the client may stay silent, or be subject to its kernel's limit on challenge
+   * ACKs. No window contains both of the numbers that alternate here.
+   */
+  public int sequence() {
+    return round % 2 == 0 ? 0 : Integer.MIN_VALUE;
+  }
+}

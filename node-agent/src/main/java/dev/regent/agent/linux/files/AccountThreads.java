@@ -1,0 +1,75 @@
+package dev.regent.agent.linux.files;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Runs work on threads that have another user's IDs, so that the kernel checks every access as it
+ * would for that user. Linux keeps IDs for each thread.
+ *
+ * <p>Each caller waits for its work, so there are never more threads than callers, and a stalled
+ * disk holds up only those who use it. The work must consist of calls to the JDK: a thread or
+ * process that it started would inherit the IDs, and Regent's own jars may be closed to that user.
+ */
+final class AccountThreads {
+  private static final Map<Account, Executor> POOLS = new ConcurrentHashMap<>();
+
+  /** The guard uses this class too, and has no other counters on its class path. */
+  static final LongAdder VISITS = new LongAdder();
+
+  private AccountThreads() {}
+
+  /** Something to do with the account's IDs. */
+  interface Work<T> {
+    T run() throws IOException;
+  }
+
+  /** Waits for the end of the work even when interrupted, as a system call would. */
+  static <T> T run(Account account, Work<T> work) throws IOException {
+    try {
+      if (account.isSelf()) {
+        return work.run();
+      }
+      VISITS.increment();
+      Executor pool = POOLS.computeIfAbsent(account, _ -> newPool());
+      return CompletableFuture.supplyAsync(() -> runAs(account, work), pool).join();
+    } catch (UncheckedIOException failed) {
+      throw failed.getCause();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof UncheckedIOException io) {
+        throw io.getCause();
+      }
+      throw failed.getCause() instanceof RuntimeException bug ? bug : failed;
+    }
+  }
+
+  private static Executor newPool() {
+    return Executors.newCachedThreadPool(
+        Thread.ofPlatform().daemon().name("as-postgres-", 1).factory());
+  }
+
+  /**
+   * The thread takes its own IDs back before it wakes the caller. Waking a virtual thread can start
+   * a carrier thread, which would keep the account's IDs and run any of the daemon's code with
+   * them.
+   */
+  private static <T> T runAs(Account account, Work<T> work) {
+    try {
+      try {
+        SystemCalls.become(account);
+        return work.run();
+      } finally {
+        SystemCalls.becomeSelf();
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

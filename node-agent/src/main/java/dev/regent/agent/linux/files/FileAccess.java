@@ -1,0 +1,154 @@
+package dev.regent.agent.linux.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides with whose IDs a file operation runs. That is PostgreSQL's user, with one exception.
+ *
+ * <p>The data directory often lies in a directory of root's, and Regent keeps copies and notes
+ * beside it. So root creates, renames and removes a directory <em>entry</em> when all of this
+ * holds:
+ *
+ * <ol>
+ *   <li>PostgreSQL's user was refused, and cannot change the containing directory. That directory
+ *       is held open, so it cannot be swapped after the check.
+ *   <li>The entry is a path from Regent's configuration, a directory that the user owns already, or
+ *       a sibling that Regent names after one of these.
+ * </ol>
+ *
+ * <p>Root never follows such an entry, and never reads or writes its content.
+ *
+ * @param configured the paths from Regent's configuration
+ */
+record FileAccess(Account account, List<Path> configured) {
+  /** An operation on the given path, which stands for the one that the caller named. */
+  interface Operation<T> {
+    T on(Path path) throws IOException;
+  }
+
+  /** Runs the operation as PostgreSQL's user. */
+  <T> T asUser(Path path, Operation<T> operation) throws IOException {
+    return asUser(path, operation, true);
+  }
+
+  private <T> T asUser(Path path, Operation<T> operation, boolean onContent) throws IOException {
+    try {
+      return AccountThreads.run(account, () -> operation.on(path));
+    } catch (AccessDeniedException denied) {
+      Path entrance = entrance(path, onContent).orElseThrow(() -> denied);
+      try (OpenFile open = new OpenFile(entrance, SystemCalls.O_PATH)) {
+        Path reached =
+            onContent && configured.contains(entrance) && entrance.equals(path)
+                ? open.path()
+                : open.path().resolve(".").resolve(entrance.relativize(path));
+        return AccountThreads.run(account, () -> operation.on(reached));
+      }
+    }
+  }
+
+  /**
+   * Where the user may begin if the directories above are closed to it: at its log file, or at the
+   * directory around a configured path, which a container mounts. The user cannot change the way
+   * there, and the kernel checks everything from there on.
+   */
+  private Optional<Path> entrance(Path path, boolean onContent) throws IOException {
+    for (Path place : account.isSelf() ? List.<Path>of() : configured) {
+      boolean isLog =
+          onContent && path.equals(place) && Files.isRegularFile(place, LinkOption.NOFOLLOW_LINKS);
+      Path entrance = isLog ? place : parent(place);
+      if (path.startsWith(entrance)
+          && Files.exists(entrance)
+          && PathControl.of(entrance).isFixedFor(account)) {
+        return Optional.of(entrance);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Runs an operation on a directory entry: as the user, or as root where the rule above allows.
+   */
+  <T> T onEntry(Path entry, Operation<T> asUser, Operation<T> asRoot) throws IOException {
+    try {
+      return asUser(entry, asUser, false);
+    } catch (AccessDeniedException denied) {
+      if (account.isSelf()) {
+        throw denied;
+      }
+      try (OpenFile directory = new OpenFile(parent(entry), SystemCalls.O_PATH)) {
+        if (PathControl.Step.of(directory.path(), false).isChangeableBy(account)
+            || !(isConfigured(entry, directory) || isBesideOwned(entry, directory))) {
+          throw explained(entry, denied);
+        }
+        return asRoot.on(directory.path().resolve(name(entry)));
+      }
+    }
+  }
+
+  /** Also a missing directory on the way to a configured path. No link of the user's led here. */
+  private boolean isConfigured(Path entry, OpenFile directory) throws IOException {
+
+    return configured.stream()
+            .anyMatch(path -> path.startsWith(entry) || base(path).equals(base(entry)))
+        && (Files.readSymbolicLink(directory.path()).equals(parent(entry))
+            || isFixed(parent(entry), directory));
+  }
+
+  private static Path base(Path entry) {
+    return entry.resolveSibling(baseName(entry));
+  }
+
+  private boolean isFixed(Path path, OpenFile directory) throws IOException {
+    return PathControl.of(path).isFixedFor(account) && Files.isSameFile(path, directory.path());
+  }
+
+  /** A tablespace, or the target of a link in place of the data directory or of pg_wal. */
+  private boolean isBesideOwned(Path entry, OpenFile directory) throws IOException {
+    String base = baseName(entry);
+    try (Stream<Path> entries = Files.list(directory.path())) {
+      for (Path other : entries.filter(one -> baseName(one).equals(base)).toList()) {
+        if (Files.isDirectory(other, LinkOption.NOFOLLOW_LINKS)
+            && PathControl.Step.of(other, false).owner() == account.uid()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The name of the place after which Regent named a sibling; otherwise the name itself. */
+  static String baseName(Path entry) {
+    return name(entry)
+        .replaceFirst("^\\.(.+)\\.regent-lock$", "$1")
+        .replaceFirst("(?<=.)\\.(regent_[\\w.]+|guard\\.lock)$", "");
+  }
+
+  /** Says who was refused, which the operator of a root daemon would not expect. */
+  AccessDeniedException explained(Path path, AccessDeniedException denied) {
+    AccessDeniedException explained =
+        new AccessDeniedException(
+            path.toString(),
+            null,
+            ("permission denied for PostgreSQL's user (ID %s), as which Regent works here; give"
+                    + " that user access to this path and the directories above it")
+                .formatted(Integer.toUnsignedString(account.uid())));
+    explained.initCause(denied);
+    return explained;
+  }
+
+  static Path parent(Path path) {
+    Path parent = path.getParent();
+    return parent == null ? Path.of("/") : parent;
+  }
+
+  static String name(Path path) {
+    return String.valueOf(path.getFileName());
+  }
+}

@@ -1,0 +1,55 @@
+package dev.regent.agent.linux.process;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The service manager that started this process, which is notified as sd_notify(3) describes.
+ *
+ * @param address the address of its socket
+ * @param patience how long it waits for a sign of life before it ends this process, if it ever does
+ */
+public record Supervisor(String address, Optional<Duration> patience) {
+  private static final String SOCKET = "NOTIFY_SOCKET";
+  private static final String WATCHDOG = "WATCHDOG_USEC";
+
+  /**
+   * The environment variables that describe the service manager. They must not be passed to child
+   * processes that outlive this one, because PostgreSQL notifies systemd too.
+   */
+  public static final Set<String> VARIABLES = Set.of(SOCKET, WATCHDOG, "WATCHDOG_PID");
+
+  /** Returns the service manager, or empty if none expects notifications. */
+  public static Optional<Supervisor> of(Map<String, String> environment) {
+    Optional<Duration> patience =
+        Optional.ofNullable(environment.get(WATCHDOG))
+            .filter(micros -> micros.matches("[1-9][0-9]{0,17}"))
+            .map(micros -> Duration.ofNanos(Long.parseLong(micros) * 1000));
+    return Optional.ofNullable(environment.get(SOCKET))
+        .filter(address -> !address.isEmpty())
+        .map(address -> new Supervisor(address, patience));
+  }
+
+  /** Reports that the start is complete, and returns whether the message could be sent. */
+  public boolean ready() {
+    return say("READY=1");
+  }
+
+  /** Sends a sign of life. If it is lost, the next one takes its place. */
+  public void alive() {
+    boolean _ = say("WATCHDOG=1");
+  }
+
+  private boolean say(String state) {
+    // An abstract socket name begins with a zero byte, which the environment writes as "@".
+    String name = address.startsWith("@") ? '\0' + address.substring(1) : address;
+    return Libc.send(bytes(name), bytes(state));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

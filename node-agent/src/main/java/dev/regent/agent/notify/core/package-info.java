@@ -1,5 +1,0 @@
-/** The pure rules that decide when a notification goes out. */
-@NullMarked
-package dev.regent.agent.notify.core;
-
-import org.jspecify.annotations.NullMarked;

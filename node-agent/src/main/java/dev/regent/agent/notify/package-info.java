@@ -1,5 +1,0 @@
-/** Tells people of problems and failovers, through webhooks and a program. */
-@NullMarked
-package dev.regent.agent.notify;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The pooler's virtual address (E1): which data node holds it, and how that node does so. */
-@NullMarked
-package dev.regent.agent.pooler.address;
-
-import org.jspecify.annotations.NullMarked;

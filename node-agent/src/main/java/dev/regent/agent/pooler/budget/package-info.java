@@ -1,5 +1,0 @@
-/** Divides PostgreSQL's connections among the poolers' machines, ports and pools. */
-@NullMarked
-package dev.regent.agent.pooler.budget;
-
-import org.jspecify.annotations.NullMarked;

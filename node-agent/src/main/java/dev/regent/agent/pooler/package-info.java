@@ -1,5 +1,0 @@
-/** Runs PgBouncer on a data node, and keeps each of its ports pointed at the right server. */
-@NullMarked
-package dev.regent.agent.pooler;
-
-import org.jspecify.annotations.NullMarked;

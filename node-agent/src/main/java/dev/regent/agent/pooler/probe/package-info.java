@@ -1,5 +1,0 @@
-/** Asks a server directly while its daemon is silent. */
-@NullMarked
-package dev.regent.agent.pooler.probe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Monitoring WAL archiving, and keeping the archive complete when the primary changes. */
-@NullMarked
-package dev.regent.agent.postgres.archive;
-
-import org.jspecify.annotations.NullMarked;

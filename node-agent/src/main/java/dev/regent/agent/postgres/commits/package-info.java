@@ -1,8 +1,0 @@
-/**
- * What decides whether a commit survives a failover, apart from the synchronous set: the commit
- * library, and the settings that let a commit skip its wait for the standby.
- */
-@NullMarked
-package dev.regent.agent.postgres.commits;
-
-import org.jspecify.annotations.NullMarked;

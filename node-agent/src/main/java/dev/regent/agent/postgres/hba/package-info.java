@@ -1,5 +1,0 @@
-/** The text of {@code pg_hba.conf}: reading, parsing and writing its rules. */
-@NullMarked
-package dev.regent.agent.postgres.hba;
-
-import org.jspecify.annotations.NullMarked;

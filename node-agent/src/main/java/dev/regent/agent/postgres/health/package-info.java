@@ -1,5 +1,0 @@
-/** Observing the server, and checking whether a standby could take over. */
-@NullMarked
-package dev.regent.agent.postgres.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The settings of one node's server, and where its files are. */
-@NullMarked
-package dev.regent.agent.postgres.layout;
-
-import org.jspecify.annotations.NullMarked;

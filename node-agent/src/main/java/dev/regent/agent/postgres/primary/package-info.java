@@ -1,5 +1,0 @@
-/** Becoming the primary by initialization or promotion, and stopping for a switchover. */
-@NullMarked
-package dev.regent.agent.postgres.primary;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** PostgreSQL's processes: running its tools, finding the server and noticing its exit. */
-@NullMarked
-package dev.regent.agent.postgres.process;
-
-import org.jspecify.annotations.NullMarked;

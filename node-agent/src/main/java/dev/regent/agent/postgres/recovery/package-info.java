@@ -1,5 +1,0 @@
-/** Starting the server in recovery, and controlling WAL replay and synchronous replication. */
-@NullMarked
-package dev.regent.agent.postgres.recovery;
-
-import org.jspecify.annotations.NullMarked;

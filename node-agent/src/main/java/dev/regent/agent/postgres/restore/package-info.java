@@ -1,5 +1,0 @@
-/** A copy that is restored beside the data directory, and how it takes that directory's place. */
-@NullMarked
-package dev.regent.agent.postgres.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What all jobs on one server share: its data directory, configuration files and sessions. */
-@NullMarked
-package dev.regent.agent.postgres.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Validating PostgreSQL's settings and bringing changes into force. */
-@NullMarked
-package dev.regent.agent.postgres.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs a second PostgreSQL server beside the live one, without disturbing it. */
-@NullMarked
-package dev.regent.agent.postgres.side;
-
-import org.jspecify.annotations.NullMarked;

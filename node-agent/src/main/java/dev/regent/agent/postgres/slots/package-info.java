@@ -1,5 +1,0 @@
-/** Replication slots: Regent's own, and those of users, which follow the primary. */
-@NullMarked
-package dev.regent.agent.postgres.slots;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** SQL sessions with deadlines, and the definitions of Regent's roles. */
-@NullMarked
-package dev.regent.agent.postgres.sql;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** WAL files, timeline histories and positions, as they are stored on disk. */
-@NullMarked
-package dev.regent.agent.postgres.wal;
-
-import org.jspecify.annotations.NullMarked;

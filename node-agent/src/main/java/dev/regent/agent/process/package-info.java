@@ -1,8 +1,0 @@
-/**
- * Finds the processes that belong to a data directory, detects reused process IDs, and kills all
- * processes of a server (V4).
- */
-@NullMarked
-package dev.regent.agent.process;
-
-import org.jspecify.annotations.NullMarked;

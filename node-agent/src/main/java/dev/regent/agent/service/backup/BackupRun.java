@@ -1,0 +1,236 @@
+package dev.regent.agent.service.backup;
+
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.regent.agent.engine.postgres.backup.Backup;
+import dev.regent.agent.engine.postgres.backup.BackupFailed;
+import dev.regent.agent.engine.postgres.backup.BackupStandby;
+import dev.regent.agent.engine.postgres.backup.Catalog;
+import dev.regent.agent.engine.postgres.backup.ClusterRecord;
+import dev.regent.agent.engine.postgres.backup.PgBackRest;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.settings.SharedSettings;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.controller.http.backup.BackupListView;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.state.Backups;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt at an ordered backup, on a thread of its own.
+ *
+ * <p>It ends without a result if the server stops being the primary. The order then stays in the
+ * ledger, and the next primary carries it out.
+ */
+final class BackupRun {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+  private static final Duration ARCHIVE_MODE_POLL = Duration.ofSeconds(1);
+  private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
+
+  /** The order to carry out, the tool for its repository, and the primary to back up. */
+  record Task(Backups.Order order, PgBackRest tool, Tenure primary) {}
+
+  private final ServerContext server;
+  private final CatalogWatch catalogs;
+  private final Task task;
+  private final Thread thread;
+  private volatile Optional<BackupResult> result = Optional.empty();
+  private volatile Optional<String> obstacle = Optional.empty();
+  private volatile Optional<Sample> first = Optional.empty();
+  private volatile Optional<Sample> last = Optional.empty();
+
+  /** The fraction of the backup that had been copied at one moment. */
+  private record Sample(long nanos, double share) {}
+
+  BackupRun(ServerContext server, CatalogWatch catalogs, Task task, DatabaseState state) {
+    this.server = server;
+    this.catalogs = catalogs;
+    this.task = task;
+    this.thread = Thread.ofPlatform().daemon().name("backup").unstarted(() -> run(state));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Kills pgBackRest without waiting for it. */
+  void cancel() {
+    thread.interrupt();
+  }
+
+  Task task() {
+    return task;
+  }
+
+  boolean hasEnded() {
+    return !thread.isAlive();
+  }
+
+  Optional<BackupResult> result() {
+    return result;
+  }
+
+  /** Returns what the backup is waiting for, if anything. */
+  Optional<String> obstacle() {
+    return obstacle;
+  }
+
+  /** The pace is measured from the first copied file, which leaves out the checkpoint. */
+  BackupListView.Progress progress() {
+    Optional<Long> leftMs =
+        first.flatMap(from ->
+            last.filter(to -> to.share() > from.share())
+                .map(to ->
+                    (to.nanos() - from.nanos()) * (1 - to.share()) / (to.share() - from.share()))
+                .map(nanos -> Math.round(nanos / 1e6)));
+    return new BackupListView.Progress((int) (100 * last.map(Sample::share).orElse(0.0)), leftMs);
+  }
+
+  private void run(DatabaseState state) {
+    try {
+      awaitArchiveMode();
+      end(true, backUp(state));
+    } catch (BackupFailed | JobFailed | IOException | RuntimeException failed) {
+      if (!thread.isInterrupted() && isStillPrimary()) {
+        end(false, MessageText.forReaders(Failure.describe(failed)));
+      } else {
+        LOG.info("The backup was interrupted, and the next primary will repeat it");
+      }
+    }
+  }
+
+  private void end(boolean succeeded, String detail) {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    NodeId self = server.settings().node();
+    result = Optional.of(new BackupResult(task.order().id(), self, now, succeeded, detail));
+    LOG.info("The backup {}: {}", succeeded ? "is complete" : "failed", detail);
+  }
+
+  private void awaitArchiveMode() throws JobFailed {
+    while (!holds("SELECT current_setting('archive_mode') = 'on'")) {
+      obstacle =
+          Optional.of(
+              "the backup waits until archive_mode is on; run regent settings set archive_mode=on"
+                  + " and then regent restart --pending");
+      Waits.pause(ARCHIVE_MODE_POLL);
+    }
+    obstacle = Optional.empty();
+  }
+
+  private boolean isStillPrimary() {
+    try {
+      return holds("SELECT NOT pg_is_in_recovery()");
+    } catch (JobFailed stopping) {
+      return false;
+    }
+  }
+
+  private boolean holds(@CompileTimeConstant String query) throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      return session.isTrue(query);
+    }
+  }
+
+  /** Returns the backup's label. */
+  private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
+    Optional<Tenure> primary = Optional.of(task.primary());
+    checkpointAfterPromotion();
+    Catalog before = catalogs.read(task.tool(), primary);
+    Optional<Catalog> second = readSecond();
+    archiveHistories(Stream.concat(Stream.of(before), second.stream()).toList());
+    ClusterRecord.of(server.settings().database(), state, SharedSettings.written(server.layout()))
+        .write(server.files(), server.layout().data());
+    Duration retention = state.backups().orElseThrow().plan().schedule().retention();
+    List<String> standby = new BackupStandby(server, task.tool().repository()).options();
+    task.tool().backup(task.order().type(), retention, standby, this::copied);
+    Backup added =
+        catalogs.read(task.tool(), primary).addedSince(before, task.primary().timeline());
+    if (second.isPresent()) {
+      backUpSecond(second.get(), retention, standby);
+    }
+    // This backup may have expired the backups of an earlier major version.
+    catalogs.request();
+    // The end is rounded up to a second, and a restore to "now" must find the completed backup.
+    long early = Duration.between(Instant.now(), added.finished()).toMillis();
+    Waits.pause(Duration.ofMillis(Math.clamp(early, 0, 1000)));
+    return added.label();
+  }
+
+  private Optional<Catalog> readSecond() throws BackupFailed {
+    CatalogWatch.Second second = catalogs.readSecond(task.tool(), Optional.of(task.primary()));
+    if (second.trouble().isPresent()) {
+      throw new BackupFailed(second.trouble().get());
+    }
+    return second.catalog();
+  }
+
+  private void backUpSecond(Catalog before, Duration retention, List<String> standby)
+      throws BackupFailed {
+    TimelineId timeline = task.primary().timeline();
+    BackupType type =
+        before.summary(timeline).openPeriod().isPresent() ? task.order().type() : BackupType.FULL;
+    PgBackRest tool = task.tool().each().getLast();
+    first = Optional.empty();
+    try {
+      tool.backup(type, retention, standby, this::copied);
+      var _ = tool.catalog().addedSince(before, timeline);
+    } catch (BackupFailed failed) {
+      throw failed.inSecondRepository();
+    }
+  }
+
+  /** pgBackRest refuses a server whose last checkpoint is still on the previous timeline. */
+  private void checkpointAfterPromotion() throws JobFailed {
+    try (SqlSession session = server.sessions().fresh()) {
+      if (session.isTrue(
+          "SELECT timeline_id < ? FROM pg_control_checkpoint()",
+          task.primary().timeline().number())) {
+        session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
+      }
+    }
+  }
+
+  /** PostgreSQL does not archive the history files from before archiving was turned on. */
+  private void archiveHistories(List<Catalog> repositories) throws BackupFailed, IOException {
+    for (int number = 2; number <= task.primary().timeline().number(); number++) {
+      TimelineId timeline = new TimelineId(number);
+      Path file = server.layout().wal().resolve(TimelineHistory.fileName(timeline));
+      List<Boolean> has = repositories.stream().map(one -> one.hasHistory(timeline)).toList();
+      if (!has.contains(true) && server.files().exists(file)) {
+        task.tool().archivePush(file);
+      } else if (has.contains(true) && has.contains(false)) {
+        // The local file may be a placeholder, which must not replace the archived history.
+        Path fetched = server.layout().run().resolve(file.getFileName());
+        if (task.tool()
+            .each()
+            .get(has.indexOf(true))
+            .archiveGet(TimelineHistory.fileName(timeline), fetched, server.layout().data())) {
+          task.tool().archivePush(fetched);
+          server.files().delete(fetched);
+        }
+      }
+    }
+  }
+
+  private void copied(double share) {
+    last = Optional.of(new Sample(server.waits().now(), share));
+    first = first.or(() -> last);
+  }
+}

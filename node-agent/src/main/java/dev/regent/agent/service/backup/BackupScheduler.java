@@ -1,0 +1,37 @@
+package dev.regent.agent.service.backup;
+
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.backup.BackupSchedule;
+import dev.regent.protocol.backup.BackupSummary;
+import dev.regent.protocol.backup.BackupType;
+import dev.regent.protocol.state.Backups;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Decides when the primary orders a backup by itself. */
+final class BackupScheduler {
+  /** The pause before a failed backup is repeated, unless the schedule is faster. */
+  private static final Duration RETRY = Duration.ofMinutes(10);
+
+  private BackupScheduler() {}
+
+  static Optional<BackupType> due(Backups backups, Instant now) {
+    if (backups.order().isPresent()) {
+      return Optional.empty();
+    }
+    BackupSchedule schedule = backups.plan().schedule();
+    Optional<BackupResult> recent =
+        backups
+            .last()
+            .filter(last -> last.foundDamage() || last.at().plus(RETRY).isAfter(now))
+            .filter(last -> !last.at().isBefore(schedule.lastDue(now)));
+    if (recent.isPresent()) {
+      return Optional.empty();
+    }
+    // Without an open period, nothing that is written now could ever be restored.
+    Optional<BackupSummary> unbroken =
+        backups.summary().filter(summary -> summary.openPeriod().isPresent());
+    return unbroken.isPresent() ? schedule.due(unbroken.get(), now) : Optional.of(BackupType.FULL);
+  }
+}

@@ -1,0 +1,267 @@
+package dev.regent.agent.service.health;
+
+import dev.regent.agent.engine.postgres.KeptFiles;
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.engine.sql.Sql;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
+import dev.regent.agent.service.health.core.Autonomy;
+import dev.regent.agent.service.health.core.ProtectiveSwitchover;
+import dev.regent.agent.service.health.pages.PageWatch;
+import dev.regent.agent.service.health.space.SpaceWatch;
+import dev.regent.config.settings.parameters.ServerParameters;
+import dev.regent.config.settings.parameters.SettingValues;
+import dev.regent.controller.http.health.HealthAccess;
+import dev.regent.controller.task.Periodic;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.backup.BackupResult;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.health.NodeHealth;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.state.Activity;
+import dev.regent.protocol.state.Backups;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the watches of one data node, and asks for a switchover where that helps. It has threads of
+ * its own, so no role change ever waits for it.
+ */
+public final class HealthService implements Service, HealthAccess {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthService.class);
+  private static final Duration PACE = Duration.ofSeconds(1);
+  private static final int DEFAULT_SCAN_RATE = 10;
+
+  private static final Sql FACTS =
+      Sql.of(
+          "SELECT current_setting('data_checksums'), current_setting(?, true),"
+              + " current_setting(?, true), coalesce(ceil(1000 * extract(epoch FROM"
+              + " max(pg_stat_get_db_checksum_last_failure(oid)))), 0)::bigint"
+              + " FROM (SELECT oid FROM pg_database UNION ALL SELECT 0) AS every",
+          ServerParameters.PROTECTIVE_ACTIONS,
+          ServerParameters.SCAN_RATE);
+
+  private final ServiceContext context;
+  private final Consumer<HookResult> history;
+  private final PostgresEngine engine;
+  private final ServerContext server;
+  private final KeptFiles kept;
+  private final SpaceWatch space;
+  private final PageWatch pages;
+  private final WraparoundCheck wraparound;
+  private final SessionProbe sessions;
+  private volatile Autonomy configured = Autonomy.SUSPENDED;
+  private volatile Optional<NodeHealth> report = Optional.empty();
+  private boolean wasDamagedAsStandby;
+  private final Map<ProtectiveSwitchover.Cause, ProtectiveSwitchover> attempts =
+      new EnumMap<>(ProtectiveSwitchover.Cause.class);
+
+  /** {@code history} receives each protective action, and must not block. */
+  public HealthService(ServiceContext context, PostgresEngine engine, Consumer<HookResult> history)
+      throws IOException {
+    this.context = context;
+    this.history = history;
+    this.engine = engine;
+    this.server = engine.server();
+    this.kept = engine.keptFiles();
+    this.space = new SpaceWatch(kept, this::record);
+    this.pages = new PageWatch(server, this::othersScanning);
+    this.wraparound = new WraparoundCheck(server);
+    this.sessions = new SessionProbe(server, this::steadyRole);
+    engine.checks().add("the checksum failures", 10, this::readFacts);
+    engine.checks().add("the limits on connections", 10, new LimitsCheck(server.warnings()));
+    engine.checks().add("the age of transaction IDs", 60, wraparound);
+  }
+
+  @Override
+  public void start(Tasks tasks) {
+    DatabaseName database = server.settings().database();
+    tasks.run("space-" + database, () -> Periodic.repeat(PACE, this::measure));
+    tasks.run("logins-" + database, () -> Periodic.repeat(SessionProbe.PACE, sessions::step));
+    tasks.every("health-" + database, PACE, this::step);
+  }
+
+  /** Returns this service's part of the node's report. Never blocks. */
+  public Optional<NodeHealth> status() {
+    return report;
+  }
+
+  public boolean isShortOfSpace() {
+    return space.isSaving();
+  }
+
+  private Duration measure() {
+    Duration pause = space.step(autonomy());
+    report =
+        Optional.of(
+            new NodeHealth(
+                space.volumes(),
+                pages.report(),
+                wraparound.ages(),
+                engine.commitWait(),
+                steadyRole().map(_ -> sessions.failingFor())));
+    return pause;
+  }
+
+  private void readFacts(SqlSession session) throws JobFailed, IOException {
+    List<String> row = session.preparedRow(FACTS);
+    configured = SettingValues.same(row.get(1), "off") ? Autonomy.OFF : Autonomy.ON;
+    space.verify(session);
+    pages.observe(
+        new PageWatch.Facts(
+            row.get(0).equals("on"),
+            Instant.ofEpochMilli(Long.parseLong(row.get(3))),
+            row.get(2).matches("\\d{1,5}") ? Integer.parseInt(row.get(2)) : DEFAULT_SCAN_RATE));
+  }
+
+  private Autonomy autonomy() {
+    boolean paused = context.report().map(NodeReport::paused).orElse(true);
+    return paused && configured == Autonomy.ON ? Autonomy.SUSPENDED : configured;
+  }
+
+  /** Returns this node's report if its server answers. */
+  private Optional<NodeReport> answering() {
+    return context
+        .report()
+        .filter(one -> one.postgres().status().answers() && one.directoryIntact());
+  }
+
+  private Optional<PostgresStatus> steadyRole() {
+    return answering().filter(_ -> !engine.isChangingRole()).map(one -> one.postgres().status());
+  }
+
+  private void step() {
+    Optional<NodeReport> own = answering();
+    if (own.isEmpty()) {
+      return;
+    }
+    Optional<DatabaseState> state = context.committed();
+    state
+        .flatMap(DatabaseState::backups)
+        .flatMap(Backups::last)
+        .filter(BackupResult::foundDamage)
+        .ifPresent(result -> pages.suspect(result.at()));
+    pages.scanIfDue();
+    wasDamagedAsStandby =
+        ProtectiveSwitchover.wasDamagedAsStandby(wasDamagedAsStandby, own.orElseThrow());
+    if (fault().isPresent()) {
+      state
+          .filter(one -> one.isLastPromoted(server.settings().node()) && autonomy() == Autonomy.ON)
+          .ifPresent(this::switchOver);
+    }
+  }
+
+  private Optional<ProtectiveSwitchover.Cause> fault() {
+    return Optional.of(ProtectiveSwitchover.Cause.SESSIONS)
+        .filter(_ -> sessions.hasFault())
+        .or(space::localFault)
+        .or(() -> Optional.of(ProtectiveSwitchover.Cause.DAMAGE).filter(_ -> wasDamagedAsStandby));
+  }
+
+  private void switchOver(DatabaseState state) {
+    List<ProtectiveSwitchover.Standby> standbys =
+        context.otherReports().stream()
+            .filter(other -> other.impairment().isEmpty())
+            .map(this::probed)
+            .toList();
+    // A mistake in the shared settings may have been corrected since the last probe.
+    if (sessions.hasFault()) {
+      sessions.probe();
+    }
+    Optional<ProtectiveSwitchover.Cause> fault = fault();
+    if (fault.isEmpty()) {
+      return;
+    }
+    ProtectiveSwitchover.Cause cause = fault.get();
+    var found =
+        new ProtectiveSwitchover.Situation(
+            server.settings().node(), cause, autonomy(), state, standbys);
+    MonotonicTime now = new MonotonicTime(server.waits().now());
+    for (Command request :
+        attempts.getOrDefault(cause, ProtectiveSwitchover.NONE).requests(found, now)) {
+      if (context.ask(request)) {
+        LOG.warn("A {} was started by {}", MessageText.kind(request), request.by());
+        attempts.put(cause, ProtectiveSwitchover.accepted(request, now));
+        return;
+      }
+    }
+  }
+
+  private ProtectiveSwitchover.Standby probed(NodeReport other) {
+    NodeId node = other.session().node();
+    return new ProtectiveSwitchover.Standby(
+        node,
+        other.health().map(NodeHealth::volumes).orElse(List.of()),
+        server.peers().now().stream()
+            .anyMatch(peer -> peer.node().equals(node) && sessions.worksOn(peer.endpoint())));
+  }
+
+  private List<NodeId> othersScanning() {
+    return context.otherReports().stream()
+        .filter(other ->
+            other
+                .health()
+                .flatMap(NodeHealth::pages)
+                .filter(NodeHealth.Pages::scanning)
+                .isPresent())
+        .map(other -> other.session().node())
+        .toList();
+  }
+
+  private void record(String action) {
+    NodeId self = server.settings().node();
+    LOG.warn("Protective action: {}", action);
+    history.accept(HookResult.protectiveAction(self, self + " " + action));
+  }
+
+  @Override
+  public Instant requestScan() {
+    return pages.request();
+  }
+
+  @Override
+  public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException {
+    if (delete.isPresent()) {
+      // A full disk may keep the journal from catching up, so this does not wait for a commit.
+      Optional<DatabaseState> state = context.accepted();
+      if (state.isEmpty()) {
+        throw new IOException(
+            "this node has not read its journal, so it cannot tell whether a restore or an"
+                + " upgrade needs it; check regent status, and try again");
+      }
+      if (Activity.allOf(state.get()).stream()
+          .anyMatch(
+              one -> one instanceof Activity.Upgrading || one instanceof Activity.Restoring)) {
+        throw new IOException("a restore or an upgrade may still need it; finish that first");
+      }
+      kept.delete(delete.get());
+      record("deleted %s at the request of %s".formatted(delete.get(), by));
+      space.checkpoint();
+    }
+    return kept.sizes();
+  }
+
+  @Override
+  public void close() {
+    pages.close();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.regent.agent.service.health.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The test logins that have failed in a row. Any lasting failure is reported (Q12), but only one
+ * that another server would be free of may lead to a switchover (Q10).
+ *
+ * @param since when the first of them began
+ * @param proofs how many of the latest ones pointed to a fault of this server
+ * @param hasOthers whether any of them did not
+ */
+public record LoginFailures(Optional<MonotonicTime> since, int proofs, boolean hasOthers) {
+  public static final LoginFailures NONE = new LoginFailures(Optional.empty(), 0, false);
+
+  private static final int FAILURES_THAT_PROVE = 3;
+  private static final Duration TOLERATED = Duration.ofSeconds(4);
+
+  /**
+   * The SQLSTATEs that prove no fault, because the load may be the cause and would follow a
+   * switchover: timeouts, a lack of memory, processes or connections, and a lock. Nor does a server
+   * that is starting or stopping.
+   */
+  private static final Pattern NO_PROOF = Pattern.compile("(08|25|40|57).*|53[234]00|55P03");
+
+  /** Returns the state after another login has failed with this SQLSTATE. */
+  public LoginFailures after(String state, MonotonicTime began) {
+    boolean isOther = NO_PROOF.matcher(state).matches();
+    return new LoginFailures(
+        since.or(() -> Optional.of(began)),
+        isOther ? 0 : Math.min(proofs + 1, FAILURES_THAT_PROVE),
+        hasOthers || isOther);
+  }
+
+  public boolean proveFault() {
+    return proofs >= FAILURES_THAT_PROVE;
+  }
+
+  public Duration duration(MonotonicTime now) {
+    return since.map(now::since).orElse(Duration.ZERO);
+  }
+
+  /** Returns whether they last without proving a fault, and are not just about to prove one. */
+  public boolean areLasting(MonotonicTime now) {
+    return hasOthers && !proveFault() && duration(now).compareTo(TOLERATED) >= 0;
+  }
+}

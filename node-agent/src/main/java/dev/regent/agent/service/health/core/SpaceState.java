@@ -1,0 +1,52 @@
+package dev.regent.agent.service.health.core;
+
+import dev.regent.protocol.MonotonicTime;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What {@link SpaceRules} remembers of one volume.
+ *
+ * @param low whether the volume has a warning (F2)
+ * @param saving whether Regent gives up what can be made again (F4)
+ * @param slotNamedAt since when the warning names a slot that is about to be lost
+ * @param slotLimit the lowered {@code max_slot_wal_keep_size}, in bytes
+ * @param stop present while writes are stopped (F6)
+ */
+public record SpaceState(
+    SpaceTrend trend,
+    boolean low,
+    boolean saving,
+    Optional<MonotonicTime> slotNamedAt,
+    Optional<Long> slotLimit,
+    Optional<Stop> stop) {
+  public static final SpaceState NONE =
+      new SpaceState(
+          SpaceTrend.NONE, false, false, Optional.empty(), Optional.empty(), Optional.empty());
+
+  /**
+   * Writes are stopped.
+   *
+   * @param room what was left then, or when sessions were last ended
+   * @param isRoomy whether the room would be enough without a burst
+   * @param since when either of these last changed
+   */
+  public record Stop(long room, boolean isRoomy, MonotonicTime since) {}
+
+  /** Returns the state of a volume whose writes an earlier daemon has stopped. */
+  public static SpaceState stopped(SpaceReading reading, MonotonicTime now) {
+    Stop stop = new Stop(reading.room(), false, now);
+    return new SpaceState(
+        SpaceTrend.NONE, false, false, Optional.empty(), Optional.empty(), Optional.of(stop));
+  }
+
+  public Optional<Duration> timeLeft(SpaceReading reading) {
+    return trend.timeLeft(reading.free(), low);
+  }
+
+  /** Returns how many bytes should be freed, or nothing if the stop ends without that (F7). */
+  public Optional<Long> shortfall(SpaceReading reading) {
+    return stop.filter(one -> !one.isRoomy())
+        .map(_ -> 2 * SpaceRules.lowestThreshold(reading) - reading.room());
+  }
+}

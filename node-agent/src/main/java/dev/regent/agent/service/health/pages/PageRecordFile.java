@@ -1,0 +1,63 @@
+package dev.regent.agent.service.health.pages;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.engine.postgres.server.ConfigFiles;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.service.health.core.PageRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link PageRecord} beside the data directory, where no copy or rewind carries it away.
+ */
+record PageRecordFile(Layout layout) {
+  private static final Logger LOG = LoggerFactory.getLogger(PageRecordFile.class);
+
+  private Path file() {
+    return Layout.beside(layout.data(), "pages");
+  }
+
+  /** A replaced directory is kept, so its successor cannot get the same inode. */
+  String currentDirectory() throws IOException {
+    return Long.toString(layout.files().inode(layout.data()));
+  }
+
+  Optional<PageRecord> read() {
+    try {
+      Map<String, String> values = ConfigFiles.written(layout.files(), file());
+      return Optional.ofNullable(values.get("directory"))
+          .map(directory ->
+              new PageRecord(
+                  directory,
+                  Instant.parse(values.getOrDefault("due", "")),
+                  Instant.parse(values.getOrDefault("failure", "")),
+                  Optional.ofNullable(values.get("damage")),
+                  Optional.ofNullable(values.get("clean")).map(Instant::parse)));
+    } catch (IOException | DateTimeException unreadable) {
+      LOG.warn("Ignoring {}, which cannot be read: {}", file(), unreadable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  void write(PageRecord pages) throws IOException {
+    layout
+        .files()
+        .write(
+            file(),
+            line("directory", pages.directory())
+                + line("due", pages.dueAt())
+                + line("failure", pages.lastFailure())
+                + pages.damage().map(text -> line("damage", text)).orElse("")
+                + pages.clean().map(at -> line("clean", at)).orElse(""));
+  }
+
+  private static String line(String name, Object value) {
+    return name + " = " + Quote.setting(value.toString()) + "\n";
+  }
+}

@@ -1,0 +1,80 @@
+package dev.regent.agent.service.health.space;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.agent.linux.files.OpenFile;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.files.Volumes;
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.service.health.core.SpaceReading;
+import dev.regent.agent.service.health.core.SpaceRules;
+import java.io.IOException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file that keeps room for WAL (F3). It is empty while its room has been released. */
+final class ReserveFile {
+  private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
+
+  private final PostgresFiles files;
+  private final Path path;
+  private final long bytes;
+  private SpaceReading.Reserve state = SpaceReading.Reserve.MISSING;
+  private boolean hasFailed;
+
+  /** A volume in memory gets the smallest reserve, because the reserve takes memory too. */
+  ReserveFile(Layout layout) throws IOException {
+    this.files = layout.files();
+    this.path = layout.reserve();
+    boolean inMemory = Volumes.type(path).equals(Optional.of("tmpfs"));
+    this.bytes = SpaceRules.reserveBytes(inMemory ? 0 : Volumes.of(path).getTotalSpace());
+    if (files.exists(path)) {
+      state =
+          files.size(path) == 0 ? SpaceReading.Reserve.RELEASED : SpaceReading.Reserve.ALLOCATED;
+    }
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  SpaceReading.Reserve state() {
+    return state;
+  }
+
+  void release() throws IOException {
+    files
+        .open(
+            path,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.TRUNCATE_EXISTING,
+            LinkOption.NOFOLLOW_LINKS)
+        .close();
+    state = SpaceReading.Reserve.RELEASED;
+  }
+
+  /** Some file systems cannot allocate. The other rules work without a reserve. */
+  void allocate() throws IOException {
+    if (hasFailed) {
+      return;
+    }
+    try (OpenFile file = files.openForOutput(path)) {
+      file.allocate(bytes);
+      state = SpaceReading.Reserve.ALLOCATED;
+    } catch (IOException failed) {
+      LOG.warn("Cannot allocate the reserve file {}: {}", path, Failure.describe(failed));
+      hasFailed = true;
+      state = SpaceReading.Reserve.MISSING;
+      files.deleteUnsynced(path);
+    }
+  }
+
+  /** Returns false if the file was deleted or the WAL has moved since this object was made. */
+  boolean isCurrent(Layout layout) throws IOException {
+    return path.equals(layout.reserve())
+        && files.exists(path) == (state != SpaceReading.Reserve.MISSING);
+  }
+}

@@ -1,0 +1,65 @@
+package dev.regent.agent.service.hook;
+
+import dev.regent.protocol.HookResult;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.message.CommandResult;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records a node's own events, such as the results of hooks, once no role change is under way. */
+final class HookHistory implements Consumer<HookResult>, Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(HookHistory.class);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final int WAITING_MOST = 256;
+
+  private final BlockingQueue<HookResult> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
+  private final Function<Command, Optional<CommandResult>> leader;
+
+  /** Creates a history. {@code leader} returns empty if the outcome of a command is unknown. */
+  HookHistory(Function<Command, Optional<CommandResult>> leader) {
+    this.leader = leader;
+  }
+
+  /** Queues a result. Never blocks. */
+  @Override
+  public void accept(HookResult result) {
+    if (!waiting.offer(result)) {
+      LOG.warn("the history lacks an event, because too many are waiting: {}", result.outcome());
+    }
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (true) {
+        HookResult next = waiting.take();
+        do {
+          // Wait before the first attempt too, so that a new primary's ledger entries come first.
+          Thread.sleep(PAUSE);
+        } while (isTooEarly(next));
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isTooEarly(HookResult result) {
+    Optional<CommandResult> answer = leader.apply(new Command.RecordHook(result));
+    if (answer.isEmpty() || !(answer.get() instanceof CommandResult.Refused refused)) {
+      return false;
+    }
+    // Waiting for the last node of an older release would close the way back at the end of an
+    // upgrade.
+    if (refused.kind() == CommandResult.Kind.UNFIT) {
+      LOG.warn("the history lacks an event: {}: {}", result.outcome(), refused.message());
+      return false;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.regent.agent.service.notify;
+
+import dev.regent.agent.service.notify.core.Notification;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers messages to one receiver in order, and repeats each until it is accepted. A message that
+ * the receiver refuses holds back only the later messages about the same subject.
+ */
+final class Outbox implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+  private static final int MOST_WAITING = 500;
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+  private final String name;
+  private final Receiver receiver;
+  private final Deque<OutgoingMessage> waiting = new ArrayDeque<>();
+  private final Thread thread;
+  private long added;
+  private volatile Optional<String> error = Optional.empty();
+
+  /** A webhook or a program. */
+  interface Receiver {
+    /** Returns why the message was not accepted, if it was not. */
+    Optional<Undelivered> deliver(OutgoingMessage message) throws InterruptedException;
+  }
+
+  /**
+   * Why a message did not arrive.
+   *
+   * @param refused whether the message itself may be the reason, so that others could arrive
+   */
+  record Undelivered(String why, boolean refused) {}
+
+  Outbox(String name, Receiver receiver) {
+    this.name = name;
+    this.receiver = receiver;
+    this.thread = Thread.ofPlatform().daemon().name("notify-" + name).start(this::run);
+  }
+
+  String name() {
+    return name;
+  }
+
+  synchronized List<Notification> waiting() {
+    return waiting.stream().map(OutgoingMessage::content).toList();
+  }
+
+  synchronized void add(OutgoingMessage message) {
+    if (waiting().stream().anyMatch(one -> one.id().equals(message.content().id()))) {
+      return;
+    }
+    if (waiting.size() == MOST_WAITING) {
+      OutgoingMessage oldest = waiting.removeFirst();
+      LOG.warn(
+          "Dropped the notification {} for {}, because too many are waiting",
+          oldest.content().id(),
+          name);
+    }
+    waiting.add(message);
+    added++;
+    notifyAll();
+  }
+
+  synchronized boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** Discards what is waiting, such as a heartbeat that is no longer true. */
+  synchronized void clear() {
+    waiting.clear();
+  }
+
+  Optional<String> error() {
+    return error.filter(_ -> !isEmpty());
+  }
+
+  /** Makes one attempt beside the queue. */
+  Optional<String> test(OutgoingMessage message) {
+    try {
+      return receiver.deliver(message).map(Undelivered::why);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return Optional.of("the daemon is stopping");
+    }
+  }
+
+  private void run() {
+    try {
+      for (long failures = 0; ; ) {
+        long seen = awaitMessages();
+        error = deliverAll();
+        failures = error.isPresent() ? failures + 1 : 0;
+        pause(Duration.ofSeconds(Math.min(failures, LONGEST_PAUSE.toSeconds())), seen);
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns how many messages have ever been added. */
+  private synchronized long awaitMessages() throws InterruptedException {
+    while (waiting.isEmpty()) {
+      wait();
+    }
+    return added;
+  }
+
+  /** A new message ends the pause, so that it does not wait for one that was refused. */
+  private synchronized void pause(Duration length, long seen) throws InterruptedException {
+    long end = System.nanoTime() + length.toNanos();
+    for (long left = length.toNanos(); left > 0 && added == seen; left = end - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+  }
+
+  /** Tries each waiting message once, and returns the last error. */
+  private Optional<String> deliverAll() throws InterruptedException {
+    Set<String> refused = new HashSet<>();
+    Optional<String> last = Optional.empty();
+    for (var next = firstExcept(refused); next.isPresent(); next = firstExcept(refused)) {
+      Optional<Undelivered> failure = deliver(next.get());
+      if (failure.isEmpty()) {
+        remove(next.get());
+      } else if (failure.get().refused()) {
+        refused.add(next.get().content().subject());
+        last = failure.map(Undelivered::why);
+      } else {
+        return failure.map(Undelivered::why);
+      }
+    }
+    return last;
+  }
+
+  /** Chat services refuse long texts, and each has its own limit. */
+  private Optional<Undelivered> deliver(OutgoingMessage message) throws InterruptedException {
+    Optional<Undelivered> failure = receiver.deliver(message);
+    Optional<OutgoingMessage> shorter =
+        failure.filter(Undelivered::refused).flatMap(_ -> message.shortened());
+    return shorter.isPresent() ? receiver.deliver(shorter.get()) : failure;
+  }
+
+  private synchronized Optional<OutgoingMessage> firstExcept(Set<String> subjects) {
+    return waiting.stream().filter(one -> !subjects.contains(one.content().subject())).findFirst();
+  }
+
+  private synchronized void remove(OutgoingMessage message) {
+    waiting.remove(message);
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

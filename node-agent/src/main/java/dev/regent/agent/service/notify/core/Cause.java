@@ -1,0 +1,25 @@
+package dev.regent.agent.service.notify.core;
+
+import java.time.Duration;
+
+/**
+ * What is behind a problem.
+ *
+ * @param name tells unplanned causes apart, because only the same cause counts as flapping
+ * @param planned whether an operator caused it, in which case it never counts as flapping
+ * @param patience how long the problem must last before it is announced
+ */
+public record Cause(String name, boolean planned, Duration patience) {
+  /** Any change must last this long, so that a brief disturbance causes no messages. */
+  static final Duration STEADY = Duration.ofSeconds(3);
+
+  public static final Cause FAULT = fault("");
+
+  static Cause fault(String name) {
+    return new Cause(name, false, STEADY);
+  }
+
+  static Cause planned(Duration patience) {
+    return new Cause("", true, patience);
+  }
+}

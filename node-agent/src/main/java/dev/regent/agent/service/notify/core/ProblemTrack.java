@@ -1,0 +1,113 @@
+package dev.regent.agent.service.notify.core;
+
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.notify.Notice;
+import dev.regent.protocol.notify.Problem;
+import dev.regent.protocol.text.DurationFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The course of one problem.
+ *
+ * @param since when it last appeared or disappeared
+ * @param subject present from the message about its beginning to that about its end
+ * @param beginnings its recent announced beginnings
+ * @param unrecorded how many beginnings were announced since the ledger's last record
+ */
+record ProblemTrack(
+    Problem problem,
+    String text,
+    Cause cause,
+    boolean present,
+    MonotonicTime since,
+    Optional<String> subject,
+    List<Beginning> beginnings,
+    int unrecorded) {
+  private static final int FLAPS = 3;
+  private static final Duration FLAPPING_WINDOW = Duration.ofMinutes(10);
+  private static final Duration QUIET = Duration.ofMinutes(5);
+
+  record Beginning(MonotonicTime at, Cause cause) {}
+
+  static ProblemTrack of(Problem problem, Optional<String> subject, MonotonicTime now) {
+    return new ProblemTrack(
+        problem, problem.title(), Cause.FAULT, true, now, subject, List.of(), 0);
+  }
+
+  ProblemTrack seen(Optional<Announcer.Finding> current, MonotonicTime now) {
+    return new ProblemTrack(
+        problem,
+        current.map(Announcer.Finding::text).orElse(text),
+        current.map(Announcer.Finding::cause).orElse(cause),
+        current.isPresent(),
+        current.isPresent() == present ? since : now,
+        subject,
+        beginnings,
+        unrecorded);
+  }
+
+  /** Returns the track after its next message, if one is due. */
+  Optional<ProblemTrack> announced(String prefix, MonotonicTime now) {
+    Duration untilEnd = isFlapping() ? QUIET : Cause.STEADY;
+    Duration wait = present ? cause.patience() : untilEnd;
+    if (present == subject.isPresent() || now.isBefore(since.plus(wait))) {
+      return Optional.empty();
+    }
+    if (!present) {
+      return Optional.of(
+          new ProblemTrack(
+              problem, text, cause, false, since, Optional.empty(), beginnings, unrecorded));
+    }
+    List<Beginning> recent =
+        Stream.concat(
+                beginnings.stream().filter(one -> now.isBefore(one.at().plus(FLAPPING_WINDOW))),
+                Stream.of(new Beginning(now, cause)))
+            .toList();
+    String id = "%s-%08x-%d".formatted(prefix, key(problem).hashCode(), unrecorded);
+    return Optional.of(
+        new ProblemTrack(
+            problem, text, cause, true, since, Optional.of(id), recent, unrecorded + 1));
+  }
+
+  static String key(Problem problem) {
+    return problem.severity() + " " + problem.title();
+  }
+
+  /** Only repetitions of the same fault count, so that neither work nor other faults mute one. */
+  private boolean isFlapping() {
+    return beginnings.stream()
+            .map(Beginning::cause)
+            .filter(one -> !one.planned() && one.equals(beginnings.getLast().cause()))
+            .count()
+        >= FLAPS;
+  }
+
+  /** Returns the message about the problem's beginning, while that is the last one. */
+  Optional<Notification> beginning() {
+    String flapping =
+        "This problem keeps coming back, and its end will be reported when it has been gone for"
+            + " %s: ".formatted(DurationFormat.of(QUIET));
+    return subject.map(id ->
+        isFlapping()
+            ? new Notification(Notice.Kind.FLAPPING, id, problem, flapping + text)
+            : new Notification(Notice.Kind.BEGAN, id, problem, text));
+  }
+
+  Notification end() {
+    return new Notification(Notice.Kind.ENDED, subject.orElseThrow(), problem, text);
+  }
+
+  ProblemTrack recorded() {
+    return new ProblemTrack(problem, text, cause, present, since, subject, beginnings, 0);
+  }
+
+  boolean isForgotten(MonotonicTime now) {
+    return !present
+        && subject.isEmpty()
+        && unrecorded == 0
+        && now.isAtLeast(since.plus(FLAPPING_WINDOW));
+  }
+}

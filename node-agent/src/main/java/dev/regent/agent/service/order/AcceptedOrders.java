@@ -1,0 +1,117 @@
+package dev.regent.agent.service.order;
+
+import dev.regent.protocol.ProtectionMode;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.OrderChange;
+import dev.regent.protocol.witness.WitnessPlan;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The orders that count on one data node, whatever the ledger says (W3).
+ *
+ * @param orders one for each subject
+ * @param protecting whether the accepted mode is protection, and has come into force
+ */
+public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
+  /** An order with the number of its signature, or with 0 if it dates from before signatures. */
+  public record Numbered(Order order, long number) {}
+
+  /** Returns the orders with which a node begins. It takes the ledger's word this once. */
+  public static AcceptedOrders first(DatabaseState state) {
+    return new AcceptedOrders(
+        Stream.of(Order.Subject.values())
+            .map(subject -> new Numbered(OrderChange.current(state, subject), 0))
+            .toList(),
+        false);
+  }
+
+  /** Returns these orders, replaced by those of the ledger that are signed and newer. */
+  public AcceptedOrders after(DatabaseState state, Predicate<SignedOrder> isGenuine) {
+    var next =
+        new AcceptedOrders(
+            orders.stream().map(own -> newer(own, state, isGenuine)).toList(), false);
+    boolean wasReached = protecting && next.of(Order.Subject.MODE).equals(of(Order.Subject.MODE));
+    return new AcceptedOrders(
+        next.orders,
+        next.mode().mode() == ProtectionMode.PROTECTION
+            && (wasReached || state.mode() == ProtectionMode.PROTECTION));
+  }
+
+  /** A witness's WAL may end without a signature, as when that witness leaves the cluster. */
+  private static Numbered newer(
+      Numbered own, DatabaseState state, Predicate<SignedOrder> isGenuine) {
+    Order told = OrderChange.current(state, own.order().subject());
+    boolean isHarmless = told instanceof Order.WalOnWitness(var plan) && plan.isEmpty();
+    return OrderChange.lastSigned(state, told.subject())
+        .filter(signed -> signed.signature().number() > own.number())
+        .filter(isGenuine)
+        .map(signed -> new Numbered(told, signed.signature().number()))
+        .orElse(isHarmless ? new Numbered(told, own.number()) : own);
+  }
+
+  public Numbered of(Order.Subject subject) {
+    return orders.stream()
+        .filter(one -> one.order().subject() == subject)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  public Order.Mode mode() {
+    return (Order.Mode) of(Order.Subject.MODE).order();
+  }
+
+  public boolean hasSignature() {
+    return orders.stream().anyMatch(one -> one.number() > 0);
+  }
+
+  /** Returns the subjects on which the ledger says something else. */
+  public List<Order.Subject> refused(DatabaseState state) {
+    return orders.stream()
+        .map(Numbered::order)
+        .filter(order -> !order.equals(OrderChange.current(state, order.subject())))
+        .map(Order::subject)
+        .toList();
+  }
+
+  /** Returns the state with the accepted webhooks, pooler and retention. */
+  public DatabaseState appliedTo(DatabaseState state) {
+    DatabaseState result = state;
+    for (Numbered one : orders) {
+      result = OrderChange.applied(result, one.order());
+    }
+    return result;
+  }
+
+  /** Returns whether this node may send its WAL to that witness. */
+  public boolean allowsRelay(WitnessPlan wanted) {
+    return of(Order.Subject.WITNESS_WAL).order() instanceof Order.WalOnWitness(var plan)
+        && plan.filter(own -> own.node().equals(wanted.node())).isPresent();
+  }
+
+  /**
+   * Returns whether the primary may run this synchronous rule. In {@code availability} mode, the
+   * coordinator may let it commit alone, unless that comes from an order which was refused.
+   *
+   * @param configured the confirmations of the configuration file
+   */
+  public boolean allows(SyncRule rule, Optional<DatabaseState> state, int configured) {
+    int wanted = mode().confirmations().orElse(configured);
+    boolean isWeakened =
+        mode().mode().isSynchronous()
+            && state
+                .filter(told ->
+                    told.wantedMode().compareTo(mode().mode()) < 0
+                        || told.wantedConfirmations(configured) < wanted)
+                .isPresent();
+    if (isWeakened) {
+      return rule.required() >= wanted;
+    }
+    return rule.required() > 0 || !protecting;
+  }
+}

@@ -1,0 +1,173 @@
+package dev.regent.agent.service.order;
+
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.layout.ServerSecurity;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.actor.ClusterSystem;
+import dev.regent.controller.actor.transport.SenderProofs;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.text.MessageText;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds one data node to the orders that it has accepted (W3). In a cluster without a certificate
+ * authority it changes nothing. This class is thread-safe.
+ */
+public final class OrderGuard implements Service {
+  private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
+
+  /** A handshake does not wake the thread, so it looks at the nodes' releases at this interval. */
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final DatabaseSettings database;
+  private final Optional<PostgresEngine> engine;
+  private final Optional<SignedOrders> orders;
+  private final ServiceContext context;
+
+  public OrderGuard(ServiceContext context) throws IOException {
+    this.context = context;
+    this.database = context.settings().cluster().database(context.database()).orElseThrow();
+    this.engine = context.engine();
+    Optional<ServerSecurity> security = engine.flatMap(it -> it.server().settings().security());
+    this.orders =
+        security.isPresent()
+            ? Optional.of(
+                new SignedOrders(database, security.get().authorities(), security.get().state()))
+            : Optional.empty();
+  }
+
+  /** Must precede the start of the agent. */
+  @Override
+  public void start(Tasks tasks) {
+    limitRelay();
+    if (orders.isPresent()) {
+      tasks.every("orders-" + database.name(), Duration.ofMillis(1), this::updateAndWait);
+    }
+  }
+
+  private void updateAndWait() {
+    Optional<Revision> seen = voter().flatMap(OrderGuard::committed);
+    update();
+    context
+        .voter()
+        .await(next -> committed(next).isPresent() && !committed(next).equals(seen), INTERVAL);
+  }
+
+  private static Optional<Revision> committed(VoterState voter) {
+    return voter.committedState().map(_ -> voter.replica().acceptedRevision());
+  }
+
+  private synchronized void update() {
+    Optional<VoterState> voter = voter();
+    Optional<DatabaseState> committed = voter.flatMap(VoterState::committedState);
+    if (committed.isEmpty() || orders.isEmpty()) {
+      return;
+    }
+    try {
+      orders.get().keep(committed.get(), releases(voter.orElseThrow()));
+    } catch (IOException failed) {
+      LOG.warn(
+          "The accepted orders of {} were not saved: {}", database.name(), failed.getMessage());
+    }
+    limitRelay();
+    Optional<String> warning =
+        orders
+            .get()
+            .accepted(committed)
+            .map(accepted -> accepted.refused(committed.get()))
+            .filter(subjects -> !subjects.isEmpty())
+            .map(subjects ->
+                ("the ledger has orders that no data node signed, or older ones, and they"
+                        + " are not used (%s); see regent explain unsigned-orders")
+                    .formatted(
+                        subjects.stream()
+                            .map(MessageText::name)
+                            .collect(Collectors.joining(", "))));
+    engine.ifPresent(it -> it.warnings().set(WarningCode.UNSIGNED_ORDERS, warning));
+  }
+
+  /** Which nodes are data nodes is taken from this node's own configuration. */
+  private SignedOrders.Releases releases(VoterState voter) {
+    ClusterSystem system = context.cluster();
+    List<NodeId> members = voter.setup().everybody();
+    if (members.stream()
+        .filter(node -> database.dataNode(node).isPresent())
+        .anyMatch(node -> system.release(node) == SenderProofs.Release.OLDER)) {
+      return SignedOrders.Releases.OLDER_DATA_NODE;
+    }
+    return members.stream().allMatch(node -> system.release(node) == SenderProofs.Release.CURRENT)
+        ? SignedOrders.Releases.ALL_CURRENT
+        : SignedOrders.Releases.UNCERTAIN;
+  }
+
+  private void limitRelay() {
+    engine.ifPresent(it ->
+        it.witness()
+            .relayOnlyIf(plan -> accepted().map(own -> own.allowsRelay(plan)).orElse(true)));
+  }
+
+  private Optional<VoterState> voter() {
+    return context.voter().state();
+  }
+
+  private Optional<AcceptedOrders> accepted() {
+    return orders.flatMap(own -> own.accepted(context.accepted()));
+  }
+
+  /** Returns the state with the accepted webhooks, pooler and retention. It never blocks. */
+  public DatabaseState inForce(DatabaseState state) {
+    return orders
+        .flatMap(own -> own.accepted(Optional.of(state)))
+        .map(own -> own.appliedTo(state))
+        .orElse(state);
+  }
+
+  /**
+   * Returns whether the agent may obey a message. It never blocks. The coordinator repeats an
+   * Instruction, so one that has overtaken its signed order is obeyed a moment later.
+   */
+  public boolean allows(Message message) {
+    return !(message instanceof Instruction instruction
+            && instruction.desired() instanceof Desired.Serve serve)
+        || accepted()
+            .map(own -> own.allows(serve.rule(), context.accepted(), database.confirmations()))
+            .orElse(true);
+  }
+
+  /** Returns the command with a signature, if it needs one. It may block. */
+  public Command signed(Command command) {
+    if (OrderCommand.subjectOf(command).isEmpty()) {
+      return command;
+    }
+    update();
+    return orders
+        .flatMap(own -> context.accepted().map(state -> own.signed(command, state, Instant.now())))
+        .orElse(command);
+  }
+
+  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  public List<Command> signAgain(String by) {
+    return orders
+        .flatMap(own -> context.accepted().map(state -> own.signAgain(state, by, Instant.now())))
+        .orElse(List.of());
+  }
+}

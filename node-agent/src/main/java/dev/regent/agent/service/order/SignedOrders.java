@@ -1,0 +1,146 @@
+package dev.regent.agent.service.order;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.regent.agent.engine.postgres.layout.Authorities;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.serialization.CborMapper;
+import dev.regent.controller.tls.Authority;
+import dev.regent.files.AtomicFile;
+import dev.regent.files.Directories;
+import dev.regent.files.Durability;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.command.OrderCommand;
+import dev.regent.protocol.order.Order;
+import dev.regent.protocol.order.SignedOrder;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.OrderChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Signs orders, and keeps the accepted ones in a file, so that a witness cannot bring back older
+ * ones (W3). Until that file exists, the ledger's word counts. This class is thread-safe, and only
+ * the methods that declare {@link IOException} use the disk.
+ */
+public final class SignedOrders {
+  private static final String FILE = "accepted-orders";
+
+  private final DatabaseSettings database;
+  private final Authorities authorities;
+  private final Path directory;
+  private final ObjectMapper mapper = CborMapper.create();
+  private volatile Optional<AcceptedOrders> kept = Optional.empty();
+  private volatile Optional<Judged> latest = Optional.empty();
+
+  /** The last result of {@link #accepted}, which may have had to verify a signature. */
+  private record Judged(AcceptedOrders before, DatabaseState state, AcceptedOrders after) {}
+
+  /** Reads the accepted orders from the database's state directory. */
+  public SignedOrders(DatabaseSettings database, Authorities authorities, Path state)
+      throws IOException {
+    this.database = database;
+    this.authorities = authorities;
+    this.directory = state;
+    Path file = state.resolve(FILE);
+    if (Files.exists(file)) {
+      try {
+        kept = Optional.of(mapper.readValue(file.toFile(), AcceptedOrders.class));
+      } catch (IOException unreadable) {
+        throw new IOException(
+            "cannot read %s; delete it, and this node takes the orders that the ledger has"
+                .formatted(file),
+            unreadable);
+      }
+    }
+  }
+
+  /** Without an authority, orders change unsigned, so the kept ones must not count again later. */
+  public static void discard(Path state) throws IOException {
+    Files.deleteIfExists(state.resolve(FILE));
+  }
+
+  /** Returns the orders that count while the ledger has this state, or while it is unknown. */
+  public Optional<AcceptedOrders> accepted(Optional<DatabaseState> state) {
+    return kept.map(before -> state.map(known -> after(before, known)).orElse(before));
+  }
+
+  private AcceptedOrders after(AcceptedOrders before, DatabaseState state) {
+    Judged judged =
+        latest
+            .filter(last -> last.before().equals(before) && last.state().equals(state))
+            .orElseGet(() -> new Judged(before, state, before.after(state, this::isGenuine)));
+    latest = Optional.of(judged);
+    return judged.after();
+  }
+
+  private boolean isGenuine(SignedOrder signed) {
+    return authorities.hasSigned(signed.text(database.name()), signed.signature().value());
+  }
+
+  /**
+   * Stores what counts after a committed entry.
+   *
+   * @param releases those of the database's nodes
+   */
+  public synchronized void keep(DatabaseState committed, Releases releases) throws IOException {
+    boolean isUnsigned =
+        committed.signatures().isEmpty() && kept.filter(AcceptedOrders::hasSignature).isEmpty();
+    if (isUnsigned && releases == Releases.OLDER_DATA_NODE) {
+      kept = Optional.empty();
+      discard(directory);
+      return;
+    }
+    boolean mayBegin =
+        (releases == Releases.ALL_CURRENT || !isUnsigned)
+            && committed.scheduled().stream()
+                .allMatch(one -> OrderCommand.subjectOf(one.command()).isEmpty());
+    Optional<AcceptedOrders> next =
+        kept.or(() -> Optional.of(committed).filter(_ -> mayBegin).map(AcceptedOrders::first))
+            .map(before -> after(before, committed));
+    if (next.isPresent() && !next.equals(kept)) {
+      AtomicFile.secret(Directories.create(directory).resolve(FILE))
+          .write(mapper.writeValueAsBytes(next.get()), Durability.DURABLE);
+      kept = next;
+    }
+  }
+
+  /** What the nodes' own TLS handshakes have shown. A release up to 0.4.0 signs no orders. */
+  public enum Releases {
+    ALL_CURRENT,
+    /** A witness runs an older release, or a node has not connected yet. */
+    UNCERTAIN,
+    /** A data node is trusted, so its unsigned orders count, also during a downgrade. */
+    OLDER_DATA_NODE
+  }
+
+  /** Returns the command with a signature, if it needs one and the cluster can store it. */
+  public Command signed(Command command, DatabaseState state, Instant now) {
+    return accepted(Optional.of(state))
+        .map(accepted ->
+            new OrderSigner(database, authorities.current(), accepted, state).signed(command, now))
+        .orElse(command);
+  }
+
+  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  public List<Command> signAgain(DatabaseState state, String by, Instant now) {
+    Authority current = authorities.current();
+    return accepted(Optional.of(state)).stream()
+        .map(accepted -> new OrderSigner(database, current, accepted, state))
+        .flatMap(signer ->
+            Stream.of(Order.Subject.values())
+                .filter(subject ->
+                    OrderChange.lastSigned(state, subject)
+                        .filter(this::isGenuine)
+                        .filter(signed ->
+                            !current.hasSigned(
+                                signed.text(database.name()), signed.signature().value()))
+                        .isPresent())
+                .map(subject -> signer.restated(subject, by, now)))
+        .toList();
+  }
+}

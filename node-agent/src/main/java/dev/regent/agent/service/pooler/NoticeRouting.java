@@ -1,0 +1,59 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.PoolerPort;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+
+/**
+ * Decides where each port of an application machine's pooler sends its statements. It is pure.
+ *
+ * @param notices those of the servers that have answered recently, by their timelines and then the
+ *     newest first
+ */
+record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Routes {
+  @Override
+  public Optional<NodeId> target(
+      PoolerPort kind, Optional<NodeId> current, Predicate<NodeId> answers) {
+    Optional<NodeId> primary = offering(RouteNotice.Offer.WRITES).stream().findFirst();
+    if (kind != PoolerPort.READ) {
+      return primary;
+    }
+    List<NodeId> standbys = offering(RouteNotice.Offer.READS);
+    return current.filter(standbys::contains).or(standbys.stream()::findFirst).or(() -> primary);
+  }
+
+  private List<NodeId> offering(RouteNotice.Offer offer) {
+    return notices.entrySet().stream()
+        .filter(one -> one.getValue().offer() == offer && one.getValue().drain().isEmpty())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  @Override
+  public boolean isHeard(NodeId node) {
+    return notices.containsKey(node);
+  }
+
+  /** An application machine learns of a failover only from the new primary. */
+  @Override
+  public boolean isDeposed(NodeId node) {
+    return false;
+  }
+
+  @Override
+  public Optional<Drain> drain() {
+    return notices.entrySet().stream()
+        .flatMap(one -> one.getValue().drain().map(id -> new Drain(one.getKey(), id)).stream())
+        .min(Comparator.comparingLong(Drain::id));
+  }
+
+  /** Returns the primary's notice, whose settings and list of servers are the ones that count. */
+  Optional<RouteNotice> ofPrimary() {
+    return offering(RouteNotice.Offer.WRITES).stream().findFirst().map(notices::get);
+  }
+}

@@ -1,0 +1,156 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.process.Commands;
+import dev.regent.agent.linux.process.Libc;
+import dev.regent.protocol.DatabaseName;
+import dev.regent.protocol.pooler.PoolerPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Starts and stops the PgBouncer processes of a machine. They outlive the daemon. */
+sealed interface PgBouncerSupervisor {
+  Duration LIMIT = Duration.ofSeconds(30);
+
+  /** Creates the directory of a port. */
+  PortFiles prepare(PoolerPort kind, int port) throws IOException;
+
+  boolean isRunning(PoolerPort kind) throws IOException;
+
+  void start(PoolerPort kind) throws IOException;
+
+  /** Does not wait for the end of the process. */
+  void stop(PoolerPort kind) throws IOException;
+
+  /** Says where the process logs. */
+  String log(PoolerPort kind);
+
+  /** One systemd unit for each port, with a user of its own. */
+  record Systemd(DatabaseName database) implements PgBouncerSupervisor {
+    private static final String USER = "regent-pooler";
+
+    @Override
+    public PortFiles prepare(PoolerPort kind, int port) throws IOException {
+      try {
+        var _ = Account.named(USER);
+      } catch (IOException missing) {
+        throw new IOException(
+            "the user regent-pooler does not exist; install Regent's package, or run"
+                + " systemd-sysusers on its file regent.sysusers",
+            missing);
+      }
+      Path directory = Path.of("/run/regent-pooler", instance(kind));
+      PostgresFiles files = PostgresFiles.of(USER, directory);
+      files.makeDirectory(directory);
+      return new PortFiles(kind, port, directory, files, "");
+    }
+
+    @Override
+    public boolean isRunning(PoolerPort kind) throws IOException {
+      return systemctl(kind, "show", "--property=ActiveState", "--value").strip().equals("active");
+    }
+
+    @Override
+    public void start(PoolerPort kind) throws IOException {
+      systemctl(kind, "start");
+    }
+
+    /** At shutdown, systemd stops this unit only after the daemon has ended. */
+    @Override
+    public void stop(PoolerPort kind) throws IOException {
+      systemctl(kind, "stop", "--no-block");
+    }
+
+    @Override
+    public String log(PoolerPort kind) {
+      return "journalctl -u " + unit(kind);
+    }
+
+    private String instance(PoolerPort kind) {
+      return database.name() + "-" + kind.text();
+    }
+
+    private String unit(PoolerPort kind) {
+      return "regent-pooler@%s.service".formatted(instance(kind));
+    }
+
+    private String systemctl(PoolerPort kind, String... words) throws IOException {
+      List<String> command = new ArrayList<>(List.of("systemctl"));
+      command.addAll(List.of(words));
+      command.add(unit(kind));
+      return Commands.output(command, LIMIT);
+    }
+  }
+
+  /** Where there is no systemd, PgBouncer runs in the background as PostgreSQL's user. */
+  record Background(PostgresSettings server) implements PgBouncerSupervisor {
+    @Override
+    public PortFiles prepare(PoolerPort kind, int port) throws IOException {
+      Path log = Path.of(log(kind));
+      PostgresFiles files = files(kind);
+      files.makeDirectory(directory(kind));
+      files.keepFromOthers(log);
+      String settings = "logfile = %s\npidfile = %s\n".formatted(log, pidFile(kind));
+      return new PortFiles(kind, port, directory(kind), files, settings);
+    }
+
+    @Override
+    public boolean isRunning(PoolerPort kind) throws IOException {
+      return pid(kind).isPresent();
+    }
+
+    @Override
+    public void start(PoolerPort kind) throws IOException {
+      files(kind).deleteUnsynced(pidFile(kind));
+      List<String> command = new ArrayList<>(server.account().detachedPrefix());
+      command.addAll(List.of("env", "--chdir=" + directory(kind)));
+      command.addAll(List.of(PgBouncerProgram.path(), "--daemon", configuration(kind)));
+      var _ = Commands.output(command, LIMIT);
+    }
+
+    @Override
+    public void stop(PoolerPort kind) throws IOException {
+      Account account = server.account();
+      pid(kind).ifPresent(pid -> account.signal(pid, Libc.SIGQUIT));
+    }
+
+    @Override
+    public String log(PoolerPort kind) {
+      String name = "%s-pooler-%s.log".formatted(server.database(), kind.text());
+      return server.logFile().resolveSibling(name).toString();
+    }
+
+    /** After a reboot, another process may have the number in the file. */
+    private Optional<Long> pid(PoolerPort kind) throws IOException {
+      return files(kind)
+          .read(pidFile(kind))
+          .map(String::strip)
+          .filter(text -> text.matches("\\d{1,9}"))
+          .flatMap(text -> ProcessHandle.of(Long.parseLong(text)))
+          .filter(process -> process.info().commandLine().orElse("").endsWith(configuration(kind)))
+          .map(ProcessHandle::pid);
+    }
+
+    private PostgresFiles files(PoolerPort kind) {
+      return new PostgresFiles(server::account, directory(kind), Path.of(log(kind)));
+    }
+
+    private Path directory(PoolerPort kind) {
+      return server.runDirectory().resolveSibling("pooler-" + kind.text());
+    }
+
+    private String configuration(PoolerPort kind) {
+      return PortFiles.configuration(directory(kind)).toString();
+    }
+
+    private Path pidFile(PoolerPort kind) {
+      return directory(kind).resolve("pgbouncer.pid");
+    }
+  }
+}

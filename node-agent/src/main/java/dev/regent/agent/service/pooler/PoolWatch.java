@@ -1,0 +1,158 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.service.pooler.budget.Pool;
+import dev.regent.agent.service.pooler.budget.PoolLimits;
+import dev.regent.agent.service.pooler.budget.Share;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntFunction;
+
+/**
+ * Reads the pools of one PgBouncer process. It keeps them within the machine's share of the
+ * server's connections, and notices when the process cannot log in to the server.
+ */
+final class PoolWatch {
+  private static final Duration WHILE_OVERCOMMITTED = Duration.ofMillis(5);
+  private static final Duration WITH_CLIENTS = Duration.ofMillis(90);
+  private static final Duration WITHOUT_CLIENTS = Duration.ofMillis(290);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration CALM_PROBE_INTERVAL = Duration.ofMinutes(1);
+  private static final int PROBES_BEFORE_FAILURE = 3;
+
+  /** A long list of pools is read less often. */
+  private static final int REST_PER_READING = 4;
+
+  private final PortFiles files;
+  private final ToIntFunction<PoolerPort> serversInUse;
+  private PoolerReport.Load load = PoolerReport.Load.NONE;
+  private long nextReading = System.nanoTime();
+  private long nextProbe = System.nanoTime();
+  private AtomicBoolean probeSucceeded = new AtomicBoolean();
+  private boolean hasLoggedIn;
+  private boolean isOvercommitted;
+  private boolean isUseless;
+  private boolean expectsStop;
+  private int probes;
+  private volatile boolean isFailing;
+  private volatile String lastAnswer = "no answer";
+
+  /** {@code serversInUse} returns the server connections of each port of this machine. */
+  PoolWatch(PortFiles files, ToIntFunction<PoolerPort> serversInUse) {
+    this.files = files;
+    this.serversInUse = serversInUse;
+  }
+
+  PoolerReport.Load load() {
+    return load;
+  }
+
+  /**
+   * Returns whether the next reading is urgent, because other pools can grow along with a busy one.
+   */
+  boolean isOvercommitted() {
+    return isOvercommitted;
+  }
+
+  /** Returns whether a login to the server has been seen, and logins have not failed since. */
+  boolean logsIn() {
+    return hasLoggedIn && !isFailing;
+  }
+
+  /** Returns whether logins to the server fail, and no earlier connection is left either. */
+  boolean isUseless() {
+    return isUseless;
+  }
+
+  /** Returns what a client is told while logins fail. Any thread may call this. */
+  Optional<String> loginFailure() {
+    return isFailing ? Optional.of(lastAnswer) : Optional.empty();
+  }
+
+  /** Discards what the probes found under the previous configuration, and tests a login soon. */
+  void reconfigured() {
+    probeSucceeded = new AtomicBoolean();
+    probeSoon();
+  }
+
+  /** Tests a login soon, unless a client's own lookup succeeds first. */
+  private void probeSoon() {
+    long now = System.nanoTime();
+    nextProbe = now + Math.min(nextProbe - now, PROBE_INTERVAL.toNanos());
+  }
+
+  /** Tells the following readings whether the server is about to stop. */
+  void expectStop(boolean expected) {
+    expectsStop = expected;
+  }
+
+  void checkIfDue(PgBouncerProcess pgbouncer, PortSettings settings) throws IOException {
+    if (System.nanoTime() - nextReading >= 0) {
+      check(pgbouncer, settings);
+    }
+  }
+
+  void check(PgBouncerProcess pgbouncer, PortSettings settings) throws IOException {
+    long start = System.nanoTime();
+    List<Pool> pools = pgbouncer.pools(settings.logins().role());
+    Share share = settings.share();
+    int allowance = share.allowance(files.kind(), serversInUse);
+    PoolLimits limits = PoolLimits.of(files.kind(), pools, allowance, share.poolSize());
+    pgbouncer.set(expectsStop ? limits.settingsBeforeStop() : limits.settings());
+    load =
+        new PoolerReport.Load(
+            pools.stream().mapToInt(Pool::clients).sum(),
+            pools.stream().mapToInt(Pool::waiting).sum(),
+            pools.stream().mapToLong(Pool::longestWaitMillis).max().orElse(0),
+            pools.stream().mapToInt(Pool::servers).sum());
+    if (!pgbouncer.isPaused()) {
+      checkLogins(pools, limits.pressure() != PoolLimits.Pressure.NONE);
+    }
+    isUseless = isFailing && !pgbouncer.isPaused() && pools.stream().noneMatch(Pool::isConnected);
+    long end = System.nanoTime();
+    isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
+    // The connections of clients that have left can fill a port, which must then react as quickly.
+    boolean limitsGrowth = limits.growthLimit() < share.poolSize();
+    Duration usual = load.clients() > 0 || limitsGrowth ? WITH_CLIENTS : WITHOUT_CLIENTS;
+    Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
+    nextReading = end + Math.max(interval.toNanos(), rest(end - start));
+  }
+
+  /** A reading also takes long if the daemon was frozen during it. */
+  private static long rest(long readingNanos) {
+    return Math.min(readingNanos * REST_PER_READING, PROBE_INTERVAL.toNanos());
+  }
+
+  /** Every login needs a lookup. In a crowded process, a lookup may be waiting for its turn. */
+  private void checkLogins(List<Pool> pools, boolean isCrowded) {
+    long now = System.nanoTime();
+    if (probeSucceeded.getAndSet(false)
+        || pools.stream().anyMatch(one -> one.isConnected() && (one.forLookups() || isCrowded))) {
+      hasLoggedIn = true;
+      isFailing = false;
+      probes = 0;
+      nextProbe = now + CALM_PROBE_INTERVAL.toNanos();
+    } else if (now - nextProbe >= 0) {
+      isFailing = probes++ >= PROBES_BEFORE_FAILURE;
+      nextProbe = now + PROBE_INTERVAL.toNanos();
+      AtomicBoolean succeeded = probeSucceeded;
+      Thread.startVirtualThread(() -> probe(succeeded));
+    } else if (pools.stream().anyMatch(Pool::forLookups)) {
+      probeSoon();
+    }
+  }
+
+  /** PgBouncer closes the connection of a lookup that finds no role, so only its answer counts. */
+  private void probe(AtomicBoolean succeeded) {
+    Optional<String> answer = Console.provokeLookup(files.files(), files.socket());
+    if (answer.equals(Optional.of("no such user"))) {
+      succeeded.set(true);
+    } else {
+      answer.ifPresent(why -> lastAnswer = why);
+    }
+  }
+}

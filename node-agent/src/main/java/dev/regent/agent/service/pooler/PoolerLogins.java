@@ -1,0 +1,132 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.postgres.layout.ServerSecurity;
+import dev.regent.agent.engine.postgres.server.HeldSession;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.agent.service.pooler.budget.ConnectionBudget;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sets up this node's PostgreSQL for the logins of all poolers: the role and the function with
+ * which they look up password verifiers, their pg_hba.conf rules, and the authority of their
+ * certificates.
+ */
+final class PoolerLogins {
+  private static final String ROLE = RolePasswords.POOLER_ROLE;
+
+  private final ServerContext server;
+  private final HeldSession session;
+  private volatile boolean ready;
+  private Optional<String> problem = Optional.empty();
+  private ConnectionBudget.Usage usage = ConnectionBudget.Usage.DEFAULT;
+
+  PoolerLogins(ServerContext server) {
+    this.server = server;
+    this.session = new HeldSession(server.sessions());
+    this.ready = isMarked();
+  }
+
+  /** Whether poolers can log in whenever the server is open. Never blocks. */
+  boolean isReady() {
+    return ready;
+  }
+
+  /** What the operator has to fix before poolers can log in. */
+  Optional<String> problem() {
+    return problem;
+  }
+
+  /** What the server last said about its connections. */
+  ConnectionBudget.Usage usage() {
+    return usage;
+  }
+
+  private boolean isMarked() {
+    return server.files().exists(server.layout().poolerMarker());
+  }
+
+  /** The engine's periodic checks bring the marker into the server's files, and reload. */
+  void admit() throws IOException {
+    server.files().replaceIfDifferent(server.layout().poolerMarker(), "");
+  }
+
+  /** The roles and the functions stay, but a rule rejects those roles from now on. */
+  void withdraw() throws IOException {
+    ready = false;
+    session.close();
+    if (isMarked()) {
+      server.files().deleteUnsynced(server.layout().hba().resolveSibling(RouteNotice.FILE));
+      server.files().deleteUnsynced(server.layout().poolerMarker());
+    }
+  }
+
+  /** Checks the running server, and creates the lookup function if this is the primary. */
+  void check(ServerSecurity security) throws JobFailed, IOException {
+    SqlSession sql = session.to(server.sessions().own());
+    usage = usage(sql);
+    // Every new database would get a copy of a schema in template1.
+    boolean isTemplate = sql.database().equals(MaintenanceDatabase.LAST_RESORT);
+    if (!isTemplate && !PoolerSchema.exists(sql) && !sql.isTrue("SELECT pg_is_in_recovery()")) {
+      PoolerSchema.create(sql);
+    }
+    boolean hasAuthorities = !sql.value("SHOW ssl_ca_file").isEmpty();
+    problem = serverProblem(sql, security);
+    ready =
+        problem.isEmpty() && hasAuthorities && PoolerSchema.exists(sql) && (ready || hasRules(sql));
+  }
+
+  /** Returns what {@link #check} would find, and changes nothing. Any thread may call this. */
+  Optional<String> obstacle(ServerSecurity security) {
+    try (SqlSession sql = server.sessions().fresh()) {
+      return serverProblem(sql, security);
+    } catch (JobFailed down) {
+      // The agent reports a server that is down, and the node's pooler can serve without it.
+      return Optional.empty();
+    }
+  }
+
+  private Optional<String> serverProblem(SqlSession sql, ServerSecurity security) throws JobFailed {
+    if (!sql.value("SHOW config_file").equals(server.layout().config().toString())) {
+      return Optional.of(
+          "PostgreSQL has not been restarted since Regent took it over, so it cannot admit the"
+              + " poolers; run regent switchover once the cluster is redundant");
+    }
+    if (sql.value("SHOW ssl").equals("off")) {
+      return Optional.of("the pooler needs TLS, which is off in PostgreSQL; set ssl = on");
+    }
+    if (!sql.value("SHOW ssl_ca_file").isEmpty()
+        && !sql.isTrue(
+            "SELECT strpos(pg_read_file(current_setting('ssl_ca_file')), ?) > 0",
+            security.authority().certificate().strip())) {
+      return Optional.of(
+          "PostgreSQL cannot verify the poolers; append the output of regent security authority"
+              + " to the file that ssl_ca_file names, and run regent reload");
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasRules(SqlSession sql) throws JobFailed, IOException {
+    return server.config().access().admitsPoolers()
+        && sql.isTrue(ServerContext.LOADED_SINCE, server.files().modified(server.layout().hba()));
+  }
+
+  private static ConnectionBudget.Usage usage(SqlSession sql) throws JobFailed {
+    List<String> row =
+        sql.row(
+            "SELECT current_setting('max_connections')::int"
+                + " - current_setting('superuser_reserved_connections')::int"
+                + " - coalesce(current_setting('reserved_connections', true)::int, 0),"
+                + " count(*), count(*) FILTER (WHERE client_dn = ?)"
+                + " FROM pg_stat_activity LEFT JOIN pg_stat_ssl USING (pid)"
+                + " WHERE backend_type = 'client backend'",
+            "/CN=" + ROLE);
+    return new ConnectionBudget.Usage(
+        Integer.parseInt(row.get(0)), Integer.parseInt(row.get(1)), Integer.parseInt(row.get(2)));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.controller.http.view.text.Words;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** The three ports of a machine's pooler: their processes, and the controller of each. */
+final class PoolerPorts implements AutoCloseable {
+  private static final Duration DRAIN_LIMIT = Duration.ofSeconds(2);
+  private static final Duration DRAIN_STEP = Duration.ofMillis(5);
+  private static final Duration START_LIMIT = Duration.ofSeconds(5);
+  private static final Duration STEP = Duration.ofMillis(50);
+
+  private final PgBouncerSupervisor supervisor;
+  private final String host;
+  private final PortController.Surroundings surroundings;
+  private volatile List<PortController> ports = List.of();
+  private volatile boolean closed;
+
+  /** {@code host} is an address on which PgBouncer will listen. */
+  PoolerPorts(
+      PgBouncerSupervisor supervisor, String host, PortController.Surroundings surroundings) {
+    this.supervisor = supervisor;
+    this.host = host;
+    this.surroundings = surroundings;
+  }
+
+  /** Returns the ports whose process answers. Never blocks. */
+  List<PoolerReport.Port> reports() {
+    return ports.stream().flatMap(port -> port.status().report().stream()).toList();
+  }
+
+  /** Returns the verdict on the transaction port, once that has a controller. Never blocks. */
+  Optional<PoolerVerdict> verdict() {
+    return ports.stream()
+        .filter(port -> port.files().kind() == PoolerPort.TRANSACTION)
+        .map(port -> port.status().verdict())
+        .findFirst();
+  }
+
+  /** Has the controllers act on news at once. Never blocks. */
+  void wake() {
+    ports.forEach(PortController::wake);
+  }
+
+  /** Throws an exception that says why a process could not start with this plan. */
+  void requireStartable(PoolerPlan plan) throws IOException {
+    for (PoolerPort kind : PoolerPort.values()) {
+      PgBouncerProgram.requireStartable(host, plan.port(kind));
+    }
+  }
+
+  /** Starts the processes that are not running, and returns what keeps any from serving. */
+  List<String> run(PoolerPlan plan) throws IOException {
+    if (ports.isEmpty() || ports.getFirst().files().port() != plan.port()) {
+      release();
+      List<PortController> next = new ArrayList<>();
+      for (PoolerPort kind : PoolerPort.values()) {
+        next.add(
+            new PortController(
+                supervisor.prepare(kind, plan.port(kind)),
+                supervisor,
+                surroundings,
+                this::servers));
+      }
+      ports = List.copyOf(next);
+      next.forEach(PortController::start);
+    }
+    List<String> problems = new ArrayList<>(closure().stream().toList());
+    ports.stream()
+        .filter(port -> !port.isStopped())
+        .forEach(port -> ensureRunning(port).or(() -> loginFailure(port)).ifPresent(problems::add));
+    return problems;
+  }
+
+  /** Pauses the processes that an earlier daemon has left pointing at this server. */
+  void pauseLeftovers(NodeId server) throws IOException, InterruptedException {
+    for (PoolerPort kind : PoolerPort.values()) {
+      Optional<PortFiles> left =
+          supervisor
+              .prepare(kind, 0)
+              .withLastPort()
+              .filter(one -> one.files().exists(one.socket()));
+      if (left.isPresent() && left.get().lastTarget().equals(Optional.of(server.name()))) {
+        try (PgBouncerProcess process = new PgBouncerProcess(left.get())) {
+          process.pause();
+        }
+      }
+    }
+  }
+
+  private int servers(PoolerPort kind) {
+    return reports().stream()
+        .filter(port -> port.kind() == kind)
+        .mapToInt(port -> port.load().servers())
+        .sum();
+  }
+
+  private Optional<String> closure() {
+    List<PortController> stopped = ports.stream().filter(PortController::isStopped).toList();
+    if (stopped.isEmpty()) {
+      return Optional.empty();
+    }
+    String cause =
+        switch (stopped.getFirst().status().verdict()) {
+          case CUT_OFF -> "this node reaches neither a primary nor a majority; check its network";
+          case PRIMARY_UNREACHABLE -> "this node cannot reach the primary; check its network";
+          case SERVING, WAITING, STARTING, STOPPING, NO_PRIMARY, DOWN -> "there is no primary yet";
+        };
+    return Optional.of(
+        "the pooler has closed port %s, because %s"
+            .formatted(
+                Words.list(stopped.stream().map(port -> port.files().port()).toList()), cause));
+  }
+
+  private Optional<String> loginFailure(PortController port) {
+    return port.loginFailure()
+        .map(why ->
+            "PgBouncer on port %d cannot log in to PostgreSQL (%s); see %s"
+                .formatted(port.files().port(), why, supervisor.log(port.files().kind())));
+  }
+
+  /** A process that is running but slow is left alone, because its clients would be lost. */
+  private Optional<String> ensureRunning(PortController port) {
+    if (port.status().report().isPresent() || !port.isConfigured() || closed) {
+      return Optional.empty();
+    }
+    PortFiles files = port.files();
+    try {
+      if (!supervisor.isRunning(files.kind())) {
+        PgBouncerProgram.requireStartable(host, files.port());
+        supervisor.start(files.kind());
+      } else if (!files.files().exists(files.socket())) {
+        // It still runs with the ports of an earlier plan.
+        supervisor.stop(files.kind());
+      }
+      return port.status().awaitReport(START_LIMIT)
+          ? Optional.empty()
+          : Optional.of(
+              "PgBouncer on port %d does not answer (%s); see %s"
+                  .formatted(files.port(), port.failure(), supervisor.log(files.kind())));
+    } catch (IOException failed) {
+      return Optional.of("the pooler cannot start: " + failed.getMessage());
+    }
+  }
+
+  /** Waits while a port is serving clients. */
+  void awaitNoClients(Duration limit) {
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < limit.toNanos()
+        && reports().stream().anyMatch(port -> !port.paused() && port.load().clients() > 0)) {
+      LockSupport.parkNanos(STEP.toNanos());
+    }
+  }
+
+  /** Sessions never finish by themselves, so the session port is left alone. */
+  void betweenTransactions(Runnable step) {
+    List<PortStatus> drained =
+        ports.stream()
+            .filter(port -> port.files().kind() != PoolerPort.SESSION)
+            .map(PortController::status)
+            .toList();
+    drained.forEach(status -> status.wantIdle(true));
+    try {
+      long start = System.nanoTime();
+      while (System.nanoTime() - start < DRAIN_LIMIT.toNanos()
+          && !drained.stream().allMatch(PortStatus::isIdle)) {
+        wake();
+        LockSupport.parkNanos(DRAIN_STEP.toNanos());
+      }
+      step.run();
+    } finally {
+      drained.forEach(status -> status.wantIdle(false));
+      wake();
+    }
+  }
+
+  /** Stops the processes, until the next call of {@link #run}. */
+  void stop() throws IOException {
+    release();
+    for (PoolerPort kind : PoolerPort.values()) {
+      supervisor.stop(kind);
+    }
+  }
+
+  private void release() {
+    ports.forEach(PortController::close);
+    ports = List.of();
+  }
+
+  /** Leaves the processes running, for the next daemon to take over. */
+  @Override
+  public void close() {
+    closed = true;
+    release();
+  }
+}

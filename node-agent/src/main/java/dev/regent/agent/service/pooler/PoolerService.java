@@ -1,0 +1,216 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.linux.systemd.ServiceUnit;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The managed pooler of one data node. Once a second it compares the node with the ledger's plan,
+ * and {@link PoolerSetup} does the slow work. Each {@link PortController} does the urgent work for
+ * one port. Nothing else in the daemon waits for either, except a planned stop of the server, for a
+ * bounded time.
+ */
+public final class PoolerService implements Service {
+  private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** A load balancer needs two failed checks, 2 s apart, to stop sending new clients. */
+  private static final Duration STOP_NOTICE = Duration.ofSeconds(5);
+
+  private final ServiceContext context;
+  private final ServerContext server;
+  private final PoolerSurroundings node;
+  private final PoolerPorts ports;
+  private final PoolerSetup setup;
+  private final DrainRequests drains;
+  private final RoutePublisher publisher;
+
+  private volatile boolean enabled;
+  private volatile boolean stopped;
+  private volatile boolean hasRun;
+  private volatile Optional<MonotonicTime> stoppingSince = Optional.empty();
+
+  public PoolerService(ServiceContext context, PostgresEngine engine) {
+    this.context = context;
+    this.server = engine.server();
+    this.node = new PoolerSurroundings(context, server, this::portReports);
+    this.ports =
+        new PoolerPorts(
+            supervisor(server.settings()), PortSettingsSource.listener(server.settings()), node);
+    this.setup = new PoolerSetup(context, engine, node, ports);
+    this.publisher = new RoutePublisher(server.layout(), this::notice);
+    this.drains =
+        new DrainRequests(
+            () -> node.routing().map(Routing::recent).orElse(List.of()),
+            setup,
+            () -> {
+              publisher.wake();
+              context.sendReport();
+            });
+    this.enabled = setup.isReady();
+    engine.pgbouncers().include(drains);
+  }
+
+  private static PgBouncerSupervisor supervisor(PostgresSettings server) {
+    return ServiceUnit.of(System.getenv()).isPresent()
+        ? new PgBouncerSupervisor.Systemd(server.database())
+        : new PgBouncerSupervisor.Background(server);
+  }
+
+  /**
+   * Call this before the agent starts. A stopped server comes back closed to clients, sooner than
+   * the ports learn of their new target, and PgBouncer would pass its refusals on to the clients.
+   */
+  public void holdClientsOfStoppedServer() {
+    try {
+      if (enabled && server.processes().postmaster().isEmpty()) {
+        ports.pauseLeftovers(server.settings().node());
+      }
+    } catch (IOException failed) {
+      LOG.warn("The pooler was not paused, so its clients may get errors: {}", failed.getMessage());
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void start(Tasks tasks) {
+    tasks.run("pooler-route", publisher::run);
+    tasks.subscribe(context.voter(), _ -> wake());
+    tasks.every("pooler-" + context.database(), INTERVAL, this::reconcile);
+  }
+
+  private void wake() {
+    if (enabled) {
+      ports.wake();
+      publisher.wake();
+    }
+  }
+
+  @Override
+  public void report(NodeReport own) {
+    drains.observe(own);
+    // The announcement ends when PostgreSQL has stopped, which is before the pooler stops.
+    if (enabled && own.announcesStop() && stoppingSince.isEmpty()) {
+      stoppingSince = Optional.of(context.now());
+      context.sendReport();
+    }
+  }
+
+  /** Returns whether clients should use this node's pooler. Never blocks. */
+  public PoolerVerdict verdict() {
+    boolean yields =
+        verdictUntilStop().takesClients()
+            && node.routing().filter(Routing::yieldsClients).isPresent();
+    return stoppingSince.isPresent() || yields ? PoolerVerdict.STOPPING : verdictUntilStop();
+  }
+
+  /** Returns the same verdict, except that a stop counts only once it has reached the pooler. */
+  public PoolerVerdict verdictUntilStop() {
+    if (stopped) {
+      return PoolerVerdict.STOPPING;
+    }
+    return ports.verdict().orElse(hasRun ? PoolerVerdict.DOWN : PoolerVerdict.STARTING);
+  }
+
+  /** Returns the addresses on which PgBouncer listens. */
+  public String listenAddresses() {
+    return PortSettingsSource.listenAddresses(server.settings());
+  }
+
+  /** Holds new transactions, waits at most 2 s for the open ones, runs a step, and resumes. */
+  public void betweenTransactions(Runnable step) {
+    ports.betweenTransactions(step);
+  }
+
+  /** Returns the pooler's part of the node's report. Never blocks. */
+  public Optional<PoolerReport> status() {
+    if (!enabled) {
+      return Optional.empty();
+    }
+    boolean isPrimary = node.routing().filter(Routing::isPrimaryHere).isPresent();
+    return Optional.of(
+        new PoolerReport(
+            setup.isReady(),
+            drains.request(),
+            ports.reports(),
+            isPrimary ? setup.machines() : List.of(),
+            Optional.of(verdict()),
+            Optional.empty()));
+  }
+
+  private void reconcile() {
+    if (!enabled) {
+      context.voter().await(state -> context.inForce(state).pooler().isPresent());
+    }
+    Optional<DatabaseState> state = context.accepted();
+    if (state.isEmpty() || stopped) {
+      return;
+    }
+    try {
+      Optional<PoolerPlan> plan = state.map(context::inForce).flatMap(DatabaseState::pooler);
+      if (plan.isPresent()) {
+        enabled = true;
+        server.warnings().set(WarningCode.POOLER, setup.run(plan.get()));
+      } else if (enabled) {
+        setup.withdraw(publisher);
+        enabled = false;
+      }
+    } catch (IOException failed) {
+      server.warnings().set(WarningCode.POOLER, Optional.of("the pooler: " + failed.getMessage()));
+    }
+    hasRun = true;
+  }
+
+  /** Returns what would keep a pooler that is not enabled yet from serving. It changes nothing. */
+  public Optional<String> obstacle(PoolerPlan plan) {
+    return setup.obstacle(plan);
+  }
+
+  private List<PoolerReport.Port> portReports() {
+    return ports.reports();
+  }
+
+  private Optional<RouteNotice> notice(RouteNotice.Offer before) {
+    return setup.notice(before, drains.request());
+  }
+
+  /** Stops PgBouncer because the node is stopping. Without a daemon, its targets would go stale. */
+  public void stop() {
+    stoppingSince.ifPresent(
+        since -> ports.awaitNoClients(STOP_NOTICE.minus(context.now().since(since))));
+    stopped = true;
+    ports.close();
+    try {
+      if (enabled) {
+        ports.stop();
+      }
+    } catch (IOException failed) {
+      LOG.warn("The pooler was not stopped: {}", failed.getMessage());
+    }
+  }
+
+  /** Leaves PgBouncer running, for the next daemon to take over. */
+  @Override
+  public void close() {
+    stopped = true;
+    ports.close();
+  }
+}

@@ -1,0 +1,248 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.service.pooler.core.PortOutage;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one PgBouncer process pointed at the right server, and paused while there is none. It stops
+ * the process when {@link PortOutage} says so. It has a thread of its own, so that a process that
+ * hangs delays neither the other ports nor the daemon.
+ */
+final class PortController implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PortController.class);
+  private static final Duration IDLE_STEP = Duration.ofMillis(100);
+  private static final Duration URGENT_STEP = Duration.ofMillis(3);
+
+  private final PortFiles files;
+  private final PgBouncerSupervisor supervisor;
+  private final Surroundings node;
+  private final PortStatus status;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final PoolWatch pools;
+  private final PortTarget target;
+  private final Thread thread;
+
+  private Optional<PgBouncerProcess> process = Optional.empty();
+  private PortOutage outage = PortOutage.NONE;
+  private volatile boolean configured;
+  private volatile boolean stopped;
+  private volatile String failure = "";
+
+  /** What a controller needs from its node. No method blocks. */
+  interface Surroundings {
+    /** Empty while the node is starting. */
+    Optional<? extends Routes> routing();
+
+    /** The servers to which this node may connect. */
+    List<Peer> servers();
+
+    PortSettings settings();
+
+    /** Tells the node that the port's answer to a drain request has changed. */
+    void reportChanged();
+
+    /** Tells the node that the port has begun or ceased to take clients. */
+    default void verdictChanged() {}
+
+    /** What a server whose daemon is silent has recently said about its role, if anything. */
+    default Optional<Boolean> isPrimary(Peer server) {
+      return Optional.empty();
+    }
+  }
+
+  PortController(
+      PortFiles files,
+      PgBouncerSupervisor supervisor,
+      Surroundings node,
+      ToIntFunction<PoolerPort> serversInUse) {
+    this.files = files;
+    this.supervisor = supervisor;
+    this.node = node;
+    this.status = new PortStatus(node);
+    this.pools = new PoolWatch(files, serversInUse);
+    this.target = new PortTarget(files, node, pools, this::isStopped);
+    this.thread = Thread.ofPlatform().daemon().name("pooler-" + files.port()).unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  PortFiles files() {
+    return files;
+  }
+
+  /** Whether the configuration names a current server, so that the process may be started. */
+  boolean isConfigured() {
+    return configured;
+  }
+
+  /** Whether the process was stopped to send its clients to other poolers. */
+  boolean isStopped() {
+    return stopped;
+  }
+
+  PortStatus status() {
+    return status;
+  }
+
+  /** Why the process last could not be commanded. */
+  String failure() {
+    return failure;
+  }
+
+  /** What clients are told while the process cannot log in to its server. */
+  Optional<String> loginFailure() {
+    return pools.loginFailure();
+  }
+
+  void wake() {
+    wakeUps.release();
+  }
+
+  private void run() {
+    PgBouncerProcess.prepareToAbort();
+    try {
+      while (!thread.isInterrupted()) {
+        stepOrDetach();
+        boolean isUrgent =
+            pools.isOvercommitted()
+                || status.report().flatMap(PoolerReport.Port::blocker).isPresent();
+        var _ =
+            wakeUps.tryAcquire(
+                (isUrgent ? URGENT_STEP : IDLE_STEP).toMillis(), TimeUnit.MILLISECONDS);
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    } finally {
+      detach(PoolerVerdict.DOWN);
+    }
+  }
+
+  private void stepOrDetach() throws InterruptedException {
+    try {
+      Optional<? extends Routes> routing = node.routing();
+      if (routing.isPresent()) {
+        step(routing.get());
+      }
+    } catch (IOException | RuntimeException failed) {
+      failure = String.valueOf(failed.getMessage());
+      if (process.isPresent() && !thread.isInterrupted()) {
+        LOG.warn("Lost PgBouncer on port {}: {}", files.port(), failure);
+      }
+      detach(PoolerVerdict.DOWN);
+      Thread.sleep(IDLE_STEP);
+    }
+  }
+
+  private void step(Routes routing) throws IOException, InterruptedException {
+    Optional<Peer> wanted = target.choose(routing);
+    MonotonicTime now = new MonotonicTime(System.nanoTime());
+    outage = outage.next(wanted.isPresent(), routing.contact(), now);
+    PoolerVerdict verdict = outage.verdict(now);
+    if (outage.isClosed()) {
+      stop(verdict);
+      return;
+    }
+    if (process.isEmpty()) {
+      attach(wanted);
+    }
+    PgBouncerProcess pgbouncer = process.orElseThrow();
+    pools.expectStop(routing.isSwitchingOver() && files.kind() != PoolerPort.READ);
+    if (status.wantsIdle()) {
+      target.pause(pgbouncer, routing);
+      status.setIdle(pgbouncer.openTransaction(false).isEmpty());
+    } else if (wanted.isPresent()) {
+      target.serve(pgbouncer, wanted.get(), routing);
+    } else {
+      target.hold(pgbouncer, routing, verdict);
+    }
+    target.watchFormerTarget(pgbouncer, routing);
+    Optional<Routes.Drain> drain = routing.drain();
+    // Paused pools cannot grow, and clients are waiting for the answer to a drain request.
+    if (drain.isEmpty() || !pgbouncer.isPaused()) {
+      pools.checkIfDue(pgbouncer, node.settings());
+    }
+    status.publish(describe(pgbouncer, drain), pools.isUseless() ? PoolerVerdict.DOWN : verdict);
+  }
+
+  /** A refused connection is the only answer after which every driver tries its next host. */
+  private void stop(PoolerVerdict verdict) throws IOException {
+    configured = false;
+    status.publish(Optional.empty(), verdict);
+    if (!stopped) {
+      supervisor.stop(files.kind());
+      stopped = true;
+      process.ifPresent(PgBouncerProcess::exit);
+      LOG.warn("Closed port {} of the pooler ({})", files.port(), verdict.text());
+      detach(verdict);
+    }
+  }
+
+  private void attach(Optional<Peer> wanted) throws IOException {
+    target.configure(wanted);
+    if (wanted.isPresent()) {
+      stopped = false;
+    }
+    configured = wanted.isPresent();
+    process = Optional.of(new PgBouncerProcess(files));
+  }
+
+  private Optional<PoolerReport.Port> describe(
+      PgBouncerProcess pgbouncer, Optional<Routes.Drain> drain) throws IOException {
+    Optional<String> blocker =
+        drain.isPresent() ? target.blocker(pgbouncer, drain.get().node()) : Optional.empty();
+    return target
+        .current()
+        .map(server ->
+            new PoolerReport.Port(
+                files.kind(),
+                server.node(),
+                pgbouncer.isPaused(),
+                pools.load(),
+                drain.map(Routes.Drain::id),
+                blocker,
+                refusal(pgbouncer)));
+  }
+
+  private Optional<PoolerReport.Refusal> refusal(PgBouncerProcess pgbouncer) {
+    if (!pgbouncer.isPaused() && !pools.logsIn()) {
+      return Optional.of(PoolerReport.Refusal.NO_SERVER);
+    }
+    return node.settings().logins().admitsClients()
+        ? Optional.empty()
+        : Optional.of(PoolerReport.Refusal.NO_RULE);
+  }
+
+  private void detach(PoolerVerdict verdict) {
+    try {
+      if (process.isPresent()) {
+        process.get().close();
+      }
+    } catch (IOException failed) {
+      LOG.debug("A console session was not closed cleanly: {}", failed.getMessage());
+    }
+    process = Optional.empty();
+    status.publish(Optional.empty(), verdict);
+  }
+
+  /** Leaves PgBouncer as it is, for the next daemon to take over. */
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

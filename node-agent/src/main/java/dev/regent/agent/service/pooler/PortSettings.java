@@ -1,0 +1,103 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.hba.PoolerHba;
+import dev.regent.agent.engine.postgres.layout.RolePasswords;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.service.pooler.budget.Share;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * What the PgBouncer processes of a machine have in common.
+ *
+ * @param verifiesServers whether all servers have a certificate from the cluster's authority
+ * @param authority the certificate of the cluster's authority, in PEM
+ */
+record PortSettings(Share share, boolean verifiesServers, String authority, Logins logins) {
+  /** How clients log in to PgBouncer, and how PgBouncer looks up their password verifiers. */
+  sealed interface Logins {
+    /** The role that PgBouncer uses for its lookups. */
+    String role();
+
+    /** The database in which it makes them. */
+    String database();
+
+    /** Whether the rules that PgBouncer applies admit any client. */
+    boolean admitsClients();
+
+    /** The files that the settings name, by their names. */
+    Map<String, String> files();
+
+    /** Returns the lines for pgbouncer.ini. */
+    String settings(Path directory);
+  }
+
+  /** A data node admits clients by the cluster's rules, and proves itself with a certificate. */
+  record OnDataNode(
+      String listenAddresses, PoolerHba rules, String serverPem, String clientPem, String database)
+      implements Logins {
+    @Override
+    public String role() {
+      return RolePasswords.POOLER_ROLE;
+    }
+
+    @Override
+    public boolean admitsClients() {
+      return rules.admitsClients();
+    }
+
+    @Override
+    public Map<String, String> files() {
+      return Map.of("hba.conf", rules.text(), "server.pem", serverPem, "client.pem", clientPem);
+    }
+
+    @Override
+    public String settings(Path directory) {
+      return """
+      listen_addr = %s
+      auth_type = hba
+      auth_hba_file = %2$s/hba.conf
+      client_tls_sslmode = prefer
+      client_tls_ca_file = %2$s/authority.crt
+      client_tls_cert_file = %2$s/server.pem
+      client_tls_key_file = %2$s/server.pem
+      server_tls_cert_file = %2$s/client.pem
+      server_tls_key_file = %2$s/client.pem
+      """
+          .formatted(listenAddresses, directory);
+    }
+
+    @Override
+    public String toString() {
+      return "a pooler on " + listenAddresses;
+    }
+  }
+
+  /** An application machine serves only itself, and PostgreSQL applies the rules to its address. */
+  record OnApplicationMachine(MachineKey key, String database) implements Logins {
+    @Override
+    public String role() {
+      return key.role();
+    }
+
+    @Override
+    public boolean admitsClients() {
+      return true;
+    }
+
+    @Override
+    public Map<String, String> files() {
+      return Map.of("users.txt", Quote.name(key.role()) + " " + Quote.name(key.password()) + "\n");
+    }
+
+    @Override
+    public String settings(Path directory) {
+      return """
+      listen_addr = localhost
+      auth_type = scram-sha-256
+      auth_file = %s/users.txt
+      """
+          .formatted(directory);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.hba.PoolerHba;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.ServerSecurity;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.settings.SignedSettings;
+import dev.regent.agent.service.pooler.budget.Share;
+import dev.regent.config.settings.PostgresTls;
+import dev.regent.controller.tls.Authority;
+import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Gathers the rules and the certificates for a data node's PgBouncer. For one thread. */
+final class PortSettingsSource {
+  private final ServerContext server;
+  private final Optional<SignedSettings> signed;
+  private Optional<ServerSettings.Signature> rulesSignature = Optional.empty();
+  private Optional<String> rulesText = Optional.empty();
+  private Optional<PoolerHba> rules = Optional.empty();
+  private Optional<String> clientCertificate = Optional.empty();
+  private Optional<Authority> clientIssuer = Optional.empty();
+
+  PortSettingsSource(ServerContext server, Optional<SignedSettings> signed) {
+    this.server = server;
+    this.signed = signed;
+  }
+
+  /** Returns an address that PgBouncer will listen on, preferably the wildcard. */
+  static String listener(PostgresSettings server) {
+    return listenAddresses(server).equals("*") ? "0.0.0.0" : server.endpoint().host();
+  }
+
+  static String listenAddresses(PostgresSettings server) {
+    return server.extraSettings().getOrDefault("listen_addresses", "*");
+  }
+
+  /**
+   * Returns the current settings.
+   *
+   * @param told the ledger's settings, if they are known to be committed
+   * @param isCheckDue whether to verify the rules again although their signature has not changed
+   */
+  PortSettings settings(
+      Share share, ServerSecurity security, Optional<ServerSettings> told, boolean isCheckDue)
+      throws IOException {
+    Optional<Authority> authority = Optional.of(security.authority());
+    if (!authority.equals(clientIssuer)) {
+      clientCertificate = Optional.of(security.poolerCertificate());
+      clientIssuer = authority;
+    }
+    return new PortSettings(
+        share,
+        security.tls() == PostgresTls.VERIFY_FULL,
+        security.authorities().certificates(),
+        new PortSettings.OnDataNode(
+            listenAddresses(server.settings()),
+            rules(told, isCheckDue),
+            security
+                .lastCertificate()
+                .orElseThrow(() -> new IOException("PostgreSQL has no certificate yet")),
+            clientCertificate.orElseThrow(),
+            server.sessions().maintenanceDatabase()));
+  }
+
+  /** Makes the next call translate the rules again, and repeat its warning. */
+  void forgetRules() {
+    rules = Optional.empty();
+  }
+
+  /** The last rules stay in force while the node cannot tell which ones count. */
+  private PoolerHba rules(Optional<ServerSettings> told, boolean isCheckDue) throws IOException {
+    Optional<ServerSettings.Signature> signature = told.flatMap(ServerSettings::signature);
+    boolean isNew = signature.isPresent() && !signature.equals(rulesSignature);
+    if (rules.isEmpty() || isNew || isCheckDue) {
+      Optional<String> text =
+          signed.orElseThrow().inForce(told).map(ServerSettings::accessRules).orElse(rulesText);
+      if (rules.isEmpty() || !text.equals(rulesText)) {
+        PoolerHba translated = PoolerHba.of(text.orElse(""));
+        server.warnings().set(WarningCode.POOLER_RULES, rulesWarning(text.isPresent(), translated));
+        rules = Optional.of(translated);
+      }
+      rulesText = text;
+      rulesSignature = signature;
+    }
+    return rules.orElseThrow();
+  }
+
+  private static Optional<String> rulesWarning(boolean exist, PoolerHba translated) {
+    if (!exist) {
+      return Optional.of(
+          "the pooler admits no client until pg_hba.conf rules are set with regent hba set");
+    }
+    if (!translated.admitsClients() && translated.unenforceable().isEmpty()) {
+      return Optional.of("no pg_hba.conf rule admits a client of the pooler; see regent hba edit");
+    }
+    return translated.unenforceable().stream()
+        .map(String::valueOf)
+        .reduce((first, second) -> first + ", " + second)
+        .map(lines ->
+            "the pooler rejects every client that these lines of the pg_hba.conf rules might match,"
+                + " because PgBouncer cannot enforce them: "
+                + lines);
+  }
+}

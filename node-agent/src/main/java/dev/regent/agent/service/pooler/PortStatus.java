@@ -1,0 +1,83 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** What the controller of a port has last seen. Any thread may read it. */
+final class PortStatus {
+  private static final Duration STEP = Duration.ofMillis(20);
+
+  private final PortController.Surroundings node;
+  private volatile Optional<PoolerReport.Port> report = Optional.empty();
+  private volatile PoolerVerdict verdict = PoolerVerdict.STARTING;
+  private volatile boolean wantsIdle;
+  private volatile boolean idle;
+
+  PortStatus(PortController.Surroundings node) {
+    this.node = node;
+  }
+
+  /** Empty while the process does not answer. */
+  Optional<PoolerReport.Port> report() {
+    return report;
+  }
+
+  PoolerVerdict verdict() {
+    return verdict;
+  }
+
+  /** Asks the controller to hold new transactions, or to resume. */
+  void wantIdle(boolean wanted) {
+    idle = false;
+    wantsIdle = wanted;
+  }
+
+  boolean wantsIdle() {
+    return wantsIdle;
+  }
+
+  void setIdle(boolean hasNoTransaction) {
+    idle = hasNoTransaction;
+  }
+
+  /** Returns whether the port has no open transaction since {@link #wantIdle}, or no process. */
+  boolean isIdle() {
+    return idle || report.isEmpty();
+  }
+
+  /** Waits for the process to answer, and returns whether it does. */
+  boolean awaitReport(Duration limit) {
+    long start = System.nanoTime();
+    while (report.isEmpty() && System.nanoTime() - start < limit.toNanos()) {
+      LockSupport.parkNanos(STEP.toNanos());
+    }
+    return report.isPresent();
+  }
+
+  /**
+   * The answer to a drain request is urgent, and so is a verdict that moves clients. The rest goes
+   * with the next regular report.
+   */
+  void publish(Optional<PoolerReport.Port> nextReport, PoolerVerdict nextVerdict) {
+    boolean hasAnswered = !answer(nextReport).equals(answer(report));
+    boolean movesClients =
+        nextVerdict != verdict && !(nextVerdict.takesClients() && verdict.takesClients());
+    report = nextReport;
+    verdict = nextVerdict;
+    if (movesClients) {
+      node.verdictChanged();
+    }
+    if (hasAnswered) {
+      node.reportChanged();
+    }
+  }
+
+  private static Optional<List<Object>> answer(Optional<PoolerReport.Port> port) {
+    return port.flatMap(
+        known -> known.answered().map(id -> List.of(id, known.blocker().isEmpty())));
+  }
+}

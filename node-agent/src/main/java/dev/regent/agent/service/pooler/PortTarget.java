@@ -1,0 +1,198 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.service.pooler.core.PortOutage;
+import dev.regent.agent.service.pooler.probe.Reachability;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import dev.regent.protocol.text.DurationFormat;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server to which one PgBouncer process leads. This class chooses that server, and pauses,
+ * reloads and resumes the process to follow it. Only the {@link PortController}'s thread uses it.
+ */
+final class PortTarget {
+  private static final Logger LOG = LoggerFactory.getLogger(PortTarget.class);
+
+  private final PortFiles files;
+  private final PortController.Surroundings node;
+  private final PoolWatch pools;
+  private final BooleanSupplier isStopped;
+  private final Reachability reachability = new Reachability();
+
+  private Optional<Peer> target = Optional.empty();
+  private Optional<NodeId> formerTarget = Optional.empty();
+  private Optional<PortSettings> applied = Optional.empty();
+  private boolean mayUseFormerTarget;
+
+  /** Whether the paused process already points at a server that has not opened yet. */
+  private boolean isPrepared;
+
+  /** {@code isStopped} says whether the process was stopped to send its clients elsewhere. */
+  PortTarget(
+      PortFiles files,
+      PortController.Surroundings node,
+      PoolWatch pools,
+      BooleanSupplier isStopped) {
+    this.files = files;
+    this.node = node;
+    this.pools = pools;
+    this.isStopped = isStopped;
+  }
+
+  Optional<Peer> current() {
+    return target;
+  }
+
+  /** Returns the server that the port should lead to, or nothing if its clients have to wait. */
+  Optional<Peer> choose(Routes routing) throws IOException {
+    if (target.isEmpty()) {
+      target = files.lastTarget().flatMap(this::server);
+    }
+    return routing
+        .target(files.kind(), target.map(Peer::node).filter(_ -> !isPrepared), this::answers)
+        .flatMap(chosen -> server(chosen.name()));
+  }
+
+  /** A process that starts, or that systemd restarts, must find the current target in its file. */
+  void configure(Optional<Peer> wanted) throws IOException {
+    if (wanted.isPresent()) {
+      files.write(node.settings(), wanted.get());
+      target = isStopped.getAsBoolean() ? wanted : target.or(() -> wanted);
+    }
+    applied = Optional.empty();
+  }
+
+  void serve(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
+      throws IOException, InterruptedException {
+    if (target.filter(old -> !old.equals(wanted)).isPresent()) {
+      redirect(pgbouncer, wanted, routing);
+    } else if ((pgbouncer.isPaused() && !isPrepared)
+        || !applied.equals(Optional.of(node.settings()))) {
+      apply(pgbouncer, wanted);
+    }
+    isPrepared = false;
+    if (pgbouncer.isPaused()) {
+      pgbouncer.resume();
+    }
+  }
+
+  /** Points the process at another server, and leaves it paused. */
+  private void redirect(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
+      throws IOException, InterruptedException {
+    pause(pgbouncer, routing);
+    // Queries may finish on a server that is still alive. A former primary is not.
+    mayUseFormerTarget = files.kind() == PoolerPort.READ;
+    if (!mayUseFormerTarget) {
+      pgbouncer.abortTransactions(false);
+    }
+    formerTarget = target.map(Peer::node);
+    LOG.info("Port {} of the pooler now leads to {}", files.port(), wanted.node());
+    apply(pgbouncer, wanted);
+  }
+
+  /** Reloads during the promotion, so that only RESUME remains when the new primary opens. */
+  private void prepare(PgBouncerProcess pgbouncer, Routes routing)
+      throws IOException, InterruptedException {
+    Optional<Peer> next = routing.successor().flatMap(chosen -> server(chosen.name()));
+    if (files.kind() != PoolerPort.READ && next.isPresent() && !next.equals(target)) {
+      redirect(pgbouncer, next.get(), routing);
+      isPrepared = true;
+    }
+  }
+
+  /** Queries that were left to finish on another server are failed if that server dies. */
+  void watchFormerTarget(PgBouncerProcess pgbouncer, Routes routing) throws IOException {
+    if (mayUseFormerTarget) {
+      mayUseFormerTarget = pgbouncer.openTransaction(true).isPresent();
+      if (mayUseFormerTarget && !isAlive(formerTarget.orElseThrow(), routing)) {
+        pgbouncer.abortTransactions(true);
+      }
+    }
+  }
+
+  /**
+   * A server can finish its readers' queries while its daemon is silent. Every other daemon also
+   * seems silent for a moment when this one has just started, or was frozen.
+   */
+  private boolean isAlive(NodeId server, Routes routing) {
+    return routing.isHeard(server) || (files.kind() == PoolerPort.READ && answers(server));
+  }
+
+  void hold(PgBouncerProcess pgbouncer, Routes routing, PoolerVerdict verdict)
+      throws IOException, InterruptedException {
+    if (verdict == PoolerVerdict.WAITING) {
+      pause(pgbouncer, routing);
+      // Their clients learn of the failover sooner, and the others do not wait for this later.
+      if (target
+          .map(Peer::node)
+          .filter(old -> !isAlive(old, routing) && routing.isDeposed(old))
+          .isPresent()) {
+        pgbouncer.abortTransactions(false);
+      }
+      prepare(pgbouncer, routing);
+    } else if (pgbouncer.isPaused()) {
+      isPrepared = false;
+      LOG.warn(
+          "Port {} of the pooler has had no server for {}, so it stops holding statements",
+          files.port(),
+          DurationFormat.of(PortOutage.HOLD_LIMIT));
+      apply(pgbouncer, target.orElseThrow());
+      pgbouncer.resume();
+    }
+  }
+
+  /** Logins to a server that has failed would not finish, so they are not awaited. */
+  void pause(PgBouncerProcess pgbouncer, Routes routing) throws IOException, InterruptedException {
+    if (!pgbouncer.isPaused()) {
+      if (target.map(Peer::node).filter(old -> isAlive(old, routing)).isPresent()) {
+        pgbouncer.finishLogins();
+      }
+      pgbouncer.pause();
+    }
+  }
+
+  private void apply(PgBouncerProcess pgbouncer, Peer server) throws IOException {
+    PortSettings settings = node.settings();
+    files.write(settings, server);
+    pgbouncer.reload(server.endpoint());
+    if (pgbouncer.isPaused() && target.equals(Optional.of(server))) {
+      // The server may have been upgraded during the pause.
+      pgbouncer.forgetServer();
+    }
+    pools.check(pgbouncer, settings);
+    pools.reconfigured();
+    target = Optional.of(server);
+    applied = Optional.of(settings);
+  }
+
+  /** Sessions never finish by themselves, so a switchover does not wait for them. */
+  Optional<String> blocker(PgBouncerProcess pgbouncer, NodeId stopping) throws IOException {
+    boolean isTarget = target.map(Peer::node).equals(Optional.of(stopping));
+    if (files.kind() == PoolerPort.SESSION
+        || !(isTarget || formerTarget.equals(Optional.of(stopping)))) {
+      return Optional.empty();
+    }
+    return pgbouncer.openTransaction(!isTarget);
+  }
+
+  /** A former primary comes back as a standby, so a closed port reopens only on proof. */
+  private boolean answers(NodeId silent) {
+    boolean stopped = isStopped.getAsBoolean();
+    boolean anyRole = files.kind() == PoolerPort.READ && !stopped;
+    return server(silent.name())
+        .filter(peer -> reachability.answers(peer.endpoint()))
+        .filter(peer -> anyRole || node.isPrimary(peer).orElse(!stopped))
+        .isPresent();
+  }
+
+  private Optional<Peer> server(String name) {
+    return node.servers().stream().filter(peer -> peer.node().name().equals(name)).findFirst();
+  }
+}

@@ -1,0 +1,127 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
+import dev.regent.agent.engine.sql.Quote;
+import dev.regent.agent.service.pooler.budget.Share;
+import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.protocol.Endpoint;
+import dev.regent.protocol.Invariants;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.PoolerPlan;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Collectors;
+
+/**
+ * What a data node tells the poolers on application machines. Its daemon keeps this in a file, and
+ * they read the file through the function {@code regent_pooler.route()}.
+ *
+ * @param drain present while the node is about to stop its server
+ * @param port the first of the pooler's ports
+ */
+record RouteNotice(
+    Offer offer,
+    Optional<Long> drain,
+    int port,
+    Share share,
+    boolean verifiesServers,
+    String authority,
+    List<Peer> servers) {
+  /** It lies beside pg_hba.conf, whose place the function can ask the server for. */
+  static final String FILE = "pooler-route";
+
+  /** Which statements a server takes. */
+  enum Offer {
+    WRITES,
+    READS,
+    NOTHING
+  }
+
+  PoolerPlan plan() {
+    return new PoolerPlan(port, Optional.of(share.poolSize()));
+  }
+
+  String text() {
+    return """
+    offer=%s
+    drain=%s
+    port=%d
+    pool-size=%d
+    connections=%d
+    verify=%b
+    authority=%s
+    servers=%s
+    """
+        .formatted(
+            offer,
+            drain.map(String::valueOf).orElse(""),
+            port,
+            share.poolSize(),
+            share.connections(),
+            verifiesServers,
+            authority.replace("\n", "\\n"),
+            text(servers));
+  }
+
+  /**
+   * Reads a notice, and ignores the keys of later releases.
+   *
+   * @param isStandby a server that was demoted while its daemon was down has an outdated notice
+   */
+  static RouteNotice parse(String text, boolean isStandby) throws IOException {
+    Properties fields = new Properties();
+    try {
+      fields.load(new StringReader(text));
+      Offer offer = Offer.valueOf(fields.getProperty("offer", ""));
+      return new RouteNotice(
+          isStandby && offer == Offer.WRITES ? Offer.NOTHING : offer,
+          Optional.of(fields.getProperty("drain", ""))
+              .filter(id -> !id.isEmpty())
+              .map(Long::valueOf),
+          Integer.parseInt(fields.getProperty("port")),
+          share(fields),
+          Boolean.parseBoolean(fields.getProperty("verify")),
+          fields.getProperty("authority", ""),
+          servers(fields.getProperty("servers", "")));
+    } catch (IllegalArgumentException | Invariants.InvariantViolation malformed) {
+      throw new IOException(
+          "the server publishes no route; enable the pooler, and restart PostgreSQL once if it was"
+              + " adopted",
+          malformed);
+    }
+  }
+
+  /** A node of release 0.3.0 publishes only the pool size. */
+  private static Share share(Properties fields) {
+    int poolSize = Integer.parseInt(fields.getProperty("pool-size"));
+    return fields.containsKey("connections")
+        ? new Share(poolSize, Integer.parseInt(fields.getProperty("connections")))
+        : Share.ofOnePool(poolSize);
+  }
+
+  /** Returns a list such as {@code a/10.0.0.1/5432 b/10.0.0.2/5432}. */
+  static String text(List<Peer> servers) {
+    return servers.stream()
+        .map(one -> "%s/%s/%d".formatted(one.node(), one.endpoint().host(), one.endpoint().port()))
+        .sorted()
+        .collect(Collectors.joining(" "));
+  }
+
+  /** The hosts go into PgBouncer's configuration, so nothing but a host is accepted. */
+  static List<Peer> servers(String text) {
+    List<Peer> servers = new ArrayList<>();
+    for (String server : text.split(" ", -1)) {
+      String[] parts = server.split("/", -1);
+      if (parts.length != 3 || !ValueFormats.isHost(parts[1])) {
+        throw new IllegalArgumentException("not a server: " + Quote.forMessage(server));
+      }
+      servers.add(
+          new Peer(new NodeId(parts[0]), new Endpoint(parts[1], Integer.parseInt(parts[2]))));
+    }
+    return List.copyOf(servers);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.engine.postgres.layout.Layout;
+import dev.regent.protocol.pooler.PoolerPlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a data node's {@link RouteNotice} current, on a thread of its own. */
+public final class RoutePublisher {
+  private static final Logger LOG = LoggerFactory.getLogger(RoutePublisher.class);
+
+  private final Layout layout;
+  private final Function<RouteNotice.Offer, Optional<RouteNotice>> next;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private volatile Optional<RouteNotice> written = Optional.empty();
+  private boolean isFailing;
+
+  /** {@code next} takes the offer so far, and returns nothing if the file is to stay as it is. */
+  RoutePublisher(Layout layout, Function<RouteNotice.Offer, Optional<RouteNotice>> next) {
+    this.layout = layout;
+    this.next = next;
+  }
+
+  /** Returns the plan that this node's daemon has published, if the pooler is enabled. */
+  public static Optional<PoolerPlan> published(Layout layout) throws IOException {
+    Optional<String> text = layout.files().read(layout.hba().resolveSibling(RouteNotice.FILE));
+    return text.isPresent()
+        ? Optional.of(RouteNotice.parse(text.get(), false).plan())
+        : Optional.empty();
+  }
+
+  /** Never blocks. */
+  void wake() {
+    wakeUps.release();
+  }
+
+  /** Makes the next notice be written, because the file is about to be deleted. */
+  void forget() {
+    written = Optional.empty();
+  }
+
+  /** Writes a notice after each wake-up, until the thread is interrupted. */
+  void run() {
+    try {
+      while (!Thread.currentThread().isInterrupted()) {
+        wakeUps.acquire();
+        wakeUps.drainPermits();
+        next.apply(written.map(RouteNotice::offer).orElse(RouteNotice.Offer.NOTHING))
+            .filter(notice -> !written.equals(Optional.of(notice)))
+            .ifPresent(this::write);
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void write(RouteNotice notice) {
+    try {
+      Path file = layout.hba().resolveSibling(RouteNotice.FILE);
+      layout.files().replaceIfDifferent(file, notice.text());
+      written = Optional.of(notice);
+      isFailing = false;
+    } catch (IOException failed) {
+      if (!isFailing) {
+        LOG.warn("Application machines cannot learn this node's role: {}", failed.getMessage());
+      }
+      isFailing = true;
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package dev.regent.agent.service.pooler;
+
+import dev.regent.agent.service.pooler.core.Contact;
+import dev.regent.controller.http.view.Quorum;
+import dev.regent.controller.role.view.Observations;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.Lsn;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
+import dev.regent.protocol.Revision;
+import dev.regent.protocol.Session;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.pooler.PoolerPort;
+import dev.regent.protocol.pooler.PoolerReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.state.Phase;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Decides where each port of a data node's pooler sends its statements. It is pure.
+ *
+ * @param recent the reports of the data nodes that have not fallen silent
+ * @param tags what operators have said about each node
+ * @param isNear whether a node is known to be in the same zone as this one
+ * @param holder the node that the ledger allows to be the primary
+ * @param paused whether automatic failover is paused, so that silent daemons mean nothing
+ */
+record Routing(
+    NodeId self,
+    List<NodeReport> recent,
+    Function<NodeId, NodeTags> tags,
+    Predicate<NodeId> isNear,
+    Optional<NodeId> holder,
+    boolean paused,
+    boolean isSwitchingOver,
+    Contact contact)
+    implements Routes {
+  private static final Duration SILENCE = Duration.ofSeconds(1);
+
+  /** A standby gets readers below the first lag, and loses them above the second. */
+  private static final long LAG_TO_JOIN = 16L << 20;
+
+  private static final long LAG_TO_LEAVE = 64L << 20;
+
+  static Routing of(VoterState voter, DatabaseState state, MonotonicTime now) {
+    Duration silence =
+        Collections.max(List.of(SILENCE, voter.setup().lease().renewInterval().multipliedBy(2)));
+    Phase phase = state.phase();
+    return new Routing(
+        voter.setup().self(),
+        voter.observations().reports().values().stream()
+            .filter(heard -> heard.isWithin(silence, now))
+            .map(Observations.Heard::what)
+            .toList(),
+        state::tags,
+        node -> state.isSameZone(voter.setup().self(), node),
+        phase.leasable().flatMap(_ -> phase.lastHolder()).map(Session::node),
+        phase instanceof Phase.Paused,
+        phase instanceof Phase.SwitchingOver,
+        Contact.of(
+            voter,
+            Quorum.of(voter, now).held(),
+            node -> voter.observations().hasReported(node, silence, now)));
+  }
+
+  /**
+   * A silent daemon whose server answers is probably restarting, which must not disturb clients.
+   */
+  @Override
+  public Optional<NodeId> target(
+      PoolerPort kind, Optional<NodeId> current, Predicate<NodeId> answers) {
+    Optional<NodeId> silent = current.filter(node -> !isHeard(node));
+    if (kind != PoolerPort.READ) {
+      return primary()
+          .or(() -> silent.filter(node -> paused || holder.equals(current)).filter(answers));
+    }
+    // A node that has just started has heard nobody, itself included.
+    boolean uninformed = paused || recent.stream().noneMatch(Routing::isPrimary);
+    return standby(current)
+        .or(() -> silent.filter(_ -> uninformed).filter(answers))
+        .or(this::primary);
+  }
+
+  @Override
+  public Optional<NodeId> successor() {
+    return holder.filter(this::isHeard);
+  }
+
+  @Override
+  public boolean isHeard(NodeId node) {
+    return recent.stream().anyMatch(report -> node(report).equals(node));
+  }
+
+  @Override
+  public boolean isDeposed(NodeId node) {
+    return !paused && !holder.equals(Optional.of(node));
+  }
+
+  @Override
+  public Optional<Drain> drain() {
+    return recent.stream()
+        .sorted(Comparator.comparing(report -> !isPrimary(report)))
+        .flatMap(report ->
+            report
+                .pooler()
+                .flatMap(PoolerReport::drainRequest)
+                .map(id -> new Drain(node(report), id))
+                .stream())
+        .findFirst();
+  }
+
+  /** Returns whether this node is drained, and another one's pooler can have its clients (Z6). */
+  boolean yieldsClients() {
+    return tags.apply(self).drain().isPresent()
+        && recent.stream()
+            .filter(report -> tags.apply(node(report)).drain().isEmpty())
+            .flatMap(report -> report.pooler().flatMap(PoolerReport::verdict).stream())
+            .anyMatch(PoolerVerdict::takesClients);
+  }
+
+  boolean isPrimaryHere() {
+    return primaryReport().map(Routing::node).equals(Optional.of(self));
+  }
+
+  /** Returns what this node's own server offers, given what it offered so far. */
+  RouteNotice.Offer offer(RouteNotice.Offer before) {
+    Optional<NodeId> here = Optional.of(self);
+    if (primary().equals(here)) {
+      return RouteNotice.Offer.WRITES;
+    }
+    return standby(here.filter(_ -> before == RouteNotice.Offer.READS)).equals(here)
+        ? RouteNotice.Offer.READS
+        : RouteNotice.Offer.NOTHING;
+  }
+
+  private Optional<NodeId> primary() {
+    return primaryReport().filter(Routing::admits).map(Routing::node);
+  }
+
+  /** A former primary's last report can still be recent, so the newest lease wins. */
+  private Optional<NodeReport> primaryReport() {
+    return recent.stream()
+        .filter(Routing::isPrimary)
+        .max(
+            Comparator.comparing(
+                report -> report.lease().map(Token::revision).orElse(Revision.NONE)));
+  }
+
+  /** Prefers a standby in this zone (Z5), then the current one, and then this machine's. */
+  private Optional<NodeId> standby(Optional<NodeId> current) {
+    Predicate<NodeReport> isCurrent = report -> current.equals(Optional.of(node(report)));
+    return recent.stream()
+        .filter(this::servesReaders)
+        .filter(report -> lag(report) <= (isCurrent.test(report) ? LAG_TO_LEAVE : LAG_TO_JOIN))
+        .min(
+            Comparator.comparing((NodeReport report) -> !isNear.test(node(report)))
+                .thenComparing(report -> !isCurrent.test(report))
+                .thenComparing(report -> !node(report).equals(self)))
+        .map(Routing::node);
+  }
+
+  private boolean servesReaders(NodeReport report) {
+    NodeTags said = tags.apply(node(report));
+    return admits(report)
+        && report.postgres().status() == PostgresStatus.STANDBY
+        && report.postgres().receiver().filter(PostgresView.Receiver::streaming).isPresent()
+        && !report.announcesStop()
+        && said.takesReaders()
+        && said.delay().isEmpty();
+  }
+
+  private long lag(NodeReport standby) {
+    Lsn replayed = standby.postgres().replayed();
+    return primaryReport()
+        .map(primary -> Lsn.max(primary.postgres().rank().lsn(), replayed).bytesSince(replayed))
+        .orElse(0L);
+  }
+
+  private static boolean isPrimary(NodeReport report) {
+    return report.postgres().status() == PostgresStatus.PRIMARY
+        && (report.lease().isPresent() || report.paused());
+  }
+
+  private static boolean admits(NodeReport report) {
+    return report.open()
+        && report
+            .pooler()
+            .filter(pooler -> pooler.admitsPoolers() && pooler.drainRequest().isEmpty())
+            .isPresent();
+  }
+
+  private static NodeId node(NodeReport report) {
+    return report.session().node();
+  }
+}

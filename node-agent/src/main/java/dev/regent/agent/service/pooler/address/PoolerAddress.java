@@ -1,0 +1,150 @@
+package dev.regent.agent.service.pooler.address;
+
+import dev.regent.agent.engine.Warnings;
+import dev.regent.agent.service.Service;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.Tasks;
+import dev.regent.agent.service.pooler.PoolerService;
+import dev.regent.agent.service.pooler.probe.Reachability;
+import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.pooler.AddressReport;
+import dev.regent.protocol.pooler.PoolerPlan;
+import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the pooler's address (E1) on this data node while the node is to hold it. It has a thread
+ * of its own, for which no role change waits, and which sleeps while there is no address.
+ */
+public final class PoolerAddress implements Service {
+  private static final Logger LOG = LoggerFactory.getLogger(PoolerAddress.class);
+  private static final Duration STEP = Duration.ofMillis(200);
+
+  private final PoolerService pooler;
+  private final ServiceContext context;
+  private final Function<String, Optional<String>> conflict;
+  private final Consumer<Optional<AddressReport>> changed;
+  private final Warnings warnings;
+  private final Machine machine = new Machine();
+  private final Reachability reachability = new Reachability();
+  private Optional<AddressHolder> holder = Optional.empty();
+  private volatile Optional<AddressReport> report = Optional.empty();
+  private boolean stopped;
+
+  /**
+   * Creates the service.
+   *
+   * @param conflict says why an address is not allowed. Each node checks that itself, because a
+   *     stolen witness can write to the ledger.
+   * @param changed receives each new {@link #status}
+   */
+  public PoolerAddress(
+      ServiceContext context,
+      PoolerService pooler,
+      Function<String, Optional<String>> conflict,
+      Consumer<Optional<AddressReport>> changed) {
+    this.context = context;
+    this.pooler = pooler;
+    this.conflict = conflict;
+    this.changed = changed;
+    this.warnings = context.engine().orElseThrow().warnings();
+  }
+
+  /** Closing the service leaves the address for the next daemon. */
+  @Override
+  public void start(Tasks tasks) {
+    tasks.every("pooler-address", Duration.ofMillis(1), this::stepAndWait);
+  }
+
+  /** Returns this node's part for its report. Never blocks. */
+  public Optional<AddressReport> status() {
+    return report;
+  }
+
+  /** Returns why this node could not take an address that is not configured yet. */
+  public Optional<String> obstacle(String address) {
+    try {
+      return machine.find(address).otherUser(true).map(use -> use + "; choose an unused address");
+    } catch (IOException unable) {
+      return Optional.of(String.valueOf(unable.getMessage()));
+    }
+  }
+
+  /** Gives the address up, because the pooler is about to stop. */
+  public synchronized void stop() {
+    stopped = true;
+    holder
+        .filter(AddressHolder::holds)
+        .ifPresent(one -> machine.betweenTransactions(() -> one.release("its pooler is stopping")));
+    publish(
+        holder.map(
+            one -> new AddressReport(one.text(), false, Optional.empty(), Optional.empty())));
+  }
+
+  /** A node that gives the address up says so at once, and its successor acts on that at once. */
+  private void stepAndWait() {
+    Optional<VoterState> voter = context.voter().state();
+    voter.ifPresent(this::step);
+    if (report.isEmpty()) {
+      context
+          .voter()
+          .await(state -> context.inForce(state).pooler().flatMap(PoolerPlan::address).isPresent());
+    }
+    List<AddressReport> known = voter.map(AddressViews::reports).orElse(List.of());
+    context.voter().await(next -> !AddressViews.reports(next).equals(known), STEP);
+  }
+
+  private synchronized void step(VoterState voter) {
+    if (stopped) {
+      return;
+    }
+    Optional<PoolerPlan> plan =
+        voter.replica().state().map(context::inForce).flatMap(DatabaseState::pooler);
+    Optional<String> address = plan.flatMap(PoolerPlan::address);
+    if (!address.equals(holder.map(AddressHolder::text))) {
+      holder.ifPresent(old -> old.release("it is no longer configured"));
+      holder = address.map(text -> new AddressHolder(text, machine, context.now()));
+    }
+    MonotonicTime now = context.now();
+    publish(
+        holder.map(one ->
+            one.step(
+                new AddressViews(voter, plan.orElseThrow(), reachability, now)
+                    .of(pooler.verdict(), one.canHold()))));
+    warnings.set(WarningCode.POOLER_ADDRESS, holder.flatMap(one -> one.warning(now)));
+  }
+
+  private void publish(Optional<AddressReport> next) {
+    if (!next.equals(report)) {
+      report = next;
+      context.sendReport();
+      changed.accept(next);
+    }
+  }
+
+  private final class Machine implements AddressHolder.Node {
+    @Override
+    public LocalAddress find(String address) throws IOException {
+      Optional<String> problem = conflict.apply(address);
+      if (problem.isPresent()) {
+        throw new IOException(problem.get());
+      }
+      return LocalAddress.find(address, pooler.listenAddresses());
+    }
+
+    @Override
+    public void betweenTransactions(Runnable step) {
+      LOG.info("The pooler waits for open transactions before it gives up its address");
+      pooler.betweenTransactions(step);
+    }
+  }
+}

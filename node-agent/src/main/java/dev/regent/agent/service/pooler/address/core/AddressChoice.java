@@ -1,0 +1,230 @@
+package dev.regent.agent.service.pooler.address.core;
+
+import dev.regent.agent.service.pooler.address.core.AddressView.Peer;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.pooler.AddressReport;
+import dev.regent.protocol.pooler.PoolerVerdict;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether this data node holds the pooler's address (E1). It is pure.
+ *
+ * <p>Two holders cost connections but no data, so there is no lease. Each node decides from the
+ * others' reports, and the kernel removes the address of a daemon that no longer renews it.
+ *
+ * @param generation present while this node holds the address; see {@link AddressReport}
+ * @param steadySince since when the daemon has run without a pause, and has had a majority
+ * @param firstWorked when the pooler first worked since this node has known the address
+ * @param former the other node that was last heard to hold the address
+ */
+public record AddressChoice(
+    Optional<Long> generation,
+    MonotonicTime lastStep,
+    MonotonicTime steadySince,
+    Optional<MonotonicTime> firstWorked,
+    Optional<MonotonicTime> failingSince,
+    Optional<Former> former) {
+
+  /** The address outlasts a frozen daemon that systemd restarts after 30 s. */
+  public static final Duration LIFETIME = Duration.ofSeconds(40);
+
+  /** A move resets every client, so a pooler has this time to recover. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  /** Steps that are further apart mean that the daemon was frozen. */
+  private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
+
+  /** A node that held the address, and when that was last known. */
+  public record Former(NodeId node, MonotonicTime at) {}
+
+  /** What to do with the address on this machine. */
+  public enum Action {
+    NONE,
+
+    /** Add it, unless another machine answers for it. */
+    TAKE_IF_FREE,
+
+    /** Add it without asking, because its last holder has let go or serves no client. */
+    TAKE,
+
+    /** Renew its lifetime. */
+    RENEW,
+
+    /** Renew its lifetime, and tell the neighbors where it is. */
+    ANNOUNCE,
+
+    /** Let open transactions finish, and then remove it. */
+    HAND_OVER,
+
+    RELEASE
+  }
+
+  /** Begins with an address that an earlier daemon has left on the device, or without one. */
+  public static AddressChoice start(boolean isInherited, MonotonicTime now) {
+    return new AddressChoice(
+        Optional.of(0L).filter(_ -> isInherited),
+        now,
+        now,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  public boolean holds() {
+    return generation.isPresent();
+  }
+
+  /** Takes note of a view. Call this before {@link #action}. */
+  public AddressChoice observe(AddressView view) {
+    MonotonicTime now = view.now();
+    boolean wasAwake = now.since(lastStep).compareTo(LONGEST_STEP) <= 0;
+    return new AddressChoice(
+        generation,
+        now,
+        wasAwake && view.majority() ? steadySince : now,
+        firstWorked.or(() -> Optional.of(now).filter(_ -> view.verdict().takesClients())),
+        works(view) ? Optional.empty() : failingSince.or(() -> Optional.of(now)),
+        otherHolder(view).map(node -> new Former(node, now)).or(() -> former));
+  }
+
+  /** Notes that this node has added the address. */
+  public AddressChoice taken(AddressView view) {
+    long newest = view.others().stream().mapToLong(Peer::generation).max().orElse(0);
+    return with(Optional.of(newest + 1));
+  }
+
+  /** Notes that the address is no longer on this machine. */
+  public AddressChoice released() {
+    return with(Optional.empty());
+  }
+
+  private AddressChoice with(Optional<Long> next) {
+    return new AddressChoice(
+        next, lastStep, steadySince, firstWorked, failingSince, Optional.empty());
+  }
+
+  public AddressReport report(String address, AddressView view) {
+    return new AddressReport(
+        address, holds() ? works(view) : isReady(view), generation, otherHolder(view));
+  }
+
+  public Action action(AddressView view) {
+    return holds() ? asHolder(view) : asCandidate(view);
+  }
+
+  private Action asHolder(AddressView view) {
+    if (view.heard().stream().anyMatch(peer -> peer.holds() && yieldsTo(peer, view))) {
+      return Action.RELEASE;
+    }
+    boolean hasSuccessor = view.heard().stream().anyMatch(Peer::isReady);
+    return switch (view.verdict()) {
+      case SERVING, WAITING -> keep(view);
+      case STARTING -> Action.NONE;
+      case STOPPING -> hasSuccessor ? Action.HAND_OVER : keep(view);
+      case CUT_OFF -> Action.RELEASE;
+      case PRIMARY_UNREACHABLE, NO_PRIMARY, DOWN -> {
+        boolean mayHaveSuccessor = hasSuccessor || view.heard().size() < view.others().size();
+        boolean lasts = failingSince.filter(since -> hasLasted(since, GRACE)).isPresent();
+        yield mayHaveSuccessor && lasts ? Action.RELEASE : Action.RENEW;
+      }
+    };
+  }
+
+  /** A node that was frozen or cut off may have a successor, whose clients it must not attract. */
+  private Action keep(AddressView view) {
+    return isSteady(view) ? Action.ANNOUNCE : Action.RENEW;
+  }
+
+  /** Of two holders whose poolers work, the later one has the clients. */
+  private boolean yieldsTo(Peer rival, AddressView view) {
+    if (rival.isReady() != works(view)) {
+      return rival.isReady();
+    }
+    long own = generation.orElseThrow();
+    return rival.generation() == own
+        ? rival.node().compareTo(view.self()) < 0
+        : rival.generation() > own;
+  }
+
+  private Action asCandidate(AddressView view) {
+    boolean hasSettled =
+        firstWorked.filter(since -> hasLasted(since, view.timings().settling())).isPresent();
+    if (!isReady(view) || !hasSettled || isHeldElsewhere(view) || !isPreferred(view)) {
+      return Action.NONE;
+    }
+    boolean isAbandoned =
+        view.silentHolders().isEmpty()
+            ? wasJustReleased(view)
+            : isSteady(view) && view.silentHolders().stream().noneMatch(peer -> serves(peer, view));
+    return isAbandoned ? Action.TAKE : Action.TAKE_IF_FREE;
+  }
+
+  /** Returns whether this node hears a holder, or hears a node that does. */
+  public static boolean isHeldElsewhere(AddressView view) {
+    return otherHolder(view).isPresent()
+        || view.heard().stream()
+            .flatMap(peer -> peer.report().flatMap(AddressReport::otherHolder).stream())
+            .anyMatch(node -> !node.equals(view.self()));
+  }
+
+  private static Optional<NodeId> otherHolder(AddressView view) {
+    return view.heard().stream().filter(Peer::holds).map(Peer::node).findFirst();
+  }
+
+  /** On the primary, the address saves a network hop, and clients depend on one machine only. */
+  private static boolean isPreferred(AddressView view) {
+    return Stream.concat(
+            Stream.of(view.self()), view.heard().stream().filter(Peer::isReady).map(Peer::node))
+        .min(
+            Comparator.comparing((NodeId node) -> !view.primary().equals(Optional.of(node)))
+                .thenComparing(Comparator.naturalOrder()))
+        .equals(Optional.of(view.self()));
+  }
+
+  /** The first reports of a restarted daemon say nothing about the address that it still has. */
+  private boolean wasJustReleased(AddressView view) {
+    return former
+        .filter(last -> !hasLasted(last.at(), view.timings().silence()))
+        .filter(last ->
+            view.heard().stream()
+                .anyMatch(peer -> peer.node().equals(last.node()) && peer.report().isPresent()))
+        .isPresent();
+  }
+
+  /** PgBouncer serves without its daemon, but it cannot follow a change of the primary. */
+  private static boolean serves(Peer silent, AddressView view) {
+    boolean isOutdated =
+        silent.target().isPresent()
+            && view.primary().isPresent()
+            && !silent.target().equals(view.primary());
+    return silent.answers() && !isOutdated;
+  }
+
+  /** A pooler that waits for a primary which only this node cannot hear is about to fail. */
+  private static boolean isReady(AddressView view) {
+    boolean hearsPrimary =
+        view.others().stream()
+            .filter(peer -> view.primary().equals(Optional.of(peer.node())))
+            .allMatch(view::isHeard);
+    return view.canHold()
+        && (view.majority() || view.paused())
+        && (view.verdict() == PoolerVerdict.SERVING
+            || (view.verdict() == PoolerVerdict.WAITING && hearsPrimary));
+  }
+
+  private static boolean works(AddressView view) {
+    return view.verdict().takesClients() || view.verdict() == PoolerVerdict.STARTING;
+  }
+
+  private boolean isSteady(AddressView view) {
+    return hasLasted(steadySince, view.timings().settling());
+  }
+
+  private boolean hasLasted(MonotonicTime since, Duration time) {
+    return lastStep.since(since).compareTo(time) >= 0;
+  }
+}

@@ -1,0 +1,156 @@
+package dev.regent.agent.service.pooler.budget;
+
+import dev.regent.protocol.pooler.PoolerPort;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The settings that keep one PgBouncer process within its allowance of server connections.
+ * PgBouncer limits a pool, a role and a database, but not their sum, so Regent derives these
+ * settings from the pools again and again. None of them ends a transaction or refuses a client.
+ *
+ * @param poolSize the connections that a pool may keep
+ * @param growthLimit the size up to which a pool may open connections before the next reading
+ */
+public record PoolLimits(
+    int perDatabase, int perRole, int poolSize, int growthLimit, Pressure pressure) {
+
+  private static final String SHORT_TIMEOUT = "0.1";
+
+  /** How hard PgBouncer has to work to free connections. */
+  public enum Pressure {
+    /** All pools fit at their full size. */
+    NONE,
+
+    /** Idle connections are closed, including the last one of a pool. */
+    CLOSE_IDLE,
+
+    /** Connections are also closed between transactions, because a busy pool has no idle ones. */
+    CLOSE_BUSY
+  }
+
+  /** Returns the limits with the largest pool size, up to {@code fullSize}, at which all fit. */
+  public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
+    // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
+    if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
+      return atSize(pools, allowance, fullSize, Pressure.NONE);
+    }
+    // A smaller pool size takes no connection away from a session.
+    int size =
+        largestSize(
+            pools,
+            allowance,
+            fullSize,
+            (pool, tried) ->
+                Math.max(port == PoolerPort.SESSION ? pool.servers() : 0, pool.demand(tried)));
+    boolean isFull = pools.stream().mapToInt(Pool::servers).sum() >= allowance;
+    boolean isUnfair =
+        pools.stream()
+            .anyMatch(pool -> pool.servers() > size || (pool.waiting() > 0 && pool.servers() == 0));
+    return atSize(
+        pools, allowance, size, isFull && isUnfair ? Pressure.CLOSE_BUSY : Pressure.CLOSE_IDLE);
+  }
+
+  private static PoolLimits atSize(List<Pool> pools, int allowance, int size, Pressure pressure) {
+    int growthLimit = growthLimit(pools, allowance, size);
+    return new PoolLimits(
+        groupLimit(pools, Pool::database, allowance, growthLimit),
+        groupLimit(pools, Pool::role, allowance, growthLimit),
+        size,
+        growthLimit,
+        pressure);
+  }
+
+  /**
+   * Returns the size to which all pools could grow at once, or what a pool with waiting clients
+   * needs if that is more. Quiet pools would otherwise all take the same free connections.
+   */
+  private static int growthLimit(List<Pool> pools, int allowance, int poolSize) {
+    int forAll = largestSize(pools, allowance, poolSize, Pool::afterBurst);
+    return pools.stream()
+        .filter(pool -> pool.demand(poolSize) > pool.servers())
+        .mapToInt(pool -> pool.demand(poolSize))
+        .reduce(forAll, Math::max);
+  }
+
+  /**
+   * Returns what the largest database or role has, plus the free connections. With the whole
+   * allowance as its limit, a burst would add that many to those of the others before the next
+   * reading. A port that is exactly full has room for one more, so that a lookup is not locked out.
+   *
+   * <p>A new database or role gets the same limit. What a pool without clients has left over beyond
+   * the growth limit therefore does not raise it.
+   */
+  private static int groupLimit(
+      List<Pool> pools, Function<Pool, String> group, int allowance, int growthLimit) {
+    ToIntFunction<Pool> counted =
+        pool -> pool.clients() > 0 ? pool.servers() : Math.min(pool.servers(), growthLimit);
+    int largest =
+        pools.stream()
+            .collect(Collectors.groupingBy(group, Collectors.summingInt(counted)))
+            .values()
+            .stream()
+            .reduce(0, Math::max);
+    int inUse = pools.stream().mapToInt(Pool::servers).sum();
+    int free = inUse > allowance ? 0 : Math.max(1, allowance - inUse);
+    return Math.min(allowance, largest + free);
+  }
+
+  private static int largestSize(
+      List<Pool> pools, int allowance, int fullSize, ToIntBiFunction<Pool, Integer> needed) {
+    return IntStream.rangeClosed(2, fullSize)
+        .takeWhile(size ->
+            pools.stream().mapToInt(pool -> needed.applyAsInt(pool, size)).sum() <= allowance)
+        .max()
+        .orElse(1);
+  }
+
+  /**
+   * Returns whether these pools would exceed the allowance if all of them grew as far as they may.
+   */
+  public boolean isOvercommitted(List<Pool> pools, int allowance) {
+    return growthLimit > largestSize(pools, allowance, poolSize, Pool::afterBurst);
+  }
+
+  /**
+   * Returns PgBouncer's settings, with times in seconds. After a failed login, a pool drops its
+   * clients until a login succeeds; a minimum size of 1 makes it try again by itself. The reserve
+   * lets a pool keep the connections above the growth limit, and grow slowly while the daemon is
+   * away.
+   */
+  public SortedMap<String, String> settings() {
+    return new TreeMap<>(
+        Map.of(
+            "default_pool_size",
+            Integer.toString(growthLimit),
+            "reserve_pool_size",
+            Integer.toString(poolSize - growthLimit),
+            "max_db_connections",
+            Integer.toString(perDatabase),
+            "max_user_connections",
+            Integer.toString(perRole),
+            "min_pool_size",
+            pressure == Pressure.NONE ? "1" : "0",
+            "server_idle_timeout",
+            pressure == Pressure.NONE ? "30" : SHORT_TIMEOUT,
+            "server_lifetime",
+            pressure == Pressure.CLOSE_BUSY ? SHORT_TIMEOUT : "3600"));
+  }
+
+  /**
+   * Returns settings that also close idle connections, whose backends would otherwise all exit
+   * while the clients are paused. The minimum size stays, so that the pause interrupts no login.
+   */
+  public SortedMap<String, String> settingsBeforeStop() {
+    SortedMap<String, String> settings = settings();
+    settings.put("server_idle_timeout", SHORT_TIMEOUT);
+    return settings;
+  }
+}

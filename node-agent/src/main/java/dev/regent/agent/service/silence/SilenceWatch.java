@@ -1,0 +1,120 @@
+package dev.regent.agent.service.silence;
+
+import dev.regent.agent.guard.core.renewal.RenewalGaps;
+import dev.regent.agent.holder.AgentEffect;
+import dev.regent.agent.holder.AgentInput;
+import dev.regent.agent.holder.AgentState;
+import dev.regent.agent.holder.AgentStep;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.protocol.MonotonicTime;
+import dev.regent.protocol.Token;
+import dev.regent.protocol.message.Desired;
+import dev.regent.protocol.message.Instruction;
+import dev.regent.protocol.message.Message;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Watches the steps of an agent for silences of the primary. It only reads them, on the agent's
+ * thread, and touches no file.
+ *
+ * <p>The time between renewals is measured as the holder measures it when it decides to fence
+ * itself: from the sending of one round that a majority acknowledged until the next such majority.
+ * If the lease is lost first, the silence lasts until the node hears a leader again. A guard that
+ * renews too sees both paths, so it measures the gaps that do not end the lease.
+ */
+public final class SilenceWatch {
+
+  /** Shorter silences matter only under a short renew interval. */
+  private static final Duration SHORTEST = Duration.ofSeconds(1);
+
+  private final SilenceLog log;
+  private final RoundTrips roundTrips = new RoundTrips();
+  private Optional<Renewal> last = Optional.empty();
+  private Optional<MonotonicTime> hungSince = Optional.empty();
+
+  private record Renewal(Token token, MonotonicTime sentAt, Duration interval) {}
+
+  public SilenceWatch(SilenceLog log) {
+    this.log = log;
+  }
+
+  /** Takes note of one step of the agent. */
+  public void observe(AgentInput input, AgentStep step, MonotonicTime now) {
+    watchRenewals(input, step, now);
+    watchPostgres(step.next(), now);
+    watchRoundTrips(input, step.next(), now);
+  }
+
+  /** Also counts the answers that come after the majority's, which are those of a far voter. */
+  private void watchRoundTrips(AgentInput input, AgentState state, MonotonicTime now) {
+    Optional<Token> token = state.lease().token();
+    if (token.isEmpty()) {
+      roundTrips.keepOnly(_ -> false);
+      log.setFarthest(Optional.empty());
+    } else if (input instanceof AgentInput.Received(_, Message.LeaseAck ack)
+        && ack.token().equals(token.get())
+        && !ack.voter().node().equals(ack.session().node())) {
+      roundTrips.add(ack.voter().node(), now.since(new MonotonicTime(ack.round().bootTimeNanos())));
+      state.order().ifPresent(order -> roundTrips.keepOnly(order.voters().nodes()::contains));
+      log.setFarthest(roundTrips.farthest());
+    }
+  }
+
+  private void watchRenewals(AgentInput input, AgentStep step, MonotonicTime now) {
+    Optional<Token> token = step.next().lease().token();
+    if (input instanceof AgentInput.Renewing(_, var status) && status.isPresent()) {
+      last =
+          last.map(known ->
+              new Renewal(
+                  known.token(),
+                  MonotonicTime.max(known.sentAt(), status.get().round()),
+                  known.interval()));
+    }
+    if (!(input instanceof AgentInput.Received(_, Message message))) {
+      return;
+    }
+    if (message instanceof Message.LeaseAck ack
+        && step.effects().stream().anyMatch(AgentEffect.Arm.class::isInstance)) {
+      MonotonicTime sentAt = new MonotonicTime(ack.round().bootTimeNanos());
+      last.ifPresent(before -> {
+        log.served(Collections.max(List.of(Duration.ZERO, sentAt.since(before.sentAt()))));
+        if (!step.next().lease().delegation().active()) {
+          end(before, now);
+        }
+      });
+      last =
+          Optional.of(
+              new Renewal(ack.token(), sentAt, step.next().setup().lease().renewInterval()));
+    } else if (message instanceof Instruction && !last.map(Renewal::token).equals(token)) {
+      last.ifPresent(before -> end(before, now));
+      last = Optional.empty();
+    }
+  }
+
+  /** A file may set a longer interval than any profile has, and waiting for it is no silence. */
+  private void end(Renewal before, MonotonicTime now) {
+    Duration extra = before.interval().minus(Profile.RELAXED.lease().renewInterval());
+    Duration silence = now.since(before.sentAt()).minus(extra.isPositive() ? extra : Duration.ZERO);
+    if (silence.compareTo(SHORTEST) >= 0
+        || silence.compareTo(before.interval().plus(RenewalGaps.UNUSUAL)) >= 0) {
+      log.silent(silence, false, false);
+    }
+  }
+
+  private void watchPostgres(AgentState state, MonotonicTime now) {
+    boolean serves =
+        state.lease().token().isPresent()
+            && state.order().filter(order -> order.desired() instanceof Desired.Serve).isPresent();
+    Optional<MonotonicTime> hung = state.facts().hungSince().filter(_ -> serves);
+    if (hung.isEmpty() && hungSince.isPresent()) {
+      Duration hang = now.since(hungSince.get());
+      if (hang.compareTo(SHORTEST) >= 0) {
+        log.silent(hang, true, !serves);
+      }
+    }
+    hungSince = hung;
+  }
+}

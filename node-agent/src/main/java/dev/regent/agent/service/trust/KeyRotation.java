@@ -1,0 +1,96 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.config.trust.TrustList;
+import dev.regent.controller.tls.KeyMaker;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.files.Directories;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces node keys (K5). A node makes a key, a data node lists it beside the old one, and the
+ * node changes to it once the running nodes know it. A data node then revokes the old key.
+ */
+record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path file) {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
+
+  /** Returns whether the node has only one key, which is no older than the last rotation. */
+  boolean isComplete(NodeId node) {
+    return next(node).isEmpty()
+        && store.list().keys(node).map(TrustEntry.Keys::rotation).orElse(0L)
+            >= rotation(store.list());
+  }
+
+  static long rotation(TrustList list) {
+    return list.rotation().map(TrustEntry.Rotation::number).orElse(0L);
+  }
+
+  private Optional<KeyDigest> next(NodeId node) {
+    return Optional.ofNullable(store.security().nextKeys().get(node));
+  }
+
+  /** Takes this node's next step, and returns the key that it wants to have listed. */
+  Optional<KeyDigest> stepOwn(TrustedNode daemon) throws IOException {
+    NodeId self = store.self();
+    if (isComplete(self) || next(self).equals(Optional.of(tls.own().digest()))) {
+      return Optional.empty();
+    }
+    MemberKey key = MemberKey.read(file);
+    if (!next(self).equals(Optional.of(key.digest()))) {
+      Path staged = Path.of(file + ".next");
+      KeyMaker.make(staged, self);
+      key = MemberKey.read(staged);
+      if (!next(self).equals(Optional.of(key.digest())) || !isKnownToRunningNodes()) {
+        return Optional.of(key.digest());
+      }
+      Directories.rename(staged, file);
+    }
+    daemon.useKey(key);
+    LOG.info("This node's key is now {}", key.digest());
+    return Optional.empty();
+  }
+
+  private boolean isKnownToRunningNodes() {
+    List<NodeId> running =
+        exchange.nodes().stream()
+            .filter(node -> !(exchange.peer(node) instanceof ListExchange.Peer.Down))
+            .toList();
+    return running.stream().allMatch(exchange::hasList)
+        && running.size() >= Math.min(2, exchange.nodes().size());
+  }
+
+  /** Returns the entries that this data node has to add for itself and for the witnesses. */
+  List<TrustEntry> entries() {
+    return exchange.nodes().stream()
+        .filter(node -> node.equals(store.self()) || !store.get().isDataNode(node))
+        .filter(node -> !isComplete(node))
+        .flatMap(node -> exchange.up(node).stream().flatMap(up -> entries(node, up).stream()))
+        .toList();
+  }
+
+  private List<TrustEntry> entries(NodeId node, ListExchange.Peer.Up up) {
+    KeyDigest current = store.security().key(node).orElseThrow();
+    if (next(node).equals(Optional.of(up.key()))) {
+      return List.of(new TrustEntry.Revocation(current));
+    }
+    Optional<KeyDigest> offered =
+        up.progress()
+            .offeredKey()
+            .filter(key -> store.security().owner(key).isEmpty() && !store.list().isRevoked(key));
+    if (offered.isEmpty() || !up.key().equals(current)) {
+      return List.of();
+    }
+    TrustEntry keys = new TrustEntry.Keys(node, current, offered, rotation(store.list()));
+    return store.get().isDataNode(node)
+        ? List.of(keys, SignedList.endorse(offered.get(), tls.own()))
+        : List.of(keys);
+  }
+}

@@ -1,0 +1,27 @@
+package dev.regent.agent.service.trust;
+
+import java.util.concurrent.Semaphore;
+
+/**
+ * The right to read a large answer from a server that has not proved a node's key. All nodes are
+ * called at once, and only one call in the process has that right at a time.
+ */
+final class LargeAnswerTurn implements AutoCloseable {
+  private static final Semaphore TURN = new Semaphore(1);
+
+  private boolean isTaken;
+
+  /** Returns whether this call has the turn. It never waits. */
+  boolean take() {
+    isTaken = isTaken || TURN.tryAcquire();
+    return isTaken;
+  }
+
+  @Override
+  public void close() {
+    if (isTaken) {
+      isTaken = false;
+      TURN.release();
+    }
+  }
+}

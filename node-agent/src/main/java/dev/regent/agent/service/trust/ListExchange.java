@@ -1,0 +1,207 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.agent.linux.process.Failure;
+import dev.regent.config.settings.AccessToken;
+import dev.regent.config.settings.NodeSettings;
+import dev.regent.config.trust.TrustList;
+import dev.regent.controller.http.security.NodeAction;
+import dev.regent.controller.http.security.NodeJson;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.controller.tls.MemberTls;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges the trust list with the other nodes over HTTPS. Nothing is sent while all of them are
+ * known to have the same list. The class is thread-safe.
+ */
+final class ListExchange {
+  private static final Logger LOG = LoggerFactory.getLogger(ListExchange.class);
+
+  private final TrustStore store;
+  private final MemberTls tls;
+  private final Runnable heard;
+  private final Receiver receiver;
+  private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+  private final BiFunction<TrustList, MemberKey, SignedList> signer =
+      SignedList.cached(UnaryOperator.identity());
+  private volatile Progress progress = Progress.NONE;
+
+  /** What the two sides send each other. The fingerprint is that of the sender's whole list. */
+  record Greeting(Optional<SignedList> list, String fingerprint, Progress progress) {}
+
+  /** The result of the last exchange with a node. */
+  sealed interface Peer {
+    /** The node has answered with this key, after it was {@code told} this node's progress. */
+    record Up(KeyDigest key, String fingerprint, Progress progress, Progress told)
+        implements Peer {}
+
+    record Down() implements Peer {}
+
+    /** The node runs a release that has no trust list. */
+    record Outdated() implements Peer {}
+  }
+
+  /** Takes the lists that other nodes send. */
+  interface Receiver {
+    void accept(SignedList list) throws IOException;
+  }
+
+  /** {@code heard} is told when a node has news, and must not block. */
+  ListExchange(TrustStore store, MemberTls tls, Runnable heard, Receiver receiver) {
+    this.receiver = receiver;
+    this.store = store;
+    this.tls = tls;
+    this.heard = heard;
+  }
+
+  void announce(Progress own) {
+    progress = own;
+  }
+
+  /** Returns the nodes that have not been excluded. */
+  List<NodeId> nodes() {
+    return store.get().nodes().stream()
+        .map(NodeSettings::id)
+        .filter(node -> node.equals(store.self()) || !store.get().isExcluded(node))
+        .toList();
+  }
+
+  Peer peer(NodeId node) {
+    return node.equals(store.self())
+        ? new Peer.Up(tls.own().digest(), fingerprint(), progress, progress)
+        : peers.getOrDefault(node, new Peer.Down());
+  }
+
+  Optional<Peer.Up> up(NodeId node) {
+    return peer(node) instanceof Peer.Up up ? Optional.of(up) : Optional.empty();
+  }
+
+  boolean hasList(NodeId node) {
+    return up(node).filter(up -> up.fingerprint().equals(fingerprint())).isPresent();
+  }
+
+  /** Returns whether the node has nothing to learn. An outdated one calls after its upgrade. */
+  boolean isInformed(NodeId node) {
+    return switch (peer(node)) {
+      case Peer.Up up -> hasList(node) && up.told().equals(progress);
+      case Peer.Down _ -> false;
+      case Peer.Outdated _ -> true;
+    };
+  }
+
+  private String fingerprint() {
+    return AccessToken.digest(store.list().text());
+  }
+
+  /**
+   * Calls the selected nodes in parallel, and waits for the results. An excluded node is called
+   * only if no other answers, because a new machine may have replaced it.
+   */
+  void exchange(Predicate<NodeId> selected) {
+    List<NodeId> trusted = nodes();
+    boolean isAlone = trusted.stream().filter(node -> up(node).isPresent()).count() == 1;
+    store.get().nodes().stream()
+        .filter(node -> isAlone || trusted.contains(node.id()))
+        .filter(node -> !node.id().equals(store.self()) && selected.test(node.id()))
+        .map(node ->
+            CompletableFuture.runAsync(
+                () -> note(node.id(), call(node)),
+                task -> Thread.ofPlatform().daemon().name("trust-" + node.id()).start(task)))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private void note(NodeId node, Peer now) {
+    if (!now.equals(peers.put(node, now))) {
+      heard.run();
+    }
+  }
+
+  /**
+   * The other node may have changed its key while this one was down. A server with an unknown key
+   * is told nothing, but its list may prove that the key is genuine.
+   */
+  private Peer call(NodeSettings node) {
+    Predicate<KeyDigest> isGenuine = key -> store.security().validKeys(node.id()).contains(key);
+    try (LargeAnswerTurn turn = new LargeAnswerTurn()) {
+      Greeting own = greeting();
+      String whole = NodeJson.write(own);
+      String blank = NodeJson.write(new Greeting(Optional.empty(), "", Progress.NONE));
+      Optional<NodeClient.Response> answer =
+          new NodeClient(node, tls.unverifiedSockets())
+              .post(
+                  NodeAction.EXCHANGE, key -> isGenuine.test(key) ? whole : blank, isGenuine, turn);
+      if (answer.isEmpty()) {
+        return new Peer.Down();
+      }
+      NodeClient.Response response = answer.get();
+      // An older release knows no such path, and allows a witness no POST at all.
+      if (isGenuine.test(response.key()) && List.of(403, 404, 405).contains(response.status())) {
+        return new Peer.Outdated();
+      }
+      Greeting theirs = NodeJson.read(response.body(), Greeting.class);
+      accept(theirs);
+      return isGenuine.test(response.key())
+          ? new Peer.Up(response.key(), theirs.fingerprint(), theirs.progress(), own.progress())
+          : new Peer.Down();
+    } catch (IOException failed) {
+      LOG.debug("The trust list was not exchanged with {}: {}", node.id(), failed.getMessage());
+      readNodeKeys(node);
+      return new Peer.Down();
+    }
+  }
+
+  /** A node whose key is refused learns the reason in this way. */
+  private void readNodeKeys(NodeSettings node) {
+    try (LargeAnswerTurn turn = new LargeAnswerTurn()) {
+      Optional<NodeClient.Response> answer =
+          new NodeClient(node, MemberTls.visiting(_ -> true))
+              .post(NodeAction.NODE_KEYS, _ -> "{}", _ -> false, turn);
+      if (answer.isPresent()) {
+        receiver.accept(NodeJson.read(answer.get().body(), SignedList.class));
+      }
+    } catch (IOException failed) {
+      LOG.debug("The node keys were not read from {}: {}", node.id(), failed.getMessage());
+    }
+  }
+
+  Greeting answer(NodeId caller, KeyDigest key, Greeting theirs) throws IOException {
+    accept(theirs);
+    Greeting own = greeting();
+    note(caller, new Peer.Up(key, theirs.fingerprint(), theirs.progress(), own.progress()));
+    return own;
+  }
+
+  private void accept(Greeting theirs) throws IOException {
+    boolean isKnown = store.isDataNode() && theirs.fingerprint().equals(fingerprint());
+    if (theirs.list().isPresent() && !isKnown) {
+      try {
+        receiver.accept(theirs.list().get());
+      } catch (IOException failed) {
+        LOG.warn(
+            "The newest trust list is not in force on this node: {}", Failure.describe(failed));
+      }
+    }
+  }
+
+  private Greeting greeting() throws IOException {
+    TrustList list = store.list();
+    Optional<SignedList> signed =
+        store.isDataNode() && !list.lines().isEmpty()
+            ? Optional.of(signer.apply(list, tls.own()))
+            : store.relayed();
+    return new Greeting(signed, AccessToken.digest(list.text()), progress);
+  }
+}

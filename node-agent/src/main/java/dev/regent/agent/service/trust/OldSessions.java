@@ -1,0 +1,76 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.server.ServerSecrets;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.agent.service.trust.secrets.RotationFile;
+import dev.regent.config.trust.RotationStage;
+import dev.regent.protocol.DatabaseName;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Ends the sessions that logged in with the passwords from before a rotation (A5). A standby gets
+ * the new passwords by replay, so its turn can come hours later.
+ */
+final class OldSessions {
+  private final RotationFile file;
+  private final TrustedNode daemon;
+
+  /** For each server, a time at which its roles had the new passwords. */
+  private final Map<DatabaseName, String> alteredAt = new HashMap<>();
+
+  private String secrets = "";
+  private boolean isPending;
+  private boolean hasTried;
+
+  OldSessions(RotationFile file, TrustedNode daemon) {
+    this.file = file;
+    this.daemon = daemon;
+  }
+
+  /** Notices that this node has begun to use other passwords. */
+  void follow(Progress applied) throws IOException {
+    if (!applied.stage().isBefore(RotationStage.PASSWORDS) && !applied.secrets().equals(secrets)) {
+      isPending = file.read().hasOldSessions().orElse(false);
+      secrets = applied.secrets();
+      hasTried = false;
+      alteredAt.clear();
+    }
+  }
+
+  /** Returns whether the command that ordered the rotation has to wait for {@link #end}. */
+  boolean isDue() {
+    return isPending && !hasTried;
+  }
+
+  /** The standbys must have the new passwords, because they have to connect again. */
+  void end() throws IOException, JobFailed {
+    if (!isPending) {
+      return;
+    }
+    boolean isFinished = true;
+    for (ServiceContext server : daemon.servers()) {
+      isFinished &= end(server);
+    }
+    hasTried = true;
+    if (isFinished) {
+      file.markSessionsEnded();
+      isPending = false;
+    }
+  }
+
+  private boolean end(ServiceContext one) throws JobFailed {
+    if (one.report().filter(report -> report.postgres().status().answers()).isEmpty()) {
+      return false;
+    }
+    var server = new ServerSecrets(one.engine().orElseThrow().server());
+    if (!alteredAt.containsKey(one.database())) {
+      server.timeIfAltered().ifPresent(time -> alteredAt.put(one.database(), time));
+    }
+    Optional<String> time = Optional.ofNullable(alteredAt.get(one.database()));
+    return time.isPresent() && server.endSessionsBefore(time.get());
+  }
+}

@@ -1,0 +1,39 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.config.trust.RotationStage;
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.protocol.KeyDigest;
+import dev.regent.protocol.text.MessageText;
+import java.util.Optional;
+
+/**
+ * How far a node has come in a rotation.
+ *
+ * @param offeredKey the new key that the node asks a data node to list
+ * @param secrets identifies the newest secrets that a data node has
+ * @param stage the stage to which it has applied them
+ * @param problem why the node's last step failed
+ * @param endsSessions whether the node is about to end the sessions that used the old passwords.
+ *     Release 0.4.0 never does, and leaves this out.
+ */
+record Progress(
+    Optional<KeyDigest> offeredKey,
+    String secrets,
+    RotationStage stage,
+    Optional<String> problem,
+    Optional<Boolean> endsSessions) {
+  static final Progress NONE = of("", RotationStage.KEYS);
+
+  Progress {
+    problem = problem.map(MessageText::forReaders);
+  }
+
+  static Progress of(String secrets, RotationStage stage) {
+    return new Progress(Optional.empty(), secrets, stage, Optional.empty(), Optional.of(false));
+  }
+
+  boolean hasReached(TrustEntry.Rotation rotation) {
+    return rotation.secrets().isEmpty()
+        || (secrets.equals(rotation.secrets()) && !stage.isBefore(rotation.stage()));
+  }
+}

@@ -1,0 +1,178 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.agent.engine.postgres.PostgresEngine;
+import dev.regent.agent.engine.postgres.settings.SignedSettings;
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.config.trust.RotationStage;
+import dev.regent.config.trust.TrustEntry;
+import dev.regent.controller.http.security.NodeRequest;
+import dev.regent.protocol.Member;
+import dev.regent.protocol.NodeId;
+import dev.regent.protocol.command.Command;
+import dev.regent.protocol.state.Activity;
+import dev.regent.protocol.state.DatabaseState;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** On the primary's node, begins each stage of a rotation when the nodes are ready for it (A4). */
+final class RotationLeader {
+  /** The time that poolers get to load a stage's certificates. */
+  private static final Duration SETTLING = Duration.ofSeconds(3);
+
+  private final KeyRotation keys;
+  private final TrustStore store;
+  private final SecretRotation secrets;
+  private final TrustedNode daemon;
+  private Optional<TrustEntry.Rotation> ready = Optional.empty();
+  private long readySince;
+
+  RotationLeader(KeyRotation keys, SecretRotation secrets, TrustedNode daemon) {
+    this.keys = keys;
+    this.store = keys.store();
+    this.secrets = secrets;
+    this.daemon = daemon;
+  }
+
+  SecretRotation secrets() {
+    return secrets;
+  }
+
+  boolean isLeading() {
+    return daemon.servers().stream()
+        .filter(server -> server.database().equals(store.get().databases().getFirst().name()))
+        .anyMatch(RotationLeader::isPrimary);
+  }
+
+  static boolean isPrimary(ServiceContext server) {
+    return server
+        .report()
+        .filter(report -> report.isWritable() && report.lease().isPresent())
+        .isPresent();
+  }
+
+  static boolean isInGrace(TrustEntry.Rotation rotation) {
+    return rotation.stage() == RotationStage.PASSWORDS
+        && Instant.now().isBefore(rotation.graceEnds());
+  }
+
+  /** Returns what has to happen before the present stage is complete. */
+  List<String> obstacles(TrustEntry.Rotation rotation) {
+    List<String> found = new ArrayList<>();
+    for (NodeId node : keys.exchange().nodes()) {
+      switch (keys.exchange().peer(node)) {
+        case ListExchange.Peer.Up up -> {
+          if (!keys.isComplete(node)
+              || !keys.exchange().hasList(node)
+              || (store.get().isDataNode(node) && !up.progress().hasReached(rotation))) {
+            found.add(node + up.progress().problem().map(" (%s)"::formatted).orElse(""));
+          }
+        }
+        case ListExchange.Peer.Outdated _ -> found.add("an upgrade of Regent on " + node);
+        case ListExchange.Peer.Down _ -> {
+          if (rotation.stage() != RotationStage.DONE
+              && daemon.servers().stream().anyMatch(server -> reliesOn(server, node))) {
+            found.add("the daemon of the standby " + node);
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Returns whether the running data nodes are done with any change of passwords (A5). */
+  boolean havePasswords(TrustEntry.Rotation rotation) {
+    return rotation.stage() != RotationStage.PASSWORDS || obstacles(rotation).isEmpty();
+  }
+
+  /**
+   * A standby that replays the new passwords before its daemon has them could not be promoted.
+   * While the witness counts, an absent standby may replay them from there.
+   */
+  private static boolean reliesOn(ServiceContext server, NodeId node) {
+    return server.committed().stream()
+            .allMatch(state ->
+                state.countsOn(node)
+                    || (state.countedWitness().isPresent()
+                        && state.member(node).flatMap(Member::copy).isPresent()))
+        || server.report().stream()
+            .flatMap(report -> report.postgres().walSenders().stream())
+            .anyMatch(sender -> sender.node().equals(node));
+  }
+
+  /** An upgrade and a restore have a second server, which would keep the old secrets. */
+  boolean hasSecondServer() {
+    return daemon.servers().stream()
+        .flatMap(server -> server.committed().stream())
+        .flatMap(state -> Activity.allOf(state).stream())
+        .anyMatch(one -> one instanceof Activity.Upgrading || one instanceof Activity.Restoring);
+  }
+
+  void step(TrustEntry.Rotation rotation) throws IOException, NodeRequest.Refused {
+    if (rotation.stage() == RotationStage.DONE || isInGrace(rotation) || hasSecondServer()) {
+      return;
+    }
+    if (rotation.stage() == RotationStage.SHARING
+        && isLeading()
+        && keys.isComplete(store.self())
+        && secrets.holders(rotation).isEmpty()) {
+      // The former primary was lost before it had shared them, so no server uses them.
+      share(rotation);
+    } else if (obstacles(rotation).isEmpty() && hasSignedAgain(rotation) && isLeading()) {
+      if (rotation.stage() == RotationStage.KEYS) {
+        share(rotation);
+      } else if (hasSettled(rotation)) {
+        replace(rotation, rotation.at(rotation.stage().next()));
+      }
+    }
+  }
+
+  private void share(TrustEntry.Rotation rotation) throws IOException, NodeRequest.Refused {
+    replace(
+        rotation,
+        new TrustEntry.Rotation(
+            rotation.number(), RotationStage.SHARING, secrets.generate(), rotation.graceEnds()));
+  }
+
+  private void replace(TrustEntry.Rotation before, TrustEntry.Rotation after)
+      throws IOException, NodeRequest.Refused {
+    store.change(() -> store.list().has(before) ? List.of(after) : List.of());
+  }
+
+  private boolean hasSettled(TrustEntry.Rotation rotation) {
+    if (!ready.equals(Optional.of(rotation))) {
+      ready = Optional.of(rotation);
+      readySince = System.nanoTime();
+    }
+    return rotation.stage() == RotationStage.SHARING
+        || System.nanoTime() - readySince >= SETTLING.toNanos();
+  }
+
+  /** Settings and orders must have the new signature before the old one stops counting. */
+  private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {
+    boolean isDone = true;
+    for (ServiceContext server : daemon.servers()) {
+      Optional<SignedSettings> signer = server.engine().flatMap(PostgresEngine::signedSettings);
+      Optional<DatabaseState> state = server.committed();
+      isDone &= state.isPresent();
+      if (rotation.stage() == RotationStage.CERTIFICATES
+          && signer.isPresent()
+          && state.isPresent()) {
+        String by = "regent security rotate";
+        List<Command> first = signer.get().signAgain(state.get(), by);
+        for (Command command : first.isEmpty() ? server.ordersToSignAgain(by) : first) {
+          if (isPrimary(server) && !server.ask(command)) {
+            throw new IOException(
+                "the cluster has not accepted the new signature of its settings or "
+                    + "orders yet; see regent status");
+          }
+          isDone = false;
+        }
+      }
+    }
+    return isDone;
+  }
+}

@@ -1,0 +1,30 @@
+package dev.regent.agent.service.trust;
+
+import dev.regent.agent.service.ServiceContext;
+import dev.regent.controller.tls.Authority;
+import dev.regent.controller.tls.MemberKey;
+import dev.regent.protocol.report.WarningCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** What the {@link TrustService} needs from its daemon. */
+public interface TrustedNode {
+  /** Returns the context of each database cluster for which this node runs a server. */
+  List<ServiceContext> servers();
+
+  /** Returns whether no other data node has been heard from lately. */
+  boolean isAlone();
+
+  /** Presents another node key from now on. */
+  void useKey(MemberKey key) throws IOException;
+
+  /** Presents an HTTPS certificate from this authority from now on. */
+  void useAuthority(Authority authority);
+
+  /** Keeps PostgreSQL stopped while the cluster refuses this node. */
+  void setExcluded(boolean excluded);
+
+  /** Shows a problem in the status, or ends it. */
+  void warn(WarningCode code, Optional<String> problem);
+}

@@ -1,5 +1,0 @@
-/** Proposes PostgreSQL settings that fit the cluster's machines. */
-@NullMarked
-package dev.regent.agent.sizing;
-
-import org.jspecify.annotations.NullMarked;

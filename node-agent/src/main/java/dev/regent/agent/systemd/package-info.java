@@ -1,5 +1,0 @@
-/** What the daemon does differently as a service of systemd. */
-@NullMarked
-package dev.regent.agent.systemd;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,152 @@
+package dev.regent.agent.tool.adopt;
+
+import dev.regent.agent.daemon.LocalServer;
+import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.engine.container.Container;
+import dev.regent.agent.engine.postgres.Adoption;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.sql.PlainSql;
+import dev.regent.agent.guard.GuardFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Prepares a running PostgreSQL server on this machine to be managed by the daemon.
+ *
+ * <p>Nothing is changed while there is an obstacle. If the adoption is interrupted at any step, the
+ * server keeps running, and whatever started it before can still start it. Every step can be
+ * repeated. The node is durably paused before Regent owns its data directory (H6).
+ */
+public final class Adopter implements Takeover {
+  private static final String SYNCHRONOUS = "synchronous_standby_names";
+
+  private final Postmaster server;
+  private final PlainSql sql;
+  private final ServerFacts facts;
+  private final PostgresSettings settings;
+  private final GuardFiles guard;
+  private final Adoption adoption;
+  private final Optional<PlannedUpgrade> upgrade;
+
+  private Adopter(
+      Postmaster server, String role, LocalServer local, Optional<PlannedUpgrade> upgrade)
+      throws IOException, Refused {
+    this.upgrade = upgrade;
+    this.server = server;
+    this.settings = local.engine();
+    this.guard = new GuardFiles(local.guard());
+    this.adoption = Adoption.of(settings);
+    List<String> prefix =
+        settings.container().isPresent() ? settings.byHand() : PlainSql.as(server.osUser());
+    this.sql = new PlainSql(server.programs(), prefix, server.socket(), server.port(), role);
+    this.facts = ServerFacts.ask(sql);
+  }
+
+  /**
+   * Inspects the server that is running in the configured data directory.
+   *
+   * @param role a superuser that can log in through the Unix socket. The default is the name of the
+   *     server's operating system user, or {@code postgres} in a container.
+   * @throws IOException if no server is running there, or if it does not answer
+   */
+  public static Adopter of(
+      LocalServer local, Optional<String> role, Optional<PlannedUpgrade> upgrade)
+      throws IOException, Refused {
+    Path data = Path.of(local.postgres().dataDirectory());
+    Optional<Container> container = local.container();
+    if (container.isPresent()) {
+      var _ = container.get().running();
+    }
+    Postmaster server = Postmaster.in(data).orElseThrow(() -> none(data));
+    if (server.socket().isEmpty()) {
+      throw new IOException(
+          "PostgreSQL in %s has no Unix socket to connect to; set unix_socket_directories"
+              .formatted(data));
+    }
+    return container.isPresent()
+        ? new Adopter(server.inContainer(), role.orElse(ContainerReplacement.ROLE), local, upgrade)
+        : new Adopter(server, role.orElse(server.osUser()), local, upgrade);
+  }
+
+  private static IOException none(Path data) {
+    try {
+      List<String> others =
+          Postmaster.all().stream().map(found -> found.data().toString()).distinct().toList();
+      return new IOException(
+          "no PostgreSQL runs in %s; there are %s"
+              .formatted(data, others.isEmpty() ? "none on this machine" : others));
+    } catch (IOException unreadable) {
+      return unreadable;
+    }
+  }
+
+  @Override
+  public List<Finding> survey() throws IOException {
+    List<Finding> findings =
+        new ArrayList<>(new TakeoverCheck(server, facts, settings, upgrade.isPresent()).findings());
+    if (settings.container().isEmpty()) {
+      findings.addAll(StartCheck.ofOptions(sql, facts.major()));
+      findings.addAll(StartCheck.ofMachine(server));
+    }
+    upgrade.ifPresent(planned -> findings.addAll(planned.findings(facts.major(), settings)));
+    findings.addAll(TopologyCheck.findings(facts, adoption.neighbours()));
+    findings.addAll(managers(guard));
+    return findings;
+  }
+
+  /** Returns findings about the programs that now manage a server here, including Regent. */
+  static List<Finding> managers(GuardFiles guard) throws IOException {
+    List<Finding> findings = new ArrayList<>(OtherManager.running());
+    if (Files.exists(guard.session()) && !guard.isPaused()) {
+      findings.add(
+          Finding.obstacle("Regent already manages this database").endedBy("regent status"));
+    }
+    return findings;
+  }
+
+  @Override
+  public void adopt() throws IOException {
+    if (!facts.standby()) {
+      sql.run(adoption.roles());
+    }
+    boolean altered = !facts.standby() && facts.altered().contains(SYNCHRONOUS);
+    if (altered) {
+      adoption.keepInFile(facts.ownFiles().config(), SYNCHRONOUS, facts.setting(SYNCHRONOUS));
+    }
+    adoption.prepare(facts.ownFiles(), !facts.standby());
+    if (altered) {
+      // ALTER SYSTEM would override Regent's value, so commits would wait for a standby that Regent
+      // restarts.
+      sql.rows("ALTER SYSTEM RESET " + SYNCHRONOUS);
+    }
+    reload();
+    guard.storePaused(true);
+    adoption.own();
+    if (server.unit().isPresent()) {
+      new Unit(server.unit().get()).yieldTo(settings.dataDirectory());
+    }
+  }
+
+  private void reload() throws IOException {
+    sql.rows("SELECT pg_reload_conf()");
+    List<List<String>> wrong =
+        sql.rows(
+            "SELECT line_number, error FROM pg_hba_file_rules"
+                + " WHERE error IS NOT NULL AND type IS NULL LIMIT 1");
+    if (!wrong.isEmpty()) {
+      throw new IOException(
+          "%s, line %s: %s; correct it, and run this again"
+              .formatted(
+                  facts.setting("hba_file"), wrong.getFirst().get(0), wrong.getFirst().get(1)));
+    }
+  }
+
+  @Override
+  public Optional<String> refusal() {
+    return adoption.refusal();
+  }
+}

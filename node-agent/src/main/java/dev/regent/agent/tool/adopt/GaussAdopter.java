@@ -1,0 +1,40 @@
+package dev.regent.agent.tool.adopt;
+
+import dev.regent.agent.engine.opengauss.GaussAdoption;
+import dev.regent.agent.guard.GuardFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes over an openGauss server. Its own files stay unchanged until {@code resume}. */
+record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover {
+  @Override
+  public List<Finding> survey() throws IOException {
+    List<Finding> findings = new ArrayList<>();
+    findings.add(Finding.found("openGauss; " + server.state()));
+    findings.add(
+        Finding.changes(
+            "after regent resume, Regent manages replconninfo and the synchronous settings,"
+                + " and a standby is restarted"));
+    findings.add(
+        Finding.warning(
+                "Regent was tested with a stand-in for openGauss, never with openGauss itself")
+            .endedBy("try it on a copy first, see docs/moving/opengauss.md"));
+    server.obstacles().stream().map(Finding::obstacle).forEach(findings::add);
+    findings.addAll(Adopter.managers(guard));
+    return findings;
+  }
+
+  @Override
+  public void adopt() throws IOException {
+    guard.storePaused(true);
+    server.own();
+  }
+
+  /** Returns nothing, because the survey has already logged in as the agent will. */
+  @Override
+  public Optional<String> refusal() {
+    return Optional.empty();
+  }
+}

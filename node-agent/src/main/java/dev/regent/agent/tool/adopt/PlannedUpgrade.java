@@ -1,0 +1,58 @@
+package dev.regent.agent.tool.adopt;
+
+import dev.regent.agent.daemon.startup.InstalledServers;
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
+import dev.regent.agent.engine.postgres.layout.ServerSecurity;
+import dev.regent.agent.engine.postgres.layout.Versions;
+import dev.regent.config.settings.PostgresTls;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The upgrade that is to follow a takeover.
+ *
+ * @param binaries the directory that the operator has named, if any
+ */
+public record PlannedUpgrade(int to, Optional<Path> binaries) {
+  /** Returns the command that carries the upgrade out. */
+  public String command() {
+    return "regent upgrade-postgres --to "
+        + to
+        + binaries.map(path -> " --bin-directory " + path).orElse("");
+  }
+
+  /** Returns what would leave a server of this version without a way forward. */
+  List<Finding> findings(int major, PostgresSettings settings) {
+    if (to <= major) {
+      return List.of(
+          Finding.obstacle("PostgreSQL %d is not newer than %d".formatted(to, major))
+              .endedBy("omit --upgrade-to, or name a newer version"));
+    }
+    if (settings.container().isPresent()) {
+      return List.of(
+          Finding.obstacle("PostgreSQL in a container cannot be upgraded in place")
+              .endedBy("upgrade it with a dump and a restore"));
+    }
+    // The libpq of version 12 has no channel binding, which those two modes demand.
+    if (major < Versions.OLDEST
+        && settings
+            .security()
+            .map(ServerSecurity::tls)
+            .filter(List.of(PostgresTls.REQUIRE, PostgresTls.VERIFY_FULL)::contains)
+            .isPresent()) {
+      return List.of(
+          Finding.obstacle("PostgreSQL %d cannot replicate with this postgres-tls".formatted(major))
+              .endedBy("set postgres-tls = offer until the upgrade is complete"));
+    }
+    return List.of(
+        binaries
+            .or(() -> InstalledServers.LOCAL.of(to))
+            .filter(directory -> settings.files().isRegularFile(directory.resolve("pg_upgrade")))
+            .map(directory ->
+                Finding.found("pg_upgrade for PostgreSQL %d in %s".formatted(to, directory)))
+            .orElseGet(() ->
+                Finding.obstacle("the binaries of PostgreSQL %d were not found".formatted(to))
+                    .endedBy("install them, or name their directory with --bin-directory")));
+  }
+}

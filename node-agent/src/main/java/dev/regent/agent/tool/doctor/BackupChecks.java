@@ -1,0 +1,71 @@
+package dev.regent.agent.tool.doctor;
+
+import dev.regent.agent.daemon.startup.PostgresPrograms;
+import dev.regent.agent.daemon.startup.Refused;
+import dev.regent.agent.engine.postgres.backup.BackupFailed;
+import dev.regent.agent.engine.postgres.backup.PgBackRestVersion;
+import dev.regent.agent.engine.postgres.backup.RepositoryStore;
+import dev.regent.config.settings.local.EngineKind;
+import dev.regent.config.settings.local.LocalPostgres;
+import dev.regent.config.settings.local.LocalSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Checks that pgBackRest can back up a server. A node runs without it, so nothing here is fatal.
+ */
+final class BackupChecks {
+  private static final String ABOUT = "pgbackrest";
+
+  private BackupChecks() {}
+
+  /**
+   * Returns nothing if the server's version is unknown, or its binaries are not on this machine.
+   */
+  static Optional<Diagnosis> program(LocalSettings local, LocalPostgres postgres) {
+    if (postgres.container().isPresent() || postgres.engine() != EngineKind.POSTGRESQL) {
+      return Optional.empty();
+    }
+    try {
+      String version = PostgresPrograms.version(PostgresPrograms.find(postgres), postgres.osUser());
+      boolean isUsed = isUsed(local, postgres);
+      return PostgresPrograms.major(version).map(it -> judge(installed(postgres), it, isUsed));
+    } catch (Refused | IOException reportedByServerChecks) {
+      return Optional.empty();
+    }
+  }
+
+  static Diagnosis judge(Optional<PgBackRestVersion> installed, int postgres, boolean isUsed) {
+    if (installed.isEmpty()) {
+      return isUsed
+          ? Diagnosis.look(ABOUT, "is missing, so this node cannot archive WAL; install it")
+          : Diagnosis.ok(ABOUT, "is not installed; only regent backup needs it");
+    }
+    return installed
+        .get()
+        .misfit(postgres)
+        .map(why -> Diagnosis.look(ABOUT, why))
+        .orElse(
+            Diagnosis.ok(ABOUT, "%s supports PostgreSQL %d".formatted(installed.get(), postgres)));
+  }
+
+  private static Optional<PgBackRestVersion> installed(LocalPostgres postgres) {
+    try {
+      return Optional.of(
+          PgBackRestVersion.parse(PostgresPrograms.pgBackRestVersion(postgres.osUser())));
+    } catch (IOException | BackupFailed missing) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether this server has managed backups. */
+  static boolean isUsed(LocalSettings local, LocalPostgres postgres) {
+    Path stateDirectory = Path.of(local.stateDirectory(), postgres.database().name());
+    try {
+      return new RepositoryStore(stateDirectory).current().isPresent();
+    } catch (BackupFailed unreadable) {
+      return false;
+    }
+  }
+}

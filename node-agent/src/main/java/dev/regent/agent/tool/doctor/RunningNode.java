@@ -1,0 +1,59 @@
+package dev.regent.agent.tool.doctor;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Detects whether a daemon is currently using a state directory. */
+public final class RunningNode {
+  private static final Path LOCK = Path.of(".regent-lock");
+
+  private RunningNode() {}
+
+  /**
+   * Returns the PID of the process that has the daemon's lock file open. Trying the lock instead
+   * could make a starting daemon fail.
+   */
+  public static Optional<Long> daemon(Path state, Path root) {
+    Path lock = state.resolve(LOCK);
+    try (DirectoryStream<Path> processes =
+        Files.newDirectoryStream(root.resolve("proc"), "[0-9]*")) {
+      for (Path process : processes) {
+        if (isJava(process) && hasOpen(process, lock)) {
+          return Optional.of(Long.valueOf(process.getFileName().toString()));
+        }
+      }
+      return Optional.empty();
+    } catch (IOException | DirectoryIteratorException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  static boolean manages(Path state, Path root) {
+    return daemon(state, root).isPresent();
+  }
+
+  private static boolean isJava(Path process) {
+    try {
+      return Files.readString(process.resolve("comm")).strip().equals("java");
+    } catch (IOException ended) {
+      return false;
+    }
+  }
+
+  private static boolean hasOpen(Path process, Path file) {
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(process.resolve("fd"))) {
+      for (Path descriptor : open) {
+        if (Files.readSymbolicLink(descriptor).equals(file)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | DirectoryIteratorException ended) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package dev.regent.agent.tool.importer;
+
+import dev.regent.config.settings.check.ValueFormats;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The data node that one Patroni member becomes. */
+record PatroniMember(
+    PatroniFile file,
+    String name,
+    String host,
+    int port,
+    int httpPort,
+    PatroniParameters parameters) {
+  static final String PRE_PROMOTE = "postgresql.pre_promote";
+  static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
+
+  private static final int POSTGRESQL_PORT = 5432;
+  private static final int REST_API_PORT = 8008;
+  private static final int MAX_NAME_LENGTH = 40;
+
+  /** A command line that Python's {@code shlex} splits into one absolute path. */
+  private static final Pattern PROGRAM =
+      Pattern.compile("(/[^\\s'\"\\\\]+)|'(/[^']+)'|\"(/[^\"\\\\]+)\"");
+
+  static PatroniMember of(PatroniFile file) throws Unreadable {
+    Optional<PatroniAddress> connect =
+        PatroniAddress.read(file, "postgresql.connect_address", POSTGRESQL_PORT);
+    Optional<PatroniAddress> listen = listen(file);
+    Optional<PatroniAddress> rest =
+        PatroniAddress.read(file, "restapi.connect_address", REST_API_PORT);
+    if (rest.isEmpty()) {
+      rest = PatroniAddress.read(file, "restapi.listen", REST_API_PORT);
+    }
+    PatroniAddress server =
+        connect.or(() -> listen).orElseThrow(() -> file.problem("postgresql.listen", "is missing"));
+    String host = connect.isPresent() ? server.hosts().getFirst() : hostOf(server, rest);
+    if (!ValueFormats.isHost(host)) {
+      throw file.problem("postgresql.connect_address", "must name a host or an IP address");
+    }
+    boolean isSpilo = file.text("name").isEmpty() && file.text("postgresql.name").isPresent();
+    return new PatroniMember(
+        file,
+        name(file.require(isSpilo ? "postgresql.name" : "name")),
+        host,
+        server.port(),
+        rest.map(PatroniAddress::port).orElse(REST_API_PORT),
+        PatroniParameters.of(file));
+  }
+
+  static Optional<PatroniAddress> listen(PatroniFile file) throws Unreadable {
+    return PatroniAddress.read(file, "postgresql.listen", POSTGRESQL_PORT);
+  }
+
+  /**
+   * Without {@code connect_address}, Patroni announces the listen address, or localhost for a
+   * wildcard. Regent's nodes must reach each other, so an address of the machine is preferred.
+   */
+  private static String hostOf(PatroniAddress listen, Optional<PatroniAddress> rest) {
+    Stream<String> ofRestApi =
+        rest.filter(_ -> listen.listensEverywhere()).stream().flatMap(PatroniAddress::remoteHosts);
+    return Stream.concat(listen.remoteHosts(), ofRestApi)
+        .findFirst()
+        .orElse(listen.listensEverywhere() ? "localhost" : listen.hosts().getFirst());
+  }
+
+  /** Regent's names start with a letter and have letters, digits, {@code -} and {@code _}. */
+  static String name(String text) {
+    String allowed = text.replaceAll("[^A-Za-z0-9_-]", "-").replaceFirst("^(?![A-Za-z])", "n");
+    return allowed.substring(0, Math.min(allowed.length(), MAX_NAME_LENGTH));
+  }
+
+  PatroniTags tags() {
+    return new PatroniTags(name, file.get("tags"));
+  }
+
+  /** Returns a callback that is one program without arguments, which is what Regent can call. */
+  Optional<String> program(String path) throws Unreadable {
+    return file.text(path)
+        .map(command -> PROGRAM.matcher(command.strip()))
+        .filter(Matcher::matches)
+        .flatMap(program ->
+            Stream.of(1, 2, 3).flatMap(n -> Stream.ofNullable(program.group(n))).findFirst());
+  }
+
+  /** Patroni's {@code parse_mode}, for which anything unknown means off, even {@code on}. */
+  Optional<String> watchdogMode() throws Unreadable {
+    return file.text("watchdog.mode")
+        .map(mode -> mode.toLowerCase(Locale.ROOT))
+        .map(mode ->
+            List.of("require", "required").contains(mode)
+                ? "required"
+                : List.of("auto", "automatic").contains(mode) ? "automatic" : "off");
+  }
+}

@@ -1,0 +1,44 @@
+package dev.regent.agent.tool.sizing;
+
+import dev.regent.agent.engine.container.Container;
+import dev.regent.agent.linux.files.Volumes;
+import dev.regent.config.settings.local.LocalPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a data node has for each of its servers.
+ *
+ * @param walVolumeBytes the size of the volume that holds {@code pg_wal}
+ */
+public record Resources(long memoryBytes, int cores, long walVolumeBytes) {
+  /**
+   * Measures this machine, and divides its memory and its smallest volume among its servers. A
+   * container's memory limit is not divided, because it applies to one server.
+   */
+  public static Resources of(List<LocalPostgres> servers, List<Container> containers)
+      throws IOException {
+    long volume =
+        servers.stream()
+            .mapToLong(
+                server -> Volumes.of(Path.of(server.dataDirectory(), "pg_wal")).getTotalSpace())
+            .min()
+            .orElseThrow(() -> new IOException("a witness runs no PostgreSQL"));
+    long memory = ServerMemory.of(Optional.empty()).totalBytes() / servers.size();
+    for (Container container : containers) {
+      memory = Math.min(memory, ServerMemory.of(Optional.of(container)).totalBytes());
+    }
+    return new Resources(
+        memory, Runtime.getRuntime().availableProcessors(), volume / servers.size());
+  }
+
+  /** Any data node may become the primary, so the settings must fit the least of each resource. */
+  public Resources min(Resources other) {
+    return new Resources(
+        Math.min(memoryBytes, other.memoryBytes),
+        Math.min(cores, other.cores),
+        Math.min(walVolumeBytes, other.walVolumeBytes));
+  }
+}

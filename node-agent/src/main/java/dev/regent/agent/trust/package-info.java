@@ -1,5 +1,0 @@
-/** Keeps the trust list equal on all nodes, and carries out the rotation of secrets. */
-@NullMarked
-package dev.regent.agent.trust;
-
-import org.jspecify.annotations.NullMarked;

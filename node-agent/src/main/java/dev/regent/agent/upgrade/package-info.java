@@ -1,7 +1,0 @@
-/**
- * Checks and prepares an upgrade of PostgreSQL on a data node, and does the work that follows it.
- */
-@NullMarked
-package dev.regent.agent.upgrade;
-
-import org.jspecify.annotations.NullMarked;

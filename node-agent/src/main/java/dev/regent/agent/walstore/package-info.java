@@ -1,5 +1,0 @@
-/** The service that runs a witness's WAL store while the ledger asks for it. */
-@NullMarked
-package dev.regent.agent.walstore;
-
-import org.jspecify.annotations.NullMarked;

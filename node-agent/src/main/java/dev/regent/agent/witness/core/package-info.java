@@ -1,5 +1,0 @@
-/** The rules of the witness's WAL store and of its users. This package is pure. */
-@NullMarked
-package dev.regent.agent.witness.core;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The witness's WAL store, its network protocol and its client. Nothing here can decrypt WAL. */
-@NullMarked
-package dev.regent.agent.witness.store;
-
-import org.jspecify.annotations.NullMarked;
