@@ -6,6 +6,7 @@ import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Behaviors;
+import dev.regent.agent.TestInstruction;
 import dev.regent.agent.engine.Engine;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
@@ -13,11 +14,9 @@ import dev.regent.agent.engine.Observation;
 import dev.regent.agent.holder.AgentEffect;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
-import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ProblemCode;
-import dev.regent.protocol.state.VoterSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -100,19 +99,7 @@ class AgentEffectRunnerTest {
   }
 
   private static Instruction instruction(long index) {
-    return new Instruction(
-        Ports.SESSION,
-        new Revision(new Term(3), index),
-        new Term(3),
-        new VoterSet(Revision.NONE, List.of()),
-        Optional.empty(),
-        new Desired.Stand(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return new TestInstruction(Ports.SESSION, new Revision(new Term(3), index)).build();
   }
 
   /** Stores an Instruction only after the latch has been released. */

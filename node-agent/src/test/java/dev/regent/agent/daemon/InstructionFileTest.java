@@ -2,15 +2,14 @@ package dev.regent.agent.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Term;
-import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
-import dev.regent.protocol.state.VoterSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,18 +97,8 @@ class InstructionFileTest {
   }
 
   private static Instruction instruction(long index, Optional<ServerSettings> settings) {
-    return new Instruction(
-        new Session(A, 4, 44),
-        new Revision(new Term(3), index),
-        new Term(3),
-        new VoterSet(Revision.NONE, List.of()),
-        Optional.empty(),
-        new Desired.Stand(),
-        Optional.empty(),
-        Optional.empty(),
-        settings,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return new TestInstruction(new Session(A, 4, 44), new Revision(new Term(3), index))
+        .settings(settings)
+        .build();
   }
 }

@@ -2,6 +2,7 @@ package dev.regent.agent.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.engine.container.Container;
 import dev.regent.agent.engine.postgres.layout.Binaries;
 import dev.regent.agent.engine.postgres.layout.Passwords;
@@ -42,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * An engine under a real guard, with clients of its server. It uses only the engine's interface.
@@ -183,13 +183,8 @@ public final class EngineNode implements AutoCloseable {
   }
 
   public void await(Condition condition) throws Exception {
-    long start = System.nanoTime();
-    while (!condition.holds()) {
-      if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new AssertionError("not within " + LIMIT + "; last seen: " + engine.observe());
-      }
-      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-    }
+    Await.until(
+        LIMIT, Duration.ofMillis(20), () -> "last seen: " + engine.observe(), condition::holds);
   }
 
   public Revision next() {

@@ -2,11 +2,11 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
-import dev.regent.protocol.Term;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Remedy;
@@ -38,19 +38,11 @@ class ApplyDelayTest {
     NodeTags late =
         new NodeTags(
             false, false, false, false, Optional.empty(), Optional.of(HOUR), Optional.empty());
-    return new Instruction(
-        Node.SESSION,
-        Node.revision(11),
-        new Term(3),
-        new VoterSet(Node.revision(1), List.of(Node.voter(Node.A))),
-        Optional.empty(),
-        desired,
-        Optional.of(List.of(member(Node.A).with(late), member(Node.B))),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return new TestInstruction(Node.SESSION, Node.revision(11))
+        .voters(new VoterSet(Node.revision(1), List.of(Node.voter(Node.A))))
+        .desired(desired)
+        .members(List.of(member(Node.A).with(late), member(Node.B)))
+        .build();
   }
 
   private static Member member(NodeId node) {

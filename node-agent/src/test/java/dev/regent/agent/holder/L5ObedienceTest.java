@@ -2,11 +2,11 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.agent.engine.Job;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
-import dev.regent.protocol.Term;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
@@ -102,19 +102,10 @@ class L5ObedienceTest {
   void anotherSessionsInstructionIsDropped() {
     Node node = new Node().sees(PostgresStatus.STANDBY);
     node.hears(
-        new Instruction(
-            new Session(Node.A, 3, 1),
-            Node.revision(12),
-            new Term(3),
-            new VoterSet(Revision.NONE, List.of(Node.voter(Node.A))),
-            Optional.empty(),
-            Node.lead(Node.T1),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty()));
+        new TestInstruction(new Session(Node.A, 3, 1), Node.revision(12))
+            .voters(new VoterSet(Revision.NONE, List.of(Node.voter(Node.A))))
+            .desired(Node.lead(Node.T1))
+            .build());
     assertThat(node.state.order()).isEmpty();
     assertThat(node.effects).isEmpty();
   }

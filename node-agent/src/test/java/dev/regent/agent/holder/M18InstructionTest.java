@@ -2,13 +2,11 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.Term;
-import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Instruction;
-import dev.regent.protocol.state.VoterSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
@@ -38,19 +36,10 @@ class M18InstructionTest {
   private static Instruction instruction(long index, long since) {
     Term term = new Term(3);
     String rules = "host all user%d 10.0.0.0/8 scram-sha-256\n".formatted(since).repeat(2000);
-    return new Instruction(
-        Node.SESSION,
-        new Revision(term, index),
-        term,
-        new VoterSet(Revision.NONE, List.of()),
-        Optional.empty(),
-        new Desired.Stand(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.of(
-            new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return new TestInstruction(Node.SESSION, new Revision(term, index))
+        .settings(
+            Optional.of(
+                new ServerSettings(new Revision(term, since), new TreeMap<>(), Optional.of(rules))))
+        .build();
   }
 }

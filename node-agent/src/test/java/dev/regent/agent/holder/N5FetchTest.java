@@ -2,13 +2,12 @@ package dev.regent.agent.holder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.protocol.NodeId;
-import dev.regent.protocol.Term;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.Desired;
-import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.message.WitnessOrder;
@@ -53,18 +52,11 @@ class N5FetchTest {
 
   private static Node tell(Node node, long revision, Desired desired) {
     return node.hears(
-        new Instruction(
-            Node.SESSION,
-            Node.revision(revision),
-            new Term(3),
-            node.voters,
-            node.ttl,
-            desired,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(WITNESS)));
+        new TestInstruction(Node.SESSION, Node.revision(revision))
+            .voters(node.voters)
+            .ttl(node.ttl)
+            .desired(desired)
+            .witness(WITNESS)
+            .build());
   }
 }

@@ -1,5 +1,6 @@
 package dev.regent.agent.holder;
 
+import dev.regent.agent.TestInstruction;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
@@ -28,7 +29,6 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.Desired;
-import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport;
@@ -202,19 +202,12 @@ final class Node {
 
   Node told(long index, Desired desired) {
     return hears(
-        new Instruction(
-            SESSION,
-            revision(index),
-            new Term(3),
-            voters,
-            ttl,
-            desired,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            profile,
-            Optional.empty(),
-            Optional.empty()));
+        new TestInstruction(SESSION, revision(index))
+            .voters(voters)
+            .ttl(ttl)
+            .desired(desired)
+            .profile(profile)
+            .build());
   }
 
   Node hears(Message message) {

@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.Observation;
@@ -39,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -306,13 +306,7 @@ public final class TestNode implements AutoCloseable {
   }
 
   public static void await(BooleanSupplier condition, String what) {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - start > LIMIT.toNanos()) {
-        throw new AssertionError("not within " + LIMIT + ": " + what);
-      }
-      LockSupport.parkNanos(POLL.toNanos());
-    }
+    Await.until(LIMIT, POLL, () -> what, condition::getAsBoolean);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.regent.agent.guard.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.guard.Guard.Answer;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -20,11 +21,7 @@ final class Checks {
   }
 
   static void await(String what, Duration bound, BooleanSupplier condition) {
-    long end = System.nanoTime() + bound.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("not within %s: %s", bound, what).isLessThan(end);
-      LockSupport.parkNanos(POLL_NANOS);
-    }
+    Await.until(bound, Duration.ofNanos(POLL_NANOS), () -> what, condition::getAsBoolean);
   }
 
   /** Asserts that the value stays the same for the whole time. */

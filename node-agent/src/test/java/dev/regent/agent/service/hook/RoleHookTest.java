@@ -2,6 +2,7 @@ package dev.regent.agent.service.hook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.service.Services;
 import dev.regent.agent.service.pooler.TestReport;
@@ -16,13 +17,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the operator's hook for role changes. */
 class RoleHookTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Session SESSION = new Session(new NodeId("a"), 1, 2);
 
   @TempDir Path directory;
@@ -62,14 +63,6 @@ class RoleHookTest {
     return (open ? report : report.closed()).build();
   }
 
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("in time").isLessThan(end);
-      Thread.sleep(5);
-    }
-  }
-
   private String told() {
     try {
       Path file = directory.resolve("told");
@@ -84,12 +77,15 @@ class RoleHookTest {
     RoleHook hook = hook("echo \"$@\" >> " + directory.resolve("told"), Duration.ofSeconds(30));
     hook.report(report(PostgresStatus.STANDBY, false));
     hook.report(report(PostgresStatus.STANDBY, true));
-    await(() -> told().equals("on_role_change replica orders\n"));
+    Await.until(LIMIT, "the hook's call", () -> told().equals("on_role_change replica orders\n"));
     hook.report(report(PostgresStatus.STARTING, false));
     hook.report(report(PostgresStatus.PRIMARY, false));
     hook.report(report(PostgresStatus.PRIMARY, true));
 
-    await(() -> told().equals("on_role_change replica orders\non_role_change primary orders\n"));
+    Await.until(
+        LIMIT,
+        "the hook's call",
+        () -> told().equals("on_role_change replica orders\non_role_change primary orders\n"));
     assertThat(warnings.now()).isEmpty();
   }
 
@@ -101,12 +97,12 @@ class RoleHookTest {
                 .formatted(directory),
             Duration.ofSeconds(30));
     hook.report(report(PostgresStatus.STOPPED, true));
-    await(() -> told().equals("began\n"));
+    Await.until(LIMIT, "the hook's call", () -> told().equals("began\n"));
 
     services.close();
     Files.createFile(directory.resolve("closed"));
 
-    await(() -> told().equals("began\nended\n"));
+    Await.until(LIMIT, "the hook's call", () -> told().equals("began\nended\n"));
   }
 
   @Test
@@ -114,11 +110,15 @@ class RoleHookTest {
     RoleHook hook =
         hook("case $2 in replica) exit 3;; stopped) sleep 60;; esac", Duration.ofMillis(300));
     hook.report(report(PostgresStatus.STANDBY, true));
-    await(() ->
-        warnings.now().toString().contains("moved on_role_change replica orders ended with 3"));
+    Await.until(
+        LIMIT,
+        "the hook's call",
+        () ->
+            warnings.now().toString().contains("moved on_role_change replica orders ended with 3"));
     hook.report(report(PostgresStatus.STOPPED, true));
-    await(() -> warnings.now().toString().contains("did not end within"));
+    Await.until(
+        LIMIT, "the hook's call", () -> warnings.now().toString().contains("did not end within"));
     hook.report(report(PostgresStatus.PRIMARY, true));
-    await(() -> warnings.now().isEmpty());
+    Await.until(LIMIT, "the hook's call", () -> warnings.now().isEmpty());
   }
 }

@@ -30,7 +30,7 @@ public final class RolesCheck implements PeriodicChecks.Check {
 
   @Override
   public void run(SqlSession session) throws JobFailed {
-    logins.forgetWhatWasMended();
+    logins.endRepairWarning();
     if (session.isTrue("SELECT pg_is_in_recovery()")) {
       return;
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginRepair {
   private static final Logger LOG = LoggerFactory.getLogger(LoginRepair.class);
 
-  private static final Duration SAID = Duration.ofMinutes(10);
+  private static final Duration WARNING_TIME = Duration.ofMinutes(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final Duration LIMIT = Duration.ofSeconds(5);
   private static final Duration STEP = Duration.ofMillis(50);
@@ -38,7 +38,7 @@ public final class LoginRepair {
   private final ServerContext server;
   private Optional<Thread> working = Optional.empty();
   private Optional<Long> tried = Optional.empty();
-  private Optional<Long> mended = Optional.empty();
+  private Optional<Long> repaired = Optional.empty();
 
   public LoginRepair(ServerContext server) {
     this.server = server;
@@ -95,7 +95,7 @@ public final class LoginRepair {
    * was reverted.
    */
   public synchronized void reportRepair() {
-    mended = Optional.of(server.waits().now());
+    repaired = Optional.of(server.waits().now());
     LOG.warn("roles={} were changed in the database, and have been restored", RolePasswords.ROLES);
     server
         .warnings()
@@ -108,9 +108,9 @@ public final class LoginRepair {
                     + " to change the passwords, run regent security rotate"));
   }
 
-  public synchronized void forgetWhatWasMended() {
-    if (mended.filter(at -> server.waits().passed(at, SAID)).isPresent()) {
-      mended = Optional.empty();
+  public synchronized void endRepairWarning() {
+    if (repaired.filter(at -> server.waits().passed(at, WARNING_TIME)).isPresent()) {
+      repaired = Optional.empty();
       server.warnings().set(WarningCode.ROLES, Optional.empty());
     }
   }

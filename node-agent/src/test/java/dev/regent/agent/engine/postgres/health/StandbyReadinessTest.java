@@ -57,8 +57,8 @@ class StandbyReadinessTest {
       assertThat(a.observe().warnings()).isEmpty();
 
       run(a, "DROP FUNCTION handler", "DROP DATABASE abroad");
-      Lsn mended = Lsn.parse(a.query("SELECT pg_current_wal_lsn()"));
-      b.await(view -> view.flushed().lsn().isAtLeast(mended));
+      Lsn repaired = Lsn.parse(a.query("SELECT pg_current_wal_lsn()"));
+      b.await(view -> view.flushed().lsn().isAtLeast(repaired));
       b.cut();
       b.promote(3);
 

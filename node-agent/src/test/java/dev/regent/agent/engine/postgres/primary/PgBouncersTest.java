@@ -3,6 +3,7 @@ package dev.regent.agent.engine.postgres.primary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.layout.Layout;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +85,7 @@ class PgBouncersTest {
     List<String> command = new ArrayList<>(node.settings.account().commandPrefix());
     command.addAll(List.of(PROGRAM.toString(), "--quiet", file.toString()));
     process = new ProcessBuilder(command).start();
-    await(() -> console("SHOW VERSION").isPresent());
+    Await.until(TestNode.LIMIT, "the pooler's state", () -> console("SHOW VERSION").isPresent());
     var access =
         new PgBouncerAccess(List.of(PgBouncer.parse("127.0.0.1:" + port).orElseThrow()), "unused");
     pgbouncers = new PgBouncers(ServerContext.create(node.with(access), new NoGuard(), clock::get));
@@ -112,9 +111,13 @@ class PgBouncersTest {
       Future<Optional<String>> pause;
       try (AutoCloseable _ = holdLogins()) {
         first = inBackground(() -> early.createStatement().execute("SELECT 1"));
-        await(() -> shown("SHOW POOLS", "sv_login").contains("1"));
+        Await.until(
+            TestNode.LIMIT,
+            "the pooler's state",
+            () -> shown("SHOW POOLS", "sv_login").contains("1"));
         pause = inBackground(pgbouncers::pause);
-        await(() -> pause.isDone() || poolSize().equals("1"));
+        Await.until(
+            TestNode.LIMIT, "the pooler's state", () -> pause.isDone() || poolSize().equals("1"));
       }
       assertThat(pause.get()).isEmpty();
       assertThat(poolSize()).isEqualTo("7");
@@ -123,7 +126,10 @@ class PgBouncersTest {
         command("RESUME");
         int waiting = first.isDone() ? 1 : 2;
         second = inBackground(() -> late.createStatement().execute("SELECT 2"));
-        await(() -> second.isDone() || shown("SHOW POOLS", "cl_waiting").contains("" + waiting));
+        Await.until(
+            TestNode.LIMIT,
+            "the pooler's state",
+            () -> second.isDone() || shown("SHOW POOLS", "cl_waiting").contains("" + waiting));
       }
       assertThat(List.of(first.get(), second.get())).containsOnly(true);
     }
@@ -135,11 +141,14 @@ class PgBouncersTest {
       assertThat(pgbouncers.pause()).isEmpty();
       command("SET default_pool_size = 1");
       Future<Boolean> held = inBackground(() -> client.createStatement().execute("SELECT 1"));
-      await(() -> shown("SHOW POOLS", "cl_waiting").contains("1"));
+      Await.until(
+          TestNode.LIMIT,
+          "the pooler's state",
+          () -> shown("SHOW POOLS", "cl_waiting").contains("1"));
       clock.addAndGet(PgBouncers.DEADLINE.plusSeconds(1).toNanos());
       pgbouncers.report(TestReport.primary(node.id, 1).build(), true);
       assertThat(held.get(1, TimeUnit.MINUTES)).isTrue();
-      await(() -> poolSize().equals("7"));
+      Await.until(TestNode.LIMIT, "the pooler's state", () -> poolSize().equals("7"));
     }
   }
 
@@ -193,13 +202,5 @@ class PgBouncersTest {
     FutureTask<T> task = new FutureTask<>(work);
     Thread.ofPlatform().daemon().start(task);
     return task;
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(TestNode.LIMIT);
-      Thread.sleep(10);
-    }
   }
 }

@@ -6,6 +6,7 @@ import static dev.regent.agent.linux.address.clients.TestNetwork.Host.NEW;
 import static dev.regent.agent.linux.address.clients.TestNetwork.Host.OLD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.agent.Await;
 import dev.regent.agent.linux.address.VirtualAddress;
 import dev.regent.agent.linux.address.clients.TestNetwork.Host;
 import dev.regent.agent.linux.address.clients.core.KnownClients;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -84,7 +84,7 @@ class ClientTrackerTest {
     publish(6);
     clients.addAll(connect(NEAR, 3));
     clients.addAll(connect(FAR, 3));
-    await("the new connections are reported", () -> known().all().size() == 12);
+    Await.until(LIMIT, "the new connections are reported", () -> known().all().size() == 12);
 
     network.unplug(OLD);
     assertThat(clients).noneMatch(ClientTrackerTest::isReset);
@@ -129,7 +129,8 @@ class ClientTrackerTest {
     network.unplug(OLD);
 
     takeOver();
-    await("the client has answered in vain", () -> network.counter(NEAR, "OutSegs") > before);
+    Await.until(
+        LIMIT, "the client has answered in vain", () -> network.counter(NEAR, "OutSegs") > before);
     assertThat(clients).noneMatch(ClientTrackerTest::isReset);
     network.run(NEAR, "ip neigh delete " + entry);
 
@@ -152,8 +153,10 @@ class ClientTrackerTest {
     try (SocketChannel second = network.on(NEAR, SocketChannel::open)) {
       second.bind(port).connect(new InetSocketAddress(host(), PORT));
       long before = network.counter(NEAR, "InSegs");
-      await(
-          "both sequence numbers were tried", () -> network.counter(NEAR, "InSegs") >= before + 2);
+      Await.until(
+          LIMIT,
+          "both sequence numbers were tried",
+          () -> network.counter(NEAR, "InSegs") >= before + 2);
 
       second.write(ByteBuffer.wrap(new byte[] {42}));
       try (var accepted = server.accept()) {
@@ -167,7 +170,8 @@ class ClientTrackerTest {
     serve(IPV6);
     List<SocketChannel> clients = connect(FAR, 2);
     publish(2);
-    await("it is saved", () -> new ClientListFile(directory, host()).read().all().size() == 2);
+    Await.until(
+        LIMIT, "it is saved", () -> new ClientListFile(directory, host()).read().all().size() == 2);
     network.unplug(OLD);
     standby.close();
 
@@ -192,7 +196,7 @@ class ClientTrackerTest {
 
     long began = System.nanoTime();
     takeOver();
-    await("all are reset", () -> network.counter(FAR, "EstabResets") == 20_000);
+    Await.until(LIMIT, "all are reset", () -> network.counter(FAR, "EstabResets") == 20_000);
 
     if (Boolean.getBoolean("regent.benchmark")) {
       Duration taken = Duration.ofNanos(System.nanoTime() - began);
@@ -254,7 +258,7 @@ class ClientTrackerTest {
 
   private void publish(int connections) throws Exception {
     track(OLD, oldLink);
-    await("the list is sent", () -> known().all().size() == connections);
+    Await.until(LIMIT, "the list is sent", () -> known().all().size() == connections);
   }
 
   private void takeOver() throws Exception {
@@ -330,7 +334,7 @@ class ClientTrackerTest {
 
   private static void awaitReset(List<SocketChannel> clients) throws Exception {
     for (SocketChannel client : clients) {
-      await("the connection is reset", () -> isReset(client));
+      Await.until(LIMIT, "the connection is reset", () -> isReset(client));
     }
   }
 
@@ -341,14 +345,6 @@ class ClientTrackerTest {
     } catch (IOException failed) {
       assertThat(failed).hasMessageContaining("reset");
       return true;
-    }
-  }
-
-  private static void await(String what, Callable<Boolean> condition) throws Exception {
-    long deadline = System.nanoTime() + LIMIT.toNanos();
-    while (!condition.call()) {
-      assertThat(deadline - System.nanoTime()).as(what).isPositive();
-      Thread.sleep(20);
     }
   }
 }
