@@ -25,12 +25,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The reading half of {@link PostgresFiles}. Every read has a bound. */
+/** The read operations of {@link PostgresFiles}. Each limits how much it holds in memory. */
 public abstract sealed class FileReads permits PostgresFiles {
   /** The largest file that is read whole: far more than any configuration file needs. */
   public static final int MOST_BYTES = 4 << 20;
 
-  /** The largest directory that is listed. A pg_wal with as many segments holds 1.5 TB. */
+  /** The maximum number of entries in a listing. A pg_wal with that many segments holds 1.5 TB. */
   private static final int MAX_ENTRIES = 100_000;
 
   FileReads() {}
@@ -46,7 +46,10 @@ public abstract sealed class FileReads permits PostgresFiles {
     }
   }
 
-  /** Empty if there is no such file. {@code Files.exists} would ask with root's real ID. */
+  /**
+   * Returns a file's attributes, or empty if there is no such file. {@code Files.exists} is not
+   * used, because it would check with the real user ID, which is root's.
+   */
   private Optional<BasicFileAttributes> stat(Path path, LinkOption... options) throws IOException {
     try {
       return Optional.of(
@@ -64,12 +67,12 @@ public abstract sealed class FileReads permits PostgresFiles {
     }
   }
 
-  /** False also if that cannot be determined. */
+  /** Returns whether the file is known to exist; false if that cannot be determined. */
   public boolean exists(Path path, LinkOption... options) {
     return statIfPossible(path, options).isPresent();
   }
 
-  /** False also if that cannot be determined. */
+  /** Returns whether the file is known to be missing; false if that cannot be determined. */
   public boolean notExists(Path path, LinkOption... options) {
     try {
       return stat(path, options).isEmpty();
@@ -146,7 +149,10 @@ public abstract sealed class FileReads permits PostgresFiles {
     return asUser(link, Files::readSymbolicLink);
   }
 
-  /** The path without links. This only computes a name, so it needs no change of IDs. */
+  /**
+   * Resolves the symbolic links in a path. This only computes a name, so it does not need to run as
+   * PostgreSQL's user.
+   */
   public Path realPath(Path path) throws IOException {
     return path.toRealPath();
   }
@@ -193,7 +199,10 @@ public abstract sealed class FileReads permits PostgresFiles {
     }
   }
 
-  /** The entries beside a place, such as the data directory, that Regent named after it. */
+  /**
+   * Returns the entries next to a path, such as the data directory, whose names consist of that
+   * path's name, {@code .regent_} and a suffix.
+   */
   public List<Path> siblings(Path place) throws IOException {
     FileAccess.Operation<List<Path>> list = at -> names(FileAccess.parent(at));
     return access().onEntry(place, list, list).stream()
@@ -228,7 +237,10 @@ public abstract sealed class FileReads permits PostgresFiles {
         : stat(directory, LinkOption.NOFOLLOW_LINKS).isEmpty();
   }
 
-  /** Returns the size of a file or a tree. What vanishes or is closed meanwhile counts as zero. */
+  /**
+   * Returns the size of a file or a tree in bytes. Files that vanish during the walk or cannot be
+   * accessed count as zero.
+   */
   public long sizeOfTree(Path root) throws IOException {
     TreeSize size = new TreeSize();
     asUser(root, at -> Files.walkFileTree(Files.isDirectory(at) ? at.resolve(".") : at, size));
@@ -277,8 +289,8 @@ public abstract sealed class FileReads permits PostgresFiles {
   }
 
   /**
-   * The entries within the last bytes of a log, as text for people. An entry whose start is cut off
-   * is left out, because only its start shows whether it holds a secret.
+   * Returns the log entries within the last {@code length} bytes of a log. An entry whose start is
+   * cut off is left out, because only its start shows whether it contains a secret.
    */
   public String readTail(Path path, int length) throws IOException {
     long start = Math.max(0, size(path) - length);
@@ -286,7 +298,7 @@ public abstract sealed class FileReads permits PostgresFiles {
     return start == 0 ? tail : tail.replaceFirst("(?:[^\\n]++|\\n\\t)*+\\n?", "");
   }
 
-  /** Opening a named pipe would wait for its other end. */
+  /** Opens only a regular file, because opening a named pipe would block until it has a writer. */
   private static SeekableByteChannel openRegular(Path path) throws IOException {
     if (!isRegular(path)) {
       throw new FileSystemException(path.toString(), null, "not a regular file");
@@ -294,7 +306,10 @@ public abstract sealed class FileReads permits PostgresFiles {
     return Files.newByteChannel(path);
   }
 
-  /** Never past the file's size, so a link into this process's own /proc files yields nothing. */
+  /**
+   * Never reads past the file's reported size. Files in /proc report a size of zero, so a link to
+   * this process's own /proc files reveals nothing.
+   */
   private static byte[] bytesAt(SeekableByteChannel file, long position, int length)
       throws IOException {
     InputStream input = Channels.newInputStream(file.position(position));

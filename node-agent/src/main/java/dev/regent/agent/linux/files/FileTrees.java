@@ -22,8 +22,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /**
- * Works on thousands of PostgreSQL's files with one change of IDs. Everything runs as PostgreSQL's
- * user, and nothing here waits for the disk.
+ * Bulk operations on PostgreSQL's files. Each switches to PostgreSQL's user once, even for
+ * thousands of files. Only {@link #move} syncs its change to disk.
  */
 public record FileTrees(PostgresFiles files) {
   private static final int BUFFER_BYTES = 1 << 16;
@@ -76,8 +76,9 @@ public record FileTrees(PostgresFiles files) {
   }
 
   /**
-   * Gives {@code to} every entry of the tree {@code from} that it lacks, with hard links for the
-   * files. What another user owns or another volume holds cannot be linked, and is left out.
+   * Adds to {@code to} every entry of the tree {@code from} that it lacks, using hard links for the
+   * files. Entries that belong to another user or are on another volume cannot be linked, and are
+   * left out.
    */
   public void linkMissing(Path from, Path to) throws IOException {
     files.asUser(
@@ -132,7 +133,7 @@ public record FileTrees(PostgresFiles files) {
   }
 
   /**
-   * The most that an archive may hold.
+   * The limits for extracting an archive.
    *
    * @param reserve the bytes that must stay free on each volume
    */
@@ -191,7 +192,10 @@ public record FileTrees(PostgresFiles files) {
             .formatted(archive, limits.files(), limits.bytes()));
   }
 
-  /** The stream is at the header, and verifies the checksum of every entry that it passes. */
+  /**
+   * Opens an archive and advances to its first entry, which is the header. The stream verifies the
+   * checksum of every entry that it reads or skips.
+   */
   private static ZipInputStream open(Path archive) throws IOException {
     ZipInputStream zip =
         new ZipInputStream(new BufferedInputStream(Files.newInputStream(archive), BUFFER_BYTES));

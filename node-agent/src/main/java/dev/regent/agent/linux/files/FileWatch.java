@@ -14,11 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tells whether any of some files may have changed. One check takes a single visit to the thread of
- * PostgreSQL's user, and each read would take one or more. It is not thread-safe.
+ * Detects whether any file of a set may have changed. A check is cheaper than reading the files: it
+ * needs a single task on the thread that runs as PostgreSQL's user, while each read needs at least
+ * one. This class is not thread-safe.
  */
 public final class FileWatch {
-  /** File times are coarse, so a second change within this time might leave the same stamp. */
+  /**
+   * File timestamps are coarse, so two changes in quick succession can have the same timestamp. A
+   * file that changed within this time is therefore always reported as changed.
+   */
   private static final Duration SETTLED = Duration.ofSeconds(2);
 
   private final PostgresFiles files;
@@ -31,7 +35,8 @@ public final class FileWatch {
   }
 
   /**
-   * Returns false only if all files are as they were at the previous call. Read them after this.
+   * Returns false only if no file has changed since the previous call. Call this before reading the
+   * files, so that no change is missed.
    */
   public boolean mayHaveChanged(Path... paths) {
     Optional<List<Map<String, Object>>> before = last;

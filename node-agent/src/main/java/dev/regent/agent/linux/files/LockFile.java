@@ -25,7 +25,10 @@ import java.util.Optional;
 public final class LockFile implements AutoCloseable {
   private static final int MOST_BYTES = 64;
 
-  /** The last one is the current file. A replaced one stays locked, for those who opened it. */
+  /**
+   * The open lock files, of which the last is the current one. A file that was replaced stays
+   * locked, because another process may have opened it before the replacement.
+   */
   private final List<FileChannel> channels = new ArrayList<>();
 
   private LockFile() {}
@@ -79,7 +82,10 @@ public final class LockFile implements AutoCloseable {
     channel.force(true);
   }
 
-  /** The numbers in the holder's note. PostgreSQL's user may have written them. */
+  /**
+   * Returns the numbers in the holder's note. They are untrusted, because PostgreSQL's user can
+   * write to the file.
+   */
   public static List<Long> numbersIn(PostgresFiles files, Path file) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
     try (FileChannel channel = openToRead(files, file)) {

@@ -21,17 +21,17 @@ public record Mounts(Path table) {
     return new Mounts(Path.of("/proc/self/mountinfo"));
   }
 
-  /** Returns whether a volume is mounted on a path without links. */
+  /** Returns whether a volume is mounted at a path, which must contain no symbolic links. */
   public boolean isMountPoint(Path realPath) throws IOException {
     return firstIn(realPath).equals(Optional.of(realPath.toString()));
   }
 
-  /** Returns the first mount point at or below a path without links. */
+  /** Returns the first mount point at or below a path, which must contain no symbolic links. */
   public Optional<String> firstIn(Path realPath) throws IOException {
     return first(point -> (point + "/").startsWith(realPath + "/"));
   }
 
-  /** Returns the first mount point below a path without links. */
+  /** Returns the first mount point below a path, which must contain no symbolic links. */
   public Optional<String> firstBelow(Path realPath) throws IOException {
     return first(point -> point.startsWith(realPath + "/"));
   }
@@ -50,7 +50,9 @@ public record Mounts(Path table) {
     }
   }
 
-  /** The mount point of the volume that holds a path without links. */
+  /**
+   * Returns the mount point of the volume that holds a path, which must contain no symbolic links.
+   */
   Path holding(Path realPath) throws IOException {
     Path at = realPath;
     while (at.getParent() != null && !isMountPoint(at)) {
@@ -59,7 +61,10 @@ public record Mounts(Path table) {
     return at;
   }
 
-  /** Source: mangle() in the kernel's fs/seq_file.c. fstab(5) uses the same escapes. */
+  /**
+   * Decodes the octal escapes in a mount point, as written by mangle() in the kernel's
+   * fs/seq_file.c. fstab(5) uses the same escapes.
+   */
   static String unescaped(String mountPoint) {
     return mountPoint
         .replace("\\040", " ")

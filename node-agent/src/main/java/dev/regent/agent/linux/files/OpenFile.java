@@ -20,7 +20,10 @@ public final class OpenFile implements AutoCloseable {
     return Path.of("/proc/self/fd/" + descriptor);
   }
 
-  /** For a process that starts before this is closed: appends its output to the file. */
+  /**
+   * Returns a redirect that appends a process's output to this file. Start the process before
+   * closing this object.
+   */
   public ProcessBuilder.Redirect asOutput() {
     return ProcessBuilder.Redirect.appendTo(path().toFile());
   }

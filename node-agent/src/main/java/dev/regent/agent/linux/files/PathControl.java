@@ -30,10 +30,11 @@ public record PathControl(List<Step> steps) {
   }
 
   /**
-   * A file, directory or link on the way.
+   * A file, directory or link that is visited while the path is resolved.
    *
    * @param writingGroup the group that may write to it
-   * @param open whether everyone may write to it, or an access control list says who may
+   * @param open whether everyone may write to it, or it has an access control list that may allow
+   *     writes
    */
   public record Step(Path path, int owner, Optional<Integer> writingGroup, boolean open) {
 
@@ -63,7 +64,7 @@ public record PathControl(List<Step> steps) {
               .isPresent();
     }
 
-    /** Whether only root and this account, or its primary group, can change it. */
+    /** Returns whether only root, the account and their primary groups can change this step. */
     boolean isExclusiveTo(Account account) {
       return (owner == 0 || owner == account.uid())
           && !open
@@ -107,7 +108,10 @@ public record PathControl(List<Step> steps) {
     return steps.stream().filter(step -> step.isChangeableBy(account)).map(Step::path).findFirst();
   }
 
-  /** Whether the account cannot make the path lead elsewhere; it may own what is at its end. */
+  /**
+   * Returns whether the account is unable to redirect the path to another file. The account may own
+   * the final file or directory.
+   */
   boolean isFixedFor(Account account) {
     return steps.subList(0, steps.size() - 1).stream()
         .noneMatch(step -> step.isChangeableBy(account));

@@ -6,13 +6,16 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** The check for room of every step that puts data beside a server's own files (F9). */
+/**
+ * Checks the free space before a step stores additional data on a volume that holds a server's
+ * files (F9). The threshold is the free space below which Regent stops writes.
+ */
 public final class Room {
   private Room() {}
 
   /**
-   * Returns the first volume that these bytes would bring too close to a stop of writes. The need
-   * includes twice the threshold, which must stay free.
+   * Returns the first volume that lacks space for these bytes plus twice the threshold, which must
+   * stay free. The returned need includes that margin.
    */
   public static Optional<Volumes.Need> lacking(Map<Path, Long> bytesByDirectory)
       throws IOException {
@@ -24,12 +27,14 @@ public final class Room {
         .findFirst();
   }
 
-  /** Returns the most that {@link #lacking} admits at a path. */
+  /** Returns the largest number of bytes that {@link #lacking} accepts for a path. */
   public static long spare(Path path) {
     return Volumes.room(path, 2 * threshold(path));
   }
 
-  /** Returns how much can be written at a path before writes would stop. */
+  /**
+   * Returns how many bytes can be written at a path before the free space falls to the threshold.
+   */
   public static long beforeStop(Path path) {
     return Volumes.room(path, threshold(path));
   }

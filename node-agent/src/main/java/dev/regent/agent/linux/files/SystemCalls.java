@@ -102,7 +102,10 @@ final class SystemCalls {
     }
   }
 
-  /** Whatever fs.suid_dumpable says, /proc/self/task/TID/mem must stay root's. */
+  /**
+   * Marks the process as not dumpable, so that only root can access /proc/self/task/TID/mem,
+   * regardless of fs.suid_dumpable.
+   */
   private static void forbidDumps(long uid) throws IOException {
     require(call(NUMBERS.prctl, PR_SET_DUMPABLE, 0, 0, 0), uid);
   }

@@ -38,8 +38,8 @@ public final class Volumes {
   }
 
   /**
-   * Returns the first volume with less space than all the directories on it need. This is for a
-   * server's own files; whatever lies beside them must pass {@link Room#lacking}.
+   * Returns the first volume with less free space than the directories on it need together. Use
+   * this for a server's own files; check any additional data with {@link Room#lacking}.
    */
   public static Optional<Need> tooSmall(Map<Path, Long> bytesByDirectory) throws IOException {
     return needs(bytesByDirectory).stream().filter(Need::isUnmet).findFirst();

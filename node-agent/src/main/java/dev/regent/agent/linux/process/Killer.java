@@ -34,7 +34,7 @@ public final class Killer {
   public enum Manner {
     /** Sends SIGQUIT first, so that clients are notified and shared memory is released. */
     QUIT_THEN_KILL,
-    /** Sends SIGSTOP and SIGKILL immediately, as a fence that is already late must. */
+    /** Sends SIGSTOP and SIGKILL immediately. This is for fencing that is already late. */
     AT_ONCE
   }
 
@@ -63,7 +63,10 @@ public final class Killer {
     return kill(() -> without(scan.get(), spared), Manner.AT_ONCE, bound);
   }
 
-  /** Kills what a scan finds, until it found none twice or the bound is reached. */
+  /**
+   * Kills the processes that a scan finds, until two consecutive scans find none or the time limit
+   * is reached.
+   */
   public static Outcome kill(Supplier<List<ProcessStat>> scan, Manner manner, Duration bound) {
     long start = System.nanoTime();
     if (manner == Manner.QUIT_THEN_KILL) {
@@ -93,7 +96,10 @@ public final class Killer {
     }
   }
 
-  /** The postmaster dies last, because its death ends its children's waits for a standby (S6). */
+  /**
+   * Stops the postmaster, kills its children, and kills the postmaster last, because its death
+   * would end the children's waits for a synchronous standby (S6).
+   */
   private static void kill(List<ProcessStat> found) {
     List<ProcessStat> roots = Processes.roots(found);
     roots.forEach(process -> Libc.kill(process.pid(), Libc.SIGSTOP));

@@ -108,7 +108,10 @@ public final class Libc {
     return setNiceness(0, -15);
   }
 
-  /** Returns whether the niceness was set. The thread 0 is the calling one. */
+  /**
+   * Sets a thread's niceness, and returns whether that succeeded. Thread ID 0 means the calling
+   * thread.
+   */
   static boolean setNiceness(int thread, int niceness) {
     try {
       return (int)
@@ -201,7 +204,8 @@ public final class Libc {
 
   /**
    * Makes the kernel give all connections to the newer of two sockets that listen on one port. Java
-   * hides a socket's descriptor, so this tries them in turn; only a shared listener accepts it.
+   * hides a socket's descriptor, so this tries each descriptor in turn; only a listener with
+   * SO_REUSEPORT accepts the option.
    *
    * @return false if this process has no listener with SO_REUSEPORT, or the kernel has refused
    */

@@ -16,7 +16,10 @@ public record Memory(long totalBytes, long hugePageBytes) {
   private static final List<String> LIMITS =
       List.of("memory.max", "memory.high", "memory.limit_in_bytes");
 
-  /** In the format of {@code /proc/PID/cgroup}, for both versions. */
+  /**
+   * The control group of the system slice, in the format of {@code /proc/PID/cgroup}, for cgroup
+   * versions 2 and 1.
+   */
   private static final List<String> SYSTEM_SLICE =
       List.of("0::/system.slice", "1:memory:/system.slice");
 
@@ -50,8 +53,8 @@ public record Memory(long totalBytes, long hugePageBytes) {
   }
 
   /**
-   * The limits of all parents apply too. In a container the group's path may not exist, because the
-   * container's own group is mounted as the root.
+   * Returns the lowest memory limit of a control group and its parents. In a container the group's
+   * path may not exist, because the container's own group is mounted as the root.
    */
   private static long limit(Path mount, Path group) throws IOException {
     long least = Long.MAX_VALUE;

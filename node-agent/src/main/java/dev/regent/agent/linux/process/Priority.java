@@ -37,11 +37,12 @@ public final class Priority {
     }
 
     // With autogroups, the kernel divides the CPU among sessions first, and each backend has its
-    // own.
+    // own session. The priority of this process's session must therefore be raised too.
     long pid = ProcessHandle.current().pid();
     Path group = SELF.resolve("autogroup");
     if (Libc.sessionOf(pid) == pid && Files.isWritable(group)) {
-      // The kernel allows ten such writes a second. A channel would hide its refusal, EAGAIN.
+      // The kernel allows ten such writes a second and refuses more with EAGAIN. A stream reports
+      // that error, whereas a FileChannel would hide it.
       try (var file = new FileOutputStream(group.toFile())) {
         file.write(Integer.toString(NICENESS).getBytes(StandardCharsets.US_ASCII));
       }
