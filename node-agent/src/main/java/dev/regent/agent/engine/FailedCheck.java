@@ -8,9 +8,9 @@ import java.util.Set;
 /**
  * Decides what a failed health check proves about a server whose postmaster is running (R9).
  *
- * <p>An error is an answer. The server that sent it is alive and may be serving its clients, and
- * the cause is often in the catalogs, where every other node has it too. Only silence makes a
- * server unresponsive.
+ * <p>An SQL error counts as an answer. The server that sent it is alive and may be serving its
+ * clients, and the cause is often in the catalogs, so every other node has the same problem. A
+ * server is considered unresponsive only if it does not answer.
  *
  * @param state the SQLSTATE of the failure
  * @param lastAnswer what this postmaster showed in its last successful check
@@ -18,11 +18,15 @@ import java.util.Set;
  */
 public record FailedCheck(String state, Optional<PostgresView> lastAnswer, boolean isInProduction) {
   /**
-   * These mean that the server is starting, stopping or has crashed, or that the cause is unknown.
+   * The SQLSTATEs which mean that the server is starting, stopping or has crashed, or that the
+   * cause is unknown.
    */
   private static final Set<String> NOT_RUNNING = Set.of("57P01", "57P02", "57P03", "99999");
 
-  /** Class 08 is a connection that failed or timed out. */
+  /**
+   * Returns whether a failure with this SQLSTATE is an answer from a running server. Class 08 is
+   * not, because it means that the connection failed or timed out.
+   */
   public static boolean isAnswer(String state) {
     return !state.startsWith("08") && !NOT_RUNNING.contains(state);
   }
@@ -37,7 +41,8 @@ public record FailedCheck(String state, Optional<PostgresView> lastAnswer, boole
       return blank.with(
           lastAnswer.isPresent() ? PostgresStatus.UNRESPONSIVE : PostgresStatus.STARTING);
     }
-    // A standby that has been promoted since its last answer is no longer harmless (V4).
+    // Reuse the last answer, unless it shows a standby that has since been promoted. That server
+    // may be writable, so it must be reported as a primary (V4).
     return lastAnswer
         .filter(last -> last.status().isOutOfRecovery() || !isInProduction)
         .orElse(blank.with(isInProduction ? PostgresStatus.PRIMARY : PostgresStatus.STARTING));

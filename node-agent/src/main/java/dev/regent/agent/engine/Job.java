@@ -38,9 +38,9 @@ public sealed interface Job {
   record Start() implements Job {}
 
   /**
-   * Makes the promise that a report depends on (S2): the WAL receiver is stopped, and the server
-   * follows no primary older than the coming token. The promise is on disk before the job ends, and
-   * survives restarts.
+   * Stops the WAL receiver, and promises that the server will follow no primary older than the next
+   * fencing token. A standby must make this promise before its position counts in a failover (S2).
+   * The promise is stored on disk as the cut marker before the job ends, and survives restarts.
    *
    * @param closes whether the job also refuses new clients, which saves the promotion a reload
    */
@@ -62,15 +62,16 @@ public sealed interface Job {
 
   /**
    * Makes or keeps the server a standby of the given primary, and starts it if necessary. An empty
-   * directory is cloned. A diverged one is rewound or reinitialized, as far as {@code remedy}
-   * allows (D1). A different system identifier is refused (D2). An older cut is removed.
+   * data directory is cloned. A diverged one is rewound or reinitialized, as far as {@code remedy}
+   * allows (D1). A different system identifier is refused (D2). The marker of an earlier {@link
+   * Cut} is removed.
    *
    * @param readers whether the standby accepts clients
-   * @param through a standby of that primary to stream from whenever that is useful. Comparisons,
-   *     rewinds and copies do not use it.
+   * @param through another standby of that primary to stream from (cascading) whenever that is
+   *     useful. Comparisons, rewinds and copies do not use it.
    * @param toOtherSite whether the primary belongs to the other site's cluster
-   * @param nearby the standbys that a new copy prefers to the primary (Z5). A change of them is no
-   *     reason to end a copy.
+   * @param nearby the standbys that are preferred to the primary as the source of a new copy (Z5).
+   *     A change of this list does not cancel a running copy.
    */
   record Follow(
       Upstream upstream,
@@ -81,7 +82,7 @@ public sealed interface Job {
       List<Upstream> nearby)
       implements Job {
 
-    /** Returns whether the other job differs at most in its remedy. */
+    /** Returns whether the other job has the same upstream, cascading standby and client access. */
     public boolean hasSameGoalAs(Follow other) {
       return other.upstream.equals(upstream)
           && other.readers == readers
@@ -147,8 +148,8 @@ public sealed interface Job {
   /**
    * Runs a CHECKPOINT, so that a later stop or a rewind is quick.
    *
-   * @param afterPromotion whether it is the first on a new timeline, and is left out if PostgreSQL
-   *     has already finished that one
+   * @param afterPromotion whether this is the first checkpoint on a new timeline, which is skipped
+   *     if PostgreSQL has already completed it
    */
   record Checkpoint(boolean afterPromotion) implements Job {
     public Checkpoint() {
@@ -162,7 +163,7 @@ public sealed interface Job {
    * If that time runs out, {@code immediateOnBound} chooses between an immediate shutdown and
    * aborting.
    *
-   * <p>Before an upgrade, the target is this node itself, and every standby is to receive the last
+   * <p>Before an upgrade, the target is this node itself, and every standby must receive the last
    * WAL (U2). With {@code drainsCopy}, the stop fails unless the copies of an online upgrade have
    * every change (U8). With {@code toOtherSite}, it fails unless the target has the last WAL (X2).
    */
@@ -246,7 +247,10 @@ public sealed interface Job {
   record Upstream(
       NodeId node, Endpoint endpoint, SystemId systemId, TimelineId timeline, Lsn promotedAt) {}
 
-  /** Returns whether this is one of the short steps between two primaries. */
+  /**
+   * Returns whether this is one of the short steps that clients wait for during a change of
+   * primary.
+   */
   default boolean isUrgent() {
     return this instanceof Cut
         || this instanceof Promote

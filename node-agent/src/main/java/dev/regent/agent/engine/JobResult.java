@@ -29,7 +29,9 @@ public sealed interface JobResult {
    * @param retry whether another attempt can succeed without an operator's help
    */
   record Failed(ProblemCode code, String message, boolean retry) implements JobResult {
-    /** The message is logged, and may quote PostgreSQL's log or a tool's output. */
+    /**
+     * Prepares the message for logging, because it may quote PostgreSQL's log or a tool's output.
+     */
     public Failed {
       message = MessageText.forReaders(message);
     }

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The conditions on this node that an operator should fix although nothing has failed yet. Each
- * check sets or clears the warning of its code, and every report takes them to {@code status}.
- * Changes are logged. This class is thread-safe.
+ * check sets or clears the warning with its own code. The node includes the warnings in every
+ * report, so that {@code status} shows them. Changes are logged. This class is thread-safe.
  */
 public final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
@@ -38,7 +38,10 @@ public final class Warnings {
         .toList();
   }
 
-  /** A warning is not logged again when only a size, a time or a percentage in it has changed. */
+  /**
+   * Removes sizes, durations and percentages from a message, so that a warning is not logged again
+   * when only those have changed.
+   */
   private static String gist(String message) {
     return message.replaceAll(" ?[0-9.]+(%| ([kMGT]?B|s|min|h)\\b)", "");
   }

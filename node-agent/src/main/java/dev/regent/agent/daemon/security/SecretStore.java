@@ -45,7 +45,10 @@ public final class SecretStore {
     return new RolePasswords(values.get(0), values.get(1), values.get(2));
   }
 
-  /** Reads the password for these PgBouncers. Without it, the node runs but leaves them alone. */
+  /**
+   * Reads the password with which Regent logs in to these PgBouncers. If the password is missing,
+   * the node still runs, but neither pauses nor notifies them.
+   */
   public static PgBouncerAccess pgbouncer(List<PgBouncer> all, SecretFiles files) {
     List<String> missing = new ArrayList<>();
     List<String> values = new ArrayList<>();
@@ -79,7 +82,10 @@ public final class SecretStore {
     }
   }
 
-  /** Reads the passwords in force, and those that a rotation has replaced or will bring. */
+  /**
+   * Reads the current passwords, together with the previous or upcoming ones of a password
+   * rotation.
+   */
   public static Passwords passwords(SecretFiles files) throws Refused {
     Passwords passwords = new Passwords(read(files));
     try {
@@ -90,7 +96,10 @@ public final class SecretStore {
     return passwords;
   }
 
-  /** Reads the {@link #authority}, and the second one of a rotation. */
+  /**
+   * Reads the current {@link #authority}, together with the second certificate authority that
+   * exists during a rotation.
+   */
   public static Optional<Authorities> authorities(LoadResult.Loaded settings) throws Refused {
     Optional<Authority> current = authority(settings);
     try {

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The part of a daemon's start that can wait until a primary serves, which matters when all
- * machines restart.
+ * Runs the parts of a daemon's startup that can wait until a primary accepts clients. Deferring
+ * them shortens the outage when all machines restart.
  */
 public final class DeferredStart {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
@@ -27,7 +27,8 @@ public final class DeferredStart {
         .daemon()
         .name("deferred-start")
         .start(() -> {
-          // A node without a vote would change the majority that Akka Cluster counts (M8).
+          // Only voters join Akka Cluster, because any other node would change the majority that it
+          // counts (M8).
           if (voting.isPresent()) {
             system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
             system.join();

@@ -42,9 +42,9 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Locks a directory that is never renamed. The lock file is inside it, because the daemon may
-   * lack permission to write beside it. If it has that permission, it also takes the lock beside
-   * the directory, which other releases use.
+   * Locks a directory that is never renamed. The lock file is inside the directory, because the
+   * daemon may lack permission to write to the parent. If it has that permission, it also takes the
+   * lock beside the directory, which other releases of Regent use.
    */
   public static DirectoryLock inside(Path directory) throws Refused {
     Path old = beside(directory);

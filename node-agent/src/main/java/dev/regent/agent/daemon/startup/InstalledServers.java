@@ -28,9 +28,9 @@ public record InstalledServers(Path root) {
   }
 
   /**
-   * Returns the directory of the newest supported server. Versioned packages come first, so that a
-   * source build never displaces them. Without a supported server, returns the newest of the
-   * others, so that an error can name its version.
+   * Returns the bin directory of the newest supported server. Versioned packages take precedence,
+   * so that a source build never displaces them. If no server is supported, returns the newest
+   * unsupported one, so that an error can name its version.
    */
   public Optional<Path> newest() {
     List<Server> packaged = packaged();
@@ -43,7 +43,7 @@ public record InstalledServers(Path root) {
         .map(Server::bin);
   }
 
-  /** Returns the directory of a major version, preferring its versioned package. */
+  /** Returns the bin directory of a major version, preferring its versioned package. */
   public Optional<Path> of(int major) {
     return packaged().stream()
         .filter(server -> server.major() == major)
@@ -63,7 +63,10 @@ public record InstalledServers(Path root) {
     return servers(packages, InstalledServers::majorInName);
   }
 
-  /** Red Hat's own package uses /usr. A source build may have a directory for each version. */
+  /**
+   * Returns the installation prefixes whose path does not reliably give the version: /usr, which
+   * Red Hat's own package uses, and source builds, which may have a subdirectory for each version.
+   */
   private Stream<Path> otherPrefixes() {
     Stream<Path> builds =
         Stream.of("usr/local", "opt")
@@ -72,7 +75,10 @@ public record InstalledServers(Path root) {
     return Stream.concat(Stream.of(root.resolve("usr"), root.resolve("usr/local")), builds);
   }
 
-  /** A client package also creates a bin directory, but without the server. */
+  /**
+   * Returns the servers under these prefixes. It tests for the {@code postgres} binary, because a
+   * client package also creates a bin directory.
+   */
   private static List<Server> servers(
       Stream<Path> prefixes, Function<Path, Optional<Integer>> version) {
     return prefixes

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public record NodeDirectories(Path state, Path run, Path log) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDirectories.class);
 
-  /** The files that may hold secrets, with the copies and drafts that lie beside them. */
+  /** Matches the files that may hold secrets, including their copies and temporary files. */
   private static final String PRIVATE = "{journal.sqlite,agent.order,agent.settings,guard.log}*";
 
   public static NodeDirectories of(LocalSettings local) {
@@ -33,8 +33,9 @@ public record NodeDirectories(Path state, Path run, Path log) {
   }
 
   /**
-   * Waits for the volumes, because nothing may be created where one is still to be mounted. An
-   * existing guard shows that its volume is mounted.
+   * Waits until the volumes of the data, state and log directories are mounted, so that nothing is
+   * created under an empty mount point. A database whose guard's socket exists is skipped, because
+   * its volume must already be mounted.
    */
   public void awaitVolumes(LoadResult.Loaded settings) throws Refused {
     List<Path> directories = new ArrayList<>();
@@ -81,7 +82,10 @@ public record NodeDirectories(Path state, Path run, Path log) {
     }
   }
 
-  /** Each database has a subdirectory. Directories of other users are skipped. */
+  /**
+   * Restricts the private files in a directory and in its subdirectories, of which each database
+   * has one. Subdirectories that belong to other users are skipped.
+   */
   private static void restrictTree(Path top) throws IOException {
     restrictFiles(top);
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(top)) {

@@ -64,7 +64,8 @@ public final class PostgresPrograms {
     PostgresFiles files = DataLocation.files(postgres);
     try {
       Path data = Path.of(postgres.dataDirectory());
-      // A volume of its own has the database in a subdirectory.
+      // If the configured directory is a dedicated volume, the data is in a subdirectory named
+      // after the database.
       Path inner = data.resolve(postgres.database().name());
       Path place = Versions.in(files, data).isEmpty() && files.isDirectory(inner) ? inner : data;
       return Binaries.upgraded(files, place, postgres.binDirectory())
@@ -77,7 +78,10 @@ public final class PostgresPrograms {
     }
   }
 
-  /** The server must not outlive its guard (H3), and setpriv arranges that. */
+  /**
+   * Checks that setpriv supports {@code --pdeathsig}, which keeps the server from outliving its
+   * guard (H3). A missing setpriv is tolerated unless the daemon runs as root.
+   */
   static void requireParentDeathSignal(String setpriv) throws Refused {
     String help;
     try {

@@ -7,7 +7,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tries the kernel watchdog at startup. A standby's guard would first open it in a failover. */
+/**
+ * Tests the kernel watchdog at startup. A standby's guard does not open the watchdog until a
+ * failover, so a problem would otherwise go unnoticed until then.
+ */
 public final class WatchdogCheck {
   private static final Logger LOG = LoggerFactory.getLogger(WatchdogCheck.class);
 

@@ -21,7 +21,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns when this node listens at an address at which the other nodes do not look for it. */
+/**
+ * Warns when this node listens on an address other than the one that the other nodes use to reach
+ * it.
+ */
 public final class AddressWatch implements Service {
 
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
@@ -47,7 +50,8 @@ public final class AddressWatch implements Service {
   }
 
   private void check() {
-    // The daemon bound its ports when it started, so a later change of the name changes nothing.
+    // The host name is resolved only once. The daemon bound its ports at startup, so a later change
+    // in name resolution has no effect on them.
     if (!isResolved) {
       List<String> hosts = cluster.nodes().stream().map(NodeSettings::host).toList();
       loopback = loopback(cluster.node(self).orElseThrow().host(), hosts, AddressWatch::resolve);
@@ -56,7 +60,10 @@ public final class AddressWatch implements Service {
     cluster.databases().forEach(database -> check(database.name()));
   }
 
-  /** A warning is repeated, because a voter that restarts forgets it. */
+  /**
+   * Sends the warning to the database's voter at every check, because a voter that restarts forgets
+   * it. Only changes are logged.
+   */
   private void check(DatabaseName database) {
     Optional<String> found =
         loopback.or(() -> system.view(database).state().flatMap(AddressWatch::moved));
@@ -70,7 +77,10 @@ public final class AddressWatch implements Service {
     }
   }
 
-  /** Explains that {@code own} is a loopback address although another node is on the network. */
+  /**
+   * Returns a warning if the host {@code own} resolves to a loopback address while another node's
+   * host does not.
+   */
   static Optional<String> loopback(
       String own, List<String> hosts, Function<String, Optional<InetAddress>> resolver) {
     return resolver
@@ -105,7 +115,7 @@ public final class AddressWatch implements Service {
     try {
       return Optional.of(InetAddress.getByName(host));
     } catch (UnknownHostException _) {
-      // The warning host-names reports a name that is not found.
+      // A name that does not resolve is reported by the separate warning host-names.
       return Optional.empty();
     }
   }

@@ -15,7 +15,11 @@ import dev.regent.protocol.report.WarningCode;
 import java.util.List;
 import java.util.Optional;
 
-/** Watches the guard's own renewals, for the status, the record of silences and restarts (G4). */
+/**
+ * Watches the lease renewals that the guard sends by UDP (G4). It records late renewals in the
+ * {@link SilenceLog}, and warns if a running node does not answer them, because a restart of a
+ * daemon could then cause a failover.
+ */
 public final class RenewalWatch implements Service {
   private final Guard guard;
   private final Warnings warnings;
@@ -32,7 +36,8 @@ public final class RenewalWatch implements Service {
 
   @Override
   public void start(Tasks tasks) {
-    // An earlier daemon has recorded the gaps that ended well before now.
+    // Skip the renewal gaps that ended well before now, because an earlier daemon has already
+    // recorded them.
     recordedUntil = context.now().minus(RenewalGaps.APART);
     tasks.every("renewals-" + context.database(), RenewalGaps.APART, this::check);
   }

@@ -85,8 +85,8 @@ public final class SiteWatch implements Service {
   }
 
   /**
-   * Publishes a new report at once, and repeats an old one because a restart of the server loses
-   * it.
+   * Publishes a changed report at once. An unchanged report is published again periodically,
+   * because a restart of the server loses it.
    */
   private void tell(SiteChannel line, SiteReport report) {
     MonotonicTime now = context.now();

@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Warns of the daemon's own background tasks that give no result, on any kind of node (Q12). */
+/**
+ * Warns when the daemon's own background tasks keep failing, or when the disk check hangs (Q12). It
+ * runs on data nodes and witnesses alike.
+ */
 public record TaskWatch(DiskCheck disk, Duration tolerated) {
   private static final Duration PACE = Duration.ofSeconds(10);
 

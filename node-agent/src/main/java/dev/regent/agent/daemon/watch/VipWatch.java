@@ -21,7 +21,9 @@ public final class VipWatch implements Service {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /**
-   * Brief refusals are normal: the former holder may still have the VIP, or a token may have ended.
+   * How long the guard must keep refusing the VIP before a warning is raised. Brief refusals are
+   * normal: the previous primary may still have the VIP, or this node's fencing token may just have
+   * become invalid.
    */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
@@ -83,7 +85,10 @@ public final class VipWatch implements Service {
         .map(it -> "this node is the primary, but does not have the VIP: " + it.reason());
   }
 
-  /** Returns the refusal if it is recent. Otherwise this node has stopped requesting the VIP. */
+  /**
+   * Returns the current series of refusals, or empty if the last refusal is old, which means that
+   * this node has stopped requesting the VIP.
+   */
   private Optional<Refusal> current(MonotonicTime now) {
     return refusal.filter(it -> now.since(it.last()).compareTo(PATIENCE) < 0);
   }

@@ -1,4 +1,7 @@
-/** The daemon's small services that check one condition or pass on one kind of news. */
+/**
+ * The daemon's small background services, each of which checks one condition or forwards one kind
+ * of report.
+ */
 @NullMarked
 package dev.regent.agent.daemon.watch;
 

@@ -66,7 +66,10 @@ public final class Container {
     return running;
   }
 
-  /** Returns whether its entry point is sleep. Any other program might start a server. */
+  /**
+   * Returns whether the container's entry point is {@code sleep}. Any other program might start a
+   * server.
+   */
   public boolean isIdle() throws IOException {
     return inspect("{{.Path}}").matches("(.*/)?sleep");
   }
@@ -105,9 +108,9 @@ public final class Container {
   }
 
   /**
-   * Returns the options with which a container that is created from a {@link #commit} of this one
-   * belongs to no Compose project. It inherits the labels, and Compose would remove it as an
-   * orphan. An inherited label cannot be deleted, but it can be emptied.
+   * Returns the options that keep a container created from a {@link #commit} of this one out of any
+   * Compose project. The new container inherits the project's labels, so Compose would remove it as
+   * an orphan. The options empty those labels, because an inherited label cannot be deleted.
    */
   public List<String> leavingCompose() throws IOException {
     String labels = inspect("{{json .Config.Labels}}");

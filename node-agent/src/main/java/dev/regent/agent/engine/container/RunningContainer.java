@@ -36,7 +36,8 @@ public record RunningContainer(ProcessStat first, String user) {
     List<String> words = new ArrayList<>(List.of("nsenter", "--target=" + first.pid()));
     words.addAll(List.of("--mount", "--ipc", "--uts", "--root", "--wd=" + directory));
     words.addAll(List.of("--setuid=" + user, "--setgid=" + account(3).orElse("0")));
-    // nsenter opens the directory through the host's mounts, so it has no path in the container.
+    // Change to the directory again inside the container. nsenter opens it through the host's
+    // mounts, which leaves the working directory without a path in the container.
     words.addAll(List.of("env", "--chdir=" + directory));
     variables()
         .forEach((name, value) -> {

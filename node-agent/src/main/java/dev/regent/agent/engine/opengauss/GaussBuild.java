@@ -106,7 +106,10 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
     }
   }
 
-  /** Adds the settings that replication needs and the node's own, unless the file has them. */
+  /**
+   * Adds the settings that replication needs and the node's own settings to {@code
+   * postgresql.conf}, unless the file already has them.
+   */
   private void complete(Path side) throws IOException {
     GaussFile file =
         GaussFile.read(server.files(), side.resolve(GaussFile.NAME))
@@ -133,7 +136,8 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
   }
 
   /**
-   * Refuses tablespaces, because a build beside the data directory would write into the same ones.
+   * Refuses a server that has tablespaces, because a build beside the data directory would write
+   * into the existing tablespace directories.
    */
   private void requireNoTablespace(Path directory) throws JobFailed, IOException {
     if (!server.files().holdsOnly(directory.resolve("pg_tblspc"))) {

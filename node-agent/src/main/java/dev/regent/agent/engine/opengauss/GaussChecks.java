@@ -18,7 +18,10 @@ final class GaussChecks {
   private static final Logger LOG = LoggerFactory.getLogger(GaussChecks.class);
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** An adopted primary keeps its {@code sync_config_strategy} until it restarts. */
+  /**
+   * The warning for an adopted primary, which keeps its {@code sync_config_strategy} until it
+   * restarts.
+   */
   private static final String COPIES_SETTINGS =
       "This primary still copies its postgresql.conf to the standbys at each reload, which"
           + " overwrites changes that were made there. A switchover or a restart ends that.";
@@ -35,7 +38,10 @@ final class GaussChecks {
     this.last = waits.now() - INTERVAL.toNanos();
   }
 
-  /** A check that fails says nothing about the server's health, and is repeated later. */
+  /**
+   * Checks a primary's slots and settings if the interval has passed. A failed check says nothing
+   * about the server's health, and is repeated later.
+   */
   void runIfDue(Gsql sql, GaussStatus look, Lsn written) throws IOException {
     if (look.inRecovery()) {
       idle.update(List.of());
@@ -54,7 +60,10 @@ final class GaussChecks {
     }
   }
 
-  /** Among them is the slot that a standby used before Regent changed its application_name. */
+  /**
+   * Returns the inactive replication slots that retain WAL or hold back vacuum. These include the
+   * slot that a standby used before Regent changed its {@code application_name}.
+   */
   private static List<IdleSlots.Slot> inactiveSlots(Gsql sql, Lsn written)
       throws JobFailed, IOException {
     return sql

@@ -27,7 +27,10 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   private static final String OPEN = "# regent: open\n";
   private static final Duration RELOAD_LIMIT = Duration.ofSeconds(10);
 
-  /** With any other value, a commit does not wait for its standbys (SyncRepWaitForLSN). */
+  /**
+   * The settings that make commits wait for the standbys. With any other value of one of them, a
+   * commit does not wait (SyncRepWaitForLSN).
+   */
   private static final Map<String, String> WAITING =
       Map.of(
           "synchronous_commit",
@@ -125,8 +128,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     try {
       reload();
     } catch (JobFailed unread) {
-      // Probes read the state from the file. Writing the closed rules makes the agent repeat the
-      // job.
+      // Probes read from the file whether the server is open. Write the closed rules, so that a
+      // failed reload does not look like an open server and the agent repeats the job.
       writeRules(false);
       throw unread;
     }

@@ -63,7 +63,9 @@ record GaussLinks(List<Link> links) {
     return new GaussLinks(links);
   }
 
-  /** Returns the settings with which the server can reach only the given nodes. */
+  /**
+   * Returns the {@code replconninfo} settings with which the server can reach only the given nodes.
+   */
   Map<String, String> to(Predicate<NodeId> reached) {
     Map<String, String> values = new TreeMap<>();
     for (Link link : links) {

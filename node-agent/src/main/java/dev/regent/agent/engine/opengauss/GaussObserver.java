@@ -31,7 +31,7 @@ final class GaussObserver implements AutoCloseable {
   private final ProcessExitWatch deathWatch;
   private final GaussChecks checks;
 
-  /** The postmaster that answered last. */
+  /** The postmaster that answered the last successful probe. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
 
   private boolean consistent;

@@ -115,10 +115,11 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   }
 
   /**
-   * Returns once the server receives no more WAL and has replayed all that it has.
+   * Returns once the server receives no more WAL and has replayed all the WAL that it has.
    *
-   * <p>Changing a link ends its WAL receiver, and the change is durable. {@code disable_conn} has
-   * neither property, but it is refused until replay has ended, so its success is the proof.
+   * <p>The WAL receiver is stopped by changing the links, which is durable. {@code disable_conn}
+   * neither stops a receiver nor is durable, but openGauss refuses it until replay has ended, so
+   * its success proves that replay is complete.
    */
   void exhaust() throws JobFailed, IOException {
     requireRecovery();

@@ -112,8 +112,8 @@ record GaussServer(
   }
 
   /**
-   * Makes the next start begin in recovery, whatever its {@code -M} option is (H1). A promotion
-   * renames the file (exitArchiveRecovery).
+   * Writes the recovery file, so that the next start begins in recovery whatever its {@code -M}
+   * option is (H1). A promotion renames that file (exitArchiveRecovery).
    */
   void keepInRecovery(Path directory) throws IOException {
     files()

@@ -37,7 +37,10 @@ final class Gsql implements AutoCloseable {
 
   private record Held(DataProcesses.Identity life, Process gsql, BlockingQueue<String> lines) {}
 
-  /** Creates a session for jobs. Its deadline is long, because probes detect a hung server. */
+  /**
+   * Creates a session for jobs. Its deadline can be long, because the probes' own session detects a
+   * hung server.
+   */
   Gsql(GaussServer server) {
     this(server, Duration.ofSeconds(15));
   }

@@ -18,7 +18,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * standbys are streaming. A failure is only a warning.
  */
 final class RecordedRoles {
-  /** gs_om is installed apart from the server's binaries, and a light installation lacks it. */
+  /**
+   * A script that runs {@code gs_om} if it exists. The tool is installed separately from the
+   * server's binaries, and a light installation lacks it.
+   */
   private static final String REFRESH =
       "PATH=$PATH:$0; command -v gs_om >/dev/null || exit 0; exec gs_om -t refreshconf";
 

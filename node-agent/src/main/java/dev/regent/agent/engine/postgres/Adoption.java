@@ -154,14 +154,17 @@ public final class Adoption {
                 layout.data().resolve("pg_ident.conf")));
   }
 
-  /** Returns whether Regent started the running server. If not, its release needs no restart. */
+  /**
+   * Returns whether Regent started the running server. If not, releasing the server from Regent
+   * needs no restart.
+   */
   public boolean isStartedByRegent() throws IOException {
     return ask("SELECT current_setting('config_file')").equals(layout.config().toString());
   }
 
   /**
-   * Returns whether the next start enters a recovery that only Regent ends. This holds until {@link
-   * #handBack}.
+   * Returns whether the server's next start would enter a recovery that only Regent can end. This
+   * remains true until {@link #handBack} is called.
    */
   public boolean startsUnderRegent() {
     return files.isSymbolicLink(layout.standbySignal());

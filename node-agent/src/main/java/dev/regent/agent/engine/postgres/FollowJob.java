@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Makes the server follow a primary, and tells the checks that depend on which one that is. */
+/**
+ * Makes the server follow a primary, and notifies the background checks that need to know which
+ * primary that is.
+ */
 final class FollowJob {
   /**
-   * If the stream has ended because the primary stopped, a role change cancels the job in this
-   * time.
+   * How long a repeated job waits before it acts. If the stream ended because the primary stopped,
+   * the role change cancels the job during this wait.
    */
   private static final Duration ROLE_CHANGE_FIRST = Duration.ofMillis(200);
 

@@ -15,7 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What Regent keeps and never deletes for lack of space (F8). */
+/**
+ * The replaced data directories and unarchived WAL that Regent retains, and does not delete by
+ * itself to free space (F8).
+ */
 public record KeptFiles(ServerContext server, JobRunner jobs, UnarchivedWal unarchived) {
   public static final String UNARCHIVED_WAL = "unarchived-wal";
 
@@ -35,7 +38,7 @@ public record KeptFiles(ServerContext server, JobRunner jobs, UnarchivedWal unar
     return found;
   }
 
-  /** Returns the size of each item by its name. */
+  /** Returns the size in bytes of each retained directory, by path, and of the unarchived WAL. */
   public SortedMap<String, Long> sizes() throws IOException {
     SortedMap<String, Long> sizes = new TreeMap<>();
     for (Path directory : directories()) {
@@ -57,7 +60,10 @@ public record KeptFiles(ServerContext server, JobRunner jobs, UnarchivedWal unar
         : waiting.size() * server.files().size(wal.resolve(waiting.getLast()));
   }
 
-  /** Deletes an item. The next checkpoint removes discarded segments from pg_wal. */
+  /**
+   * Deletes the directory or the unarchived WAL that has this name in {@link #sizes}. The next
+   * checkpoint removes discarded segments from pg_wal.
+   */
   public void delete(String name) throws IOException {
     if (name.equals(UNARCHIVED_WAL)) {
       unarchived.discard();

@@ -5,7 +5,10 @@ import java.time.Duration;
 
 /** Keeps background checks from taking the CPUs while clients wait for a role change. */
 final class QuietPeriod {
-  /** Covers the ledger's steps between two jobs, and the clients' logins after the last one. */
+  /**
+   * How long the quiet period lasts after a job. It covers the ledger's steps between two jobs, and
+   * the clients' logins after the last job.
+   */
   private static final Duration AFTER_JOB = Duration.ofMillis(200);
 
   private final Waits waits;

@@ -20,7 +20,7 @@ record ArchiveAttempt(
     ServerContext server, UnarchivedWal kept, SqlSession session, SystemId systemId) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveAttempt.class);
 
-  /** Returns why the file is still kept, if it is. */
+  /** Returns why the file must still be kept, or empty if it was released. */
   Optional<String> run(Path file, TimelineHistory history) throws JobFailed, IOException {
     if (!history.inherits(server.files(), file) || isOfAnotherSystem(file)) {
       new SetAsideWal(server.layout()).take(file);
@@ -36,7 +36,8 @@ record ArchiveAttempt(
     if (row.getFirst().equals("off") || (command.isBlank() && !hasLibrary)) {
       return Optional.of("Archiving is not set up on this node; set it up, or delete the files.");
     }
-    // A file cannot be taken back from a background process, so Regent sends it directly.
+    // Use a primary's archiver unless pgBackRest archives asynchronously. A file cannot be
+    // withdrawn from its background process, so Regent then runs archive_command itself.
     if (row.getLast().equals("f")
         && (hasLibrary || !new BackgroundPush(server.layout()).isEnabled())) {
       return onPrimary(file);
@@ -63,9 +64,12 @@ record ArchiveAttempt(
   }
 
   /**
-   * The former primary may have archived a file that this node received. Such a file counts as
-   * archived if the archive refuses it, accepts a new segment, and refuses it again. The former
-   * primary never draws that conclusion about its own copy.
+   * Passes the file to this primary's archiver, and returns why it must still be kept, if it must.
+   *
+   * <p>The former primary may already have archived a file that this node received. Such a file
+   * counts as archived if the archive refuses it, accepts a new segment, and refuses the file
+   * again. This does not apply to a file that is known to be missing from the archive, such as the
+   * former primary's own copy.
    */
   private Optional<String> onPrimary(Path file) throws JobFailed, IOException {
     PrimaryArchiver archiver = new PrimaryArchiver(server, session);
@@ -102,7 +106,8 @@ record ArchiveAttempt(
     try {
       new ArchiveReceipts(server, systemId).add(file);
     } finally {
-      // On a full volume, only this makes room for the next receipt.
+      // Release the file even if the receipt cannot be written. On a full volume, nothing else
+      // makes room for the next receipt.
       kept.release(file);
     }
     return Optional.empty();

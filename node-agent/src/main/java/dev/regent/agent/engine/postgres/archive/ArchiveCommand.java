@@ -20,7 +20,8 @@ record ArchiveCommand(ServerContext server, String command) {
   /** Runs the command as PostgreSQL's user in the data directory, as the archiver would. */
   void run(Path file) throws JobFailed, IOException {
     String name = UnarchivedWal.name(file);
-    // The command may or may not quote %p, so other paths are reached through a file descriptor.
+    // A path with special characters is replaced by one through a file descriptor, because the
+    // command may or may not quote %p.
     String path =
         PLAIN_PATH.matcher(file.toString()).matches() ? file.toString() : "/proc/self/fd/9/" + name;
     String expanded =

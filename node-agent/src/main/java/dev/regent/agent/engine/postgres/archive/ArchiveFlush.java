@@ -13,9 +13,9 @@ public final class ArchiveFlush {
   private ArchiveFlush() {}
 
   /**
-   * Commits an empty transaction, switches WAL, and returns the name of the finished segment.
-   * Recovery recognizes a time target only by a later commit, and PostgreSQL does not switch away
-   * from an empty segment.
+   * Commits an empty transaction, switches WAL, and returns the name of the finished segment. The
+   * commit is needed because recovery recognizes a time target only by a later commit, and because
+   * PostgreSQL does not switch away from an empty segment.
    */
   public static String switchWal(SqlSession primary, Duration limit) throws JobFailed {
     primary.runWithin(limit, "SELECT txid_current()");

@@ -26,7 +26,10 @@ import java.util.List;
  */
 public record ArchivePosition(ServerContext server) {
 
-  /** Segments of earlier timelines do not count, because they may be archived in any order. */
+  /**
+   * Selects the last archived segment of the current timeline. Segments of earlier timelines are
+   * ignored, because they may be archived in any order.
+   */
   private static final String QUERY =
       "SELECT coalesce(max(last_archived_wal), '') FROM pg_stat_archiver"
           + " WHERE left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8)";
@@ -41,7 +44,10 @@ public record ArchivePosition(ServerContext server) {
     }
   }
 
-  /** A primary that has archived nothing on its timeline still needs a successor to catch up. */
+  /**
+   * Records the position just before the primary's oldest unarchived segment. This covers a primary
+   * that has archived nothing on its timeline yet, whose successor must still archive the backlog.
+   */
   private void noteBeforeOldestWaiting(SqlSession primary) throws JobFailed, IOException {
     for (List<String> row :
         primary.rows(
@@ -59,7 +65,10 @@ public record ArchivePosition(ServerContext server) {
     }
   }
 
-  /** Deletes the note when a new primary has kept all files that came after it. */
+  /**
+   * Deletes the recorded position. A new primary calls this once it has kept all files after that
+   * position.
+   */
   void forget() throws IOException {
     server.files().delete(server.layout().archivedNote());
   }
@@ -84,8 +93,9 @@ public record ArchivePosition(ServerContext server) {
     for (Path file : server.files().list(status.wal())) {
       String name = UnarchivedWal.name(file);
       if (WalFiles.isReadByRecovery(name) && WalFiles.timelineOf(name).compareTo(parent) <= 0) {
-        // A base backup leaves a segment without a status. PostgreSQL would archive it again some
-        // day, and stop there if the archive refuses a second copy.
+        // A segment that is not marked as archived also counts. A base backup leaves such a
+        // segment, and PostgreSQL would eventually archive it again, and get stuck if the archive
+        // refuses a second copy.
         boolean isUnknown =
             WalFiles.isSegment(name)
                 ? WalFiles.startOf(name, segmentBytes).isAtLeast(next) || !status.isDone(name)

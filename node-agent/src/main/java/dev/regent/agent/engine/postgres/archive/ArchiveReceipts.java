@@ -24,7 +24,10 @@ record ArchiveReceipts(ServerContext server, SystemId systemId) {
   private static final int MOST_LINES = 10_000;
   private static final int MOST_BYTES = 1 << 20;
 
-  /** The newest receipt comes first. A lost receipt only makes another node keep its file. */
+  /**
+   * Adds a receipt for the file at the top of the list. Losing a receipt is harmless: another node
+   * merely keeps its copy of the file.
+   */
   void add(Path file) throws IOException {
     Path note = server.layout().archiveReceipts();
     String text =

@@ -15,7 +15,10 @@ record ArchiverHealth(Look look, Optional<Duration> failingSince, Duration silen
   /** Waiting files are counted only up to this number. */
   static final long ENOUGH = 10_000;
 
-  /** The archiver makes three attempts within seconds, and then retries once a minute. */
+  /**
+   * How long archiving must fail before that is reported. The archiver makes three attempts within
+   * seconds, and then retries once a minute.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private static final Duration LONGEST = Duration.ofMinutes(5);
