@@ -9,7 +9,8 @@ public record WalPosition(TimelineId timeline, Lsn lsn) implements Comparable<Wa
   private static final Comparator<WalPosition> ORDER =
       Comparator.comparing(WalPosition::timeline).thenComparing(WalPosition::lsn);
 
-  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  // The record's generated equals is slow without the optimizing JIT compiler, and commits that are
+  // relayed to the witness wait for this comparison.
   @Override
   public boolean equals(Object other) {
     return other instanceof WalPosition that

@@ -29,13 +29,14 @@ public record Zone(String name) implements Comparable<Zone> {
 
   /**
    * Returns whether the names differ only in case, punctuation or leading zeros, as dc-1 and DC01
-   * do. Regent would take them for two zones, and promise more than it can keep.
+   * do. Regent would treat two such names as separate zones, and wrongly report that commits
+   * survive the loss of a zone.
    */
   public boolean isOtherSpellingOf(Zone other) {
     return !equals(other) && essence().equals(other.essence());
   }
 
-  /** Returns why this name is refused beside the given zones, if it is. */
+  /** Returns an error message if this name looks like another spelling of a known zone. */
   public Optional<String> objection(List<Zone> known) {
     return known.stream()
         .filter(this::isOtherSpellingOf)
@@ -46,7 +47,10 @@ public record Zone(String name) implements Comparable<Zone> {
                 .formatted(this, other));
   }
 
-  /** Punctuation between two numbers stays, because 1-11 and 11-1 are different racks. */
+  /**
+   * Returns the name without case, punctuation and leading zeros. A separator between two numbers
+   * is kept, because 1-11 and 11-1 are different racks.
+   */
   private String essence() {
     return name.toLowerCase(Locale.ROOT)
         .replaceAll("(?<![0-9])0+(?=[0-9])", "")

@@ -8,7 +8,7 @@ package dev.regent.protocol.backup;
  * @param stanza pgBackRest's name for this database cluster in the repository
  */
 public record BackupPlan(String id, String place, String stanza, BackupSchedule schedule) {
-  /** Returns whether both plans name the same backups, perhaps with other keys. */
+  /** Returns whether both plans use the same repository and stanza. Their secrets may differ. */
   public boolean hasRepositoryOf(BackupPlan other) {
     return place.equals(other.place) && stanza.equals(other.stanza);
   }

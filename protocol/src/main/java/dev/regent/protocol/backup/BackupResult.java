@@ -9,8 +9,8 @@ import java.util.Optional;
 /**
  * How a backup ended.
  *
- * @param order the entry that ordered it
- * @param detail pgBackRest's label of the backup, or why it failed
+ * @param order the revision of the ledger entry that ordered the backup
+ * @param detail pgBackRest's label of the backup, or why the backup failed
  */
 public record BackupResult(
     Revision order,

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record BackupSchedule(
     Duration every, Duration fullEvery, Instant anchor, Duration retention) {
-  /** The limit of each of the three durations. */
+  /** The maximum of {@code every}, {@code fullEvery} and {@code retention}. */
   public static final Duration LONGEST = Duration.ofDays(3650);
 
   private static final Duration SHORTEST = Duration.ofMinutes(1);
@@ -43,7 +43,10 @@ public record BackupSchedule(
     return anchor.plusSeconds(periods * every.toSeconds());
   }
 
-  /** The backup that is missing at {@code now}. Several missed times lead to one backup. */
+  /**
+   * Returns the type of the backup to take at {@code now}, or nothing if no backup is due. Several
+   * missed times lead to only one backup.
+   */
   public Optional<BackupType> due(BackupSummary existing, Instant now) {
     Instant due = lastDue(now);
     if (existing.newest().filter(newest -> !newest.isBefore(due)).isPresent()) {

@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the primary last found in the repository. It is short because every entry carries it.
+ * What the primary last found in the repository. The lists are limited, because every ledger entry
+ * contains this summary.
  *
- * @param count the backups from which the cluster's present history can be restored
- * @param recent the newest of them, oldest first
+ * @param count the number of backups from which the cluster's current history can be restored
+ * @param recent the newest of those backups, oldest first
  * @param newestFull when the newest full backup finished
- * @param periods the newest periods, oldest first
+ * @param periods the newest restorable periods, oldest first
  */
 public record BackupSummary(
     int count,
@@ -29,7 +30,7 @@ public record BackupSummary(
     return recent.isEmpty() ? Optional.empty() : Optional.of(recent.getLast().at());
   }
 
-  /** The period that reaches the end of the archive, and so grows with it. */
+  /** Returns the period that reaches the end of the WAL archive, and so grows with the archive. */
   public Optional<RestorablePeriod> openPeriod() {
     return periods.stream().filter(period -> period.missing().isEmpty()).findFirst();
   }
@@ -39,7 +40,10 @@ public record BackupSummary(
     return periods.stream().flatMap(period -> period.missing().stream()).toList();
   }
 
-  /** Returns whether the two differ in nothing but the WAL that was archived in between. */
+  /**
+   * Returns whether both summaries list the same backups, gaps and period starts. The ends of the
+   * periods are ignored, because they move whenever WAL is archived.
+   */
   public boolean saysTheSameAs(BackupSummary other) {
     return count == other.count
         && recent.equals(other.recent)

@@ -5,10 +5,13 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A period that begins with a backup and has unbroken WAL, so that any moment can be restored.
+ * A period that begins with a backup and has no gap in its WAL, so that any moment in it can be
+ * restored.
  *
- * @param until when its last WAL segment was archived, or the one before if the period has ended
- * @param missing the segment whose absence ends it; empty if it reaches the end of the archive
+ * @param until when the period's last WAL segment was archived. If the period can no longer grow,
+ *     it is the time of the segment before the last.
+ * @param missing the missing segment that ends the period; empty if the period reaches the end of
+ *     the archive
  */
 public record RestorablePeriod(
     Instant from, Instant until, @Limit(bytes = Limit.CODE_BYTES) Optional<String> missing) {}

@@ -38,7 +38,7 @@ public sealed interface BackupCommand extends ServiceCommand {
   /** The primary's daemon reports what is in the repository of the plan {@code id}. */
   record RecordRepository(String id, BackupSummary summary, String by) implements BackupCommand {}
 
-  /** Concerns the restore tests. */
+  /** A command about restore tests. */
   sealed interface OfRestoreTests extends BackupCommand {}
 
   /** Sets the time between restore tests; zero turns the schedule off. */

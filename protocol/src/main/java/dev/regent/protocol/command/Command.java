@@ -103,8 +103,8 @@ public sealed interface Command {
   record SetProfile(ProfileName profile, String by) implements Command {}
 
   /**
-   * Enables the managed pooler, or disables it if there is no plan. A plan without an address keeps
-   * the current one, unless {@code removesAddress} is true.
+   * Enables the managed pooler, or disables it if there is no plan. A plan without a virtual IP
+   * address keeps the current address, unless {@code removesAddress} is true.
    */
   record SetPooler(Optional<PoolerPlan> plan, Optional<Boolean> removesAddress, String by)
       implements ServiceCommand {
@@ -125,10 +125,10 @@ public sealed interface Command {
   }
 
   /**
-   * Adds a node that has announced itself with a hello (M8).
+   * Adds a node that has announced itself with a hello message (M8).
    *
-   * @param votes whether it also gets a vote; a witness always does
-   * @param zone takes the place of the zone in the node's configuration file
+   * @param votes whether the node also gets a vote; a witness always does
+   * @param zone overrides the zone in the node's configuration file
    */
   record AddNode(NodeId node, boolean votes, String by, Optional<Zone> zone) implements OfMembers {
     /** Adds the node as its configuration file describes it. */
@@ -160,16 +160,20 @@ public sealed interface Command {
       Optional<Duration> delay,
       String by)
       implements OfMembers {
-    /** Stands for the primary, so a standby of this name cannot be followed. */
+    /**
+     * The value of {@code follows} that means the current primary. A standby that is named
+     * "primary" can therefore not be chosen as an upstream.
+     */
     public static final NodeId PRIMARY = new NodeId("primary");
   }
 
-  /** Puts a data node or a witness into a zone, or into none (Z1). */
+  /** Assigns a data node or a witness to a zone, or removes its zone (Z1). */
   record SetZone(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
 
   /**
-   * Orders a one-time operation on one data node's PostgreSQL, or on all if no node is named. A
-   * copy without a {@code source} comes from the primary, or from a standby in its own zone (Z5).
+   * Orders a one-time operation on one data node's PostgreSQL, or on all data nodes if none is
+   * named. A node that is reinitialized without a {@code source} copies the primary, or a standby
+   * in its own zone (Z5).
    */
   record RunTask(Optional<NodeId> node, NodeTask.Kind kind, Optional<NodeId> source, String by)
       implements Command {}
@@ -186,7 +190,10 @@ public sealed interface Command {
       };
     }
 
-    /** Whether the command alone is too large for a release before format 7. */
+    /**
+     * Returns whether this command's own settings are too large for a release that predates {@code
+     * Format.LARGE_SETTINGS}.
+     */
     default boolean isLarge() {
       return content().isLarge();
     }
@@ -196,14 +203,14 @@ public sealed interface Command {
   record SetParameters(
       SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
-    /** Leaves out the rules, which may hold passwords. */
+    /** Leaves out the parameters' values, which may contain passwords. */
     @Override
     public String toString() {
       return "SetParameters[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
     }
   }
 
-  /** Sets the pg_hba.conf rules of all data nodes. Without rules, each uses its own file. */
+  /** Sets the pg_hba.conf rules of all data nodes. Without rules, each node uses its own file. */
   record SetAccessRules(@Limit(bytes = Limit.NONE) Optional<String> rules, String by)
       implements OfSettings {
     /** Leaves out the rules, which may hold passwords. */
@@ -226,7 +233,10 @@ public sealed interface Command {
     }
   }
 
-  /** Schedules {@code command} for a time on the wall clock of the leader at that time. */
+  /**
+   * Schedules {@code command} for the time {@code at}, as measured by the wall clock of the node
+   * that is the leader by then.
+   */
   record Schedule(Command command, Instant at) implements Command {
     @Override
     public String by() {
@@ -245,13 +255,16 @@ public sealed interface Command {
     }
   }
 
-  /** The fence program has powered off this token's holder. It covers no later token (V1). */
+  /**
+   * Reports that the fence program has powered off the holder of this fencing token. The report
+   * does not apply to any later token (V1).
+   */
   record RecordFence(Token token, String by) implements Command {}
 
-  /** A daemon whose file names a second site reports what it has heard from there, if anything. */
+  /** A daemon that is configured with a second site forwards that site's report, if it has one. */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
-  /** Concerns a restore. */
+  /** A command about a restore. */
   sealed interface OfRestore extends Command {}
 
   /** Restores a copy beside a node's data directory, or moves the target of the current one. */
@@ -270,9 +283,9 @@ public sealed interface Command {
   }
 
   /**
-   * Makes the copy the primary, and so gives up all writes after its target (S3).
+   * Makes the restored copy the primary, and so discards all writes after the restore target (S3).
    *
-   * @param restore the order that the operator has inspected
+   * @param restore the ID of the restore whose copy the operator has inspected
    */
   record AcceptRestore(Optional<Revision> restore, String by) implements OfRestore {}
 
@@ -282,19 +295,22 @@ public sealed interface Command {
   /** The restoring node reports on the stage that began at the revision {@code stage}. */
   record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
 
-  /** The commands of a major upgrade have a file of their own. */
+  /** The commands of a major upgrade, which are declared in {@link MajorUpgradeCommand}. */
   sealed interface OfUpgrade extends Command permits MajorUpgradeCommand {}
 
-  /** The commands with a signed order have a file of their own. */
+  /** The commands with a signed order, which are declared in {@link OrderCommand}. */
   sealed interface OfOrders extends Command permits OrderCommand {}
 
-  /** The commands that begin and end a drain have a file of their own. */
+  /** The commands that begin and end a drain, which are declared in {@link DrainCommand}. */
   sealed interface OfDrain extends Command permits DrainCommand {}
 
-  /** The family of the optional services has a file of its own. */
+  /** The commands of the optional services, which are listed in {@link ServiceCommand}. */
   sealed interface OfService extends Command permits ServiceCommand {}
 
-  /** A command that is not repeated while the ledger has a receipt for its key. */
+  /**
+   * Runs a command at most once: it is not repeated while the ledger has a receipt for the
+   * idempotency key.
+   */
   record Once(Command command, IdempotencyKey key) implements Command {
     @Override
     public String by() {

@@ -18,6 +18,6 @@ public sealed interface DrainCommand extends Command.OfDrain {
   /** Moves all work away from the nodes, so that their machines can be stopped. */
   record Drain(Optional<NodeId> node, Optional<Zone> zone, String by) implements DrainCommand {}
 
-  /** Lets the nodes work again, as far as their other tags allow. */
+  /** Ends the drain, so that the nodes are used again as far as their other tags allow. */
   record Undrain(Optional<NodeId> node, Optional<Zone> zone, String by) implements DrainCommand {}
 }

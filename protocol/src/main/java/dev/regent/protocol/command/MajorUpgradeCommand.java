@@ -30,22 +30,25 @@ public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
       Revision upgrade, @Limit(bytes = Limit.MESSAGE_BYTES) String report, String by)
       implements MajorUpgradeCommand {}
 
-  /** Concerns only the online method of an upgrade. */
+  /** A command that applies only to an online upgrade. */
   sealed interface OfOnlineUpgrade extends MajorUpgradeCommand {}
 
   /** Starts an online upgrade for which every data node has been prepared. */
   record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
 
-  /** Lets the copies take over, which must have this major version. */
+  /**
+   * Switches an online upgrade over to the copies, which must have the major version {@code to}.
+   */
   record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
 
-  /** Ends an online upgrade on the new version, and with it the way back. */
+  /** Ends an online upgrade on the new version. Switching back is then no longer possible. */
   record KeepUpgrade(String by) implements OfOnlineUpgrade {}
 
   /**
-   * A data node reports that the copies are synchronized, or why they never will be.
+   * A data node reports that the copies are synchronized, or why their replication has failed
+   * permanently.
    *
-   * @param since the beginning of the stage in which the node has found that
+   * @param since the revision that began the upgrade stage to which the report refers
    */
   record ReportUpgrade(
       Revision since, @Limit(bytes = Limit.MESSAGE_BYTES) Optional<String> failure, String by)

@@ -30,7 +30,10 @@ public sealed interface OrderCommand extends Command.OfOrders {
 
   SignedOrder signed();
 
-  /** Returns the number of the signature that the signer saw in the ledger, unless scheduled. */
+  /**
+   * Returns the number of the ledger's latest signature on this subject, as the signer saw it. The
+   * leader refuses the command if that number has changed. It is empty in a scheduled command.
+   */
   Optional<Long> seen();
 
   /** An administrator's command, with the order that results from it. */
@@ -41,6 +44,6 @@ public sealed interface OrderCommand extends Command.OfOrders {
     }
   }
 
-  /** Gives a new signature to an order that needs no other change. */
+  /** Signs an order again without changing its value. */
   record Restate(SignedOrder signed, Optional<Long> seen, String by) implements OrderCommand {}
 }

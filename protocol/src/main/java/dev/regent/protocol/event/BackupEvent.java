@@ -32,7 +32,7 @@ public sealed interface BackupEvent extends ServiceEvent {
   /** The primary found that the repository's backups or gaps have changed. */
   record RepositoryRead(BackupSummary summary, String by) implements BackupEvent {}
 
-  /** The state of the restore tests changes. */
+  /** An event about restore tests. */
   sealed interface OfRestoreTests extends BackupEvent {}
 
   /** An administrator set the time between restore tests; zero turns the schedule off. */

@@ -19,9 +19,9 @@ public sealed interface DrainEvent extends LedgerEvent.OfDrain {
   record Undrained(List<NodeId> nodes, String by) implements DrainEvent {}
 
   /**
-   * What the leader expected of a drain, together with all earlier ones that have not ended.
+   * The effects that the leader expected from this drain together with all drains still in force.
    *
-   * @param movesPrimary whether the primary is among the nodes
+   * @param movesPrimary whether the primary is among the drained nodes
    * @param keepsStandby whether a running standby remains that could take over
    * @param keepsMajority whether the remaining voters that answer are a majority
    */

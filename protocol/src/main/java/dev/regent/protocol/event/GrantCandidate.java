@@ -3,5 +3,8 @@ package dev.regent.protocol.event;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.WalPosition;
 
-/** What a candidate reported when a grant was decided. */
+/**
+ * The WAL position that a candidate reported when a new primary was chosen, and whether the
+ * candidate was eligible.
+ */
 public record GrantCandidate(NodeId node, WalPosition position, boolean eligible) {}

@@ -9,11 +9,17 @@ public enum GrantReason {
   FIRST,
   /** The node is the best of the candidates that certainly have every acknowledged write (S2). */
   BEST_CANDIDATE,
-  /** The node was the last to be promoted, so no other node needs to answer (S2). */
+  /**
+   * The node was the last to be promoted, so it can be chosen without reports from other nodes
+   * (S2).
+   */
   LAST_PROMOTED,
   /** The node is the target of a switchover or a failover command, and is safe under S2. */
   CHOSEN,
-  /** The node is within the permitted lag in performance mode. The event has the possible loss. */
+  /**
+   * The node is within the permitted lag in performance mode. The event records how many bytes may
+   * be lost.
+   */
   WITHIN_LAG,
   /** A named operator accepted the loss of data (S3). */
   DATA_LOSS_ACCEPTED

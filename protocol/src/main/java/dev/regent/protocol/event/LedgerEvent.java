@@ -83,7 +83,10 @@ import java.util.SortedMap;
   @JsonSubTypes.Type(ServiceEvent.class)
 })
 public sealed interface LedgerEvent {
-  /** The first entry: a pure function of the confirmed vector and the settings hash (L6). */
+  /**
+   * The first entry of the ledger. It depends only on the confirmed vector of the voters'
+   * incarnations and on the hash of the settings (L6).
+   */
   record Genesis(FormationId formation, List<Voter> voters) implements LedgerEvent {}
 
   /** A candidate won its term, and proposed the highest accepted state again (L3). */
@@ -131,8 +134,9 @@ public sealed interface LedgerEvent {
   /**
    * The switchover was aborted (R3).
    *
-   * @param stillServing whether the primary declined before it began to stop. It then keeps its
-   *     token, and otherwise it needs a new grant. Older releases read this from the entry's state.
+   * @param stillServing whether the primary declined the switchover before it began to stop. It
+   *     then keeps its token; otherwise it needs a new grant. Older releases do not know this
+   *     field, and read the outcome from the entry's state.
    */
   record SwitchoverAborted(
       @Limit(bytes = Limit.MESSAGE_BYTES) String reason, Optional<Boolean> stillServing)
@@ -143,10 +147,16 @@ public sealed interface LedgerEvent {
     }
   }
 
-  /** PostgreSQL is to tighten its synchronous rule first, and the ledger then follows (S1). */
+  /**
+   * Plans a stricter synchronous set. PostgreSQL applies {@code rule} first, and the ledger changes
+   * to {@code target} afterward (S1).
+   */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}
 
-  /** The promise (S, k) changes (S1). If S has the witness, the event may name its store (N6). */
+  /**
+   * The synchronous set S, or its number of confirmations k, has changed (S1). If S contains the
+   * witness, the event may name the witness's WAL store (N6).
+   */
   record SyncSetChanged(SyncSet sync, SyncReason reason, Optional<StoreMark> store)
       implements LedgerEvent {
     public SyncSetChanged(SyncSet sync, SyncReason reason) {
@@ -170,9 +180,11 @@ public sealed interface LedgerEvent {
   }
 
   /**
-   * A grant with its own token. The holder takes the lease and leaves PostgreSQL as it is (H6).
+   * Begins to end a pause. The event is a grant with its own fencing token: the holder takes the
+   * lease and leaves PostgreSQL as it is (H6).
    *
-   * @param ttl the maximum TTL from now on, which this event can change only after a pause (V3)
+   * @param ttl the maximum TTL from now on. It may differ from the current one only if this event
+   *     directly ends the paused phase (V3).
    */
   record ResumeRequested(Session holder, TimelineId timeline, Lsn position, Optional<Duration> ttl)
       implements LedgerEvent {}
@@ -186,14 +198,18 @@ public sealed interface LedgerEvent {
   /**
    * The ordered asynchronous mode is in force (M12).
    *
-   * @param reached a position after all writes of the synchronous mode, read once waiting ended
+   * @param reached a WAL position after all writes of the synchronous mode, read after commits had
+   *     stopped waiting for standbys
    */
   record ModeRelaxed(WalPosition reached) implements LedgerEvent {}
 
   /** The members or the voters change. The primary stays the same (M11). */
   sealed interface OfMembers extends LedgerEvent {}
 
-  /** The nodes of the configuration, before they first change (M8) or at new addresses (M19). */
+  /**
+   * Records the configured nodes in the ledger, either before the first change of members (M8) or
+   * because their addresses have changed (M19).
+   */
   record MembersRecorded(List<Member> members) implements OfMembers {}
 
   /** An operator added a node. It has no vote yet, and no commit depends on it (M8). */
@@ -208,13 +224,19 @@ public sealed interface LedgerEvent {
   /** The node was removed, after the cluster had stopped relying on it (M9). */
   record NodeRemoved(NodeId node) implements OfMembers {}
 
-  /** A node with the whole ledger became a voter. It votes once it learns of that (M1, M3). */
+  /**
+   * A node that has caught up with the ledger became a voter. It begins to vote once it learns of
+   * this event (M1, M3).
+   */
   record VoterAdded(Voter voter) implements OfMembers {}
 
   /** The newest voter now votes and grants leases, so the former set no longer decides (M2). */
   record VotersSettled() implements OfMembers {}
 
-  /** A node lost its vote. The voter set that still includes it decides this event (M1, M5). */
+  /**
+   * A node lost its vote. This event is committed by a majority of the old voter set, which still
+   * includes the node (M1, M5).
+   */
   record VoterRemoved(NodeId node) implements OfMembers {}
 
   /** An operator confirmed that all other nodes are gone. No leader proposes this event (L9). */
@@ -225,10 +247,10 @@ public sealed interface LedgerEvent {
   /** An operator set the priority and the tags of a data node. */
   record NodeTagged(NodeId node, int priority, NodeTags tags, String by) implements OfMembers {}
 
-  /** An operator put a node into a zone, or into none (Z1). */
+  /** An operator assigned a node to a zone, or removed its zone (Z1). */
   record ZoneChanged(NodeId node, Optional<Zone> zone, String by) implements OfMembers {}
 
-  /** A drain begins or ends. The events have a file of their own. */
+  /** The events that begin and end a drain, which are declared in {@link DrainEvent}. */
   sealed interface OfDrain extends OfMembers permits DrainEvent {}
 
   /** An operator ordered a one-time operation on the PostgreSQL servers of these nodes. */
@@ -245,7 +267,7 @@ public sealed interface LedgerEvent {
   record ParametersChanged(
       SortedMap<String, String> set, @Limit(bytes = Limit.NONE) List<String> reset, String by)
       implements OfSettings {
-    /** Leaves out the rules, which may hold passwords. */
+    /** Leaves out the parameters' values, which may contain passwords. */
     @Override
     public String toString() {
       return "ParametersChanged[%s, reset=%s, by=%s]".formatted(set.keySet(), reset, by);
@@ -262,7 +284,10 @@ public sealed interface LedgerEvent {
     }
   }
 
-  /** A change of either kind, with the signed settings that replace those in the ledger. */
+  /**
+   * A change of parameters or of pg_hba.conf rules, with the signed settings that replace those in
+   * the ledger.
+   */
   record SettingsSigned(OfSettings change, ServerSettings after) implements OfSettings {}
 
   /** The list of scheduled commands changes. */
@@ -279,7 +304,7 @@ public sealed interface LedgerEvent {
   /**
    * A command was removed from the schedule.
    *
-   * @param given the entry that the command became, if it was carried out
+   * @param given the revision of the entry that carried out the command, if it was carried out
    */
   record ScheduleEnded(
       Revision operation,
@@ -288,16 +313,16 @@ public sealed interface LedgerEvent {
       Optional<Revision> given)
       implements OfSchedule {}
 
-  /** The events of a restore have a file of their own. */
+  /** The events of a restore, which are declared in {@link RestoreEvent}. */
   sealed interface OfRestore extends LedgerEvent permits RestoreEvent {}
 
-  /** An upgrade of PostgreSQL moves on. The events have a file of their own. */
+  /** The events of a major upgrade, which are declared in {@link UpgradeEvent}. */
   sealed interface OfUpgrade extends LedgerEvent permits UpgradeEvent {}
 
-  /** A signed order is stored. The events have a file of their own. */
+  /** The events that store a signed order, which are declared in {@link OrderEvent}. */
   sealed interface OfOrders extends LedgerEvent permits OrderEvent {}
 
-  /** The family of the optional services has a file of its own. */
+  /** The events of the optional services, which are listed in {@link ServiceEvent}. */
   sealed interface OfService extends LedgerEvent permits ServiceEvent {}
 
   /** A hook has ended. The event is only for the history, and no decision depends on it. */

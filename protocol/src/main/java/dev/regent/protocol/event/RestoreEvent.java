@@ -35,17 +35,22 @@ public sealed interface RestoreEvent extends LedgerEvent.OfRestore {
   /** The copy has paused at its target and can be inspected. */
   record RestoreReady(RestoreProgress.Paused paused) implements RestoreEvent {}
 
-  /** A named administrator accepted the loss of all later writes; reserves a timeline (B2). */
+  /**
+   * A named administrator accepted the loss of all writes after the restore point. The event also
+   * reserves a timeline for the copy (B2).
+   */
   record RestoreAccepted(RestorePoint point, TimelineId timeline, String by)
       implements RestoreEvent {}
 
   /** Revokes the primary, and makes the copy the only candidate (B3). */
   record RestoreSwitchStarted(RestoreProgress.Prepared prepared) implements RestoreEvent {}
 
-  /** The copy will not be promoted, and the old history's nodes are candidates again (B4). */
+  /**
+   * The copy will not be promoted, so the nodes with the original data are candidates again (B4).
+   */
   record RestoreAbandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements RestoreEvent {}
 
-  /** The restore has ended, and every node has its own data directory. */
+  /** The restore has failed, and every node has its original data directory in place. */
   record RestoreFailed(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements RestoreEvent {}
 
   /** An administrator ended the restore. */

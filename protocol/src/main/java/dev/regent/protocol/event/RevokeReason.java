@@ -10,7 +10,10 @@ public enum RevokeReason {
   POSTGRES_UNRESPONSIVE,
   /** The primary's own agent says that WAL has not reached its disk for the suspect time (R5). */
   POSTGRES_STALLED,
-  /** The session that held the token has ended, and a later session of the node reports (H3). */
+  /**
+   * The session that held the token has ended, as a report from a later session of the same node
+   * shows (H3).
+   */
   SESSION_ENDED,
   /** The holder released the lease or fenced itself, so its token is dead (V7). */
   LEASE_LOST,

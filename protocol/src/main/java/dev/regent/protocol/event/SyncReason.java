@@ -2,11 +2,11 @@ package dev.regent.protocol.event;
 
 /** The reason why the synchronous set changed. */
 public enum SyncReason {
-  /** A standby caught up with the position x and joined the set (S1). */
+  /** A standby caught up with the primary's WAL position (x in S1) and joined the set. */
   JOINED,
   /** Standbys were lost, and the primary continues with fewer, as availability mode allows. */
   STANDBY_LOST,
-  /** A member leaves so that its directory may be rewound or rebuilt (S2). */
+  /** A member leaves the set so that its data directory may be rewound or reinitialized (S2). */
   LEAVES_FOR_REBUILD,
   /** An operator is removing a member from the cluster (M9). */
   REMOVED,
@@ -14,6 +14,6 @@ public enum SyncReason {
   SET_ASIDE,
   /** The witness confirms commits in place of a standby (N2). */
   WITNESS,
-  /** Fewer confirmations are enough for the zones of the members (Z2). This needs format 18. */
+  /** The members' zones allow fewer confirmations than before (Z2). This value needs format 18. */
   ZONES
 }

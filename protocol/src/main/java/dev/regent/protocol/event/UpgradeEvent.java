@@ -28,20 +28,28 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
   /** Every data node has the old version's last WAL, and the primary is revoked (U2). */
   record Sealed(WalPosition end) implements UpgradeEvent {}
 
-  /** The source has converted the catalogs, and the other nodes can fetch them. */
+  /**
+   * The source node has converted the catalogs with pg_upgrade, and the other nodes can fetch them.
+   */
   record Converted() implements UpgradeEvent {}
 
-  /** Every data node has all the data in the other version, which serves from now on (U4, U8). */
+  /**
+   * The change of version is committed, because every data node has all the data in the version
+   * that is to serve from now on (U4, U8).
+   */
   record Committed() implements UpgradeEvent {}
 
   /**
-   * An upgrade in place ends on the old version, whose primary may never have stopped (U3), or an
-   * operator undoes a switch that has failed (U4).
+   * An upgrade in place ends on the old version (U3), or an operator undoes a failed switch of
+   * versions (U4). If {@code stillServing} is true, the primary never stopped.
    */
   record Aborted(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
       implements UpgradeEvent {}
 
-  /** The primary has done the work that follows an upgrade. */
+  /**
+   * The primary has completed the last steps of the upgrade, such as updating statistics and
+   * extensions.
+   */
   record Finished(@Limit(bytes = Limit.MESSAGE_BYTES) String report) implements UpgradeEvent {}
 
   /** Each data node is to build a copy with the new version, while the old one serves (U6). */
@@ -53,11 +61,17 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
   /** Authorizes the stop of the primary, so that the copies can take over (U8). */
   record SwitchStarted(String by) implements UpgradeEvent {}
 
-  /** The version that served keeps serving, and its primary may never have stopped. */
+  /**
+   * The switch of an online upgrade was canceled, so the current version keeps serving. If {@code
+   * stillServing} is true, the primary never stopped.
+   */
   record SwitchCanceled(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
       implements UpgradeEvent {}
 
-  /** The version that serves stays for good, because of a failure or an operator's command (U9). */
+  /**
+   * Replication between the two versions has ended, because of a failure or an operator's command.
+   * The version that serves now is therefore final (U9).
+   */
   record ReplicationEnded(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean failed)
       implements UpgradeEvent {}
 }

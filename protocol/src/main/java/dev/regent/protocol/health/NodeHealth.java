@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The figures that a data node's watches have measured. All but the volumes are empty until
+ * The results of a data node's health monitoring. All fields except the volumes are empty until
  * PostgreSQL has answered.
  *
  * @param commitWait how long the oldest waiting commit of a primary has waited (Q12)
@@ -23,12 +23,12 @@ public record NodeHealth(
   public static final int MAX_VOLUMES = 16;
 
   /**
-   * What the scans of this data directory have found (Q2). A scan is dated by its start.
+   * The results of the checksum scans of this data directory (Q2). A scan is dated by its start.
    *
    * @param checksums whether the cluster has data checksums and no encryption that hides them;
    *     otherwise nothing is scanned
-   * @param scanned the last scan that has ended, whatever its result
-   * @param clean the last scan that read every page and found no damage
+   * @param scanned the time of the last scan that has ended, whatever its result
+   * @param clean the time of the last scan that read every page and found no damage
    */
   public record Pages(
       boolean checksums,
@@ -38,7 +38,8 @@ public record NodeHealth(
       Optional<Instant> clean) {}
 
   /**
-   * The highest ages in any database (Q7).
+   * The highest transaction ID and multixact ID ages in any database, which show how close
+   * wraparound is (Q7).
    *
    * @param memberBytes the size of pg_multixact/members, or 0 if this version does not limit it
    */

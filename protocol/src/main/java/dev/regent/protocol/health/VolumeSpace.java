@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One of a server's volumes, as PostgreSQL's user can use it (F1).
+ * The space that PostgreSQL's operating system user can use on one of a server's volumes (F1).
  *
- * @param path the first of the server's directories that is on it
+ * @param path the first of the server's directories that is on this volume
  * @param freeInodes empty if the file system has no such limit
- * @param timeLeft empty unless the free space is shrinking
+ * @param timeLeft the estimated time until the volume is full; empty unless the free space is
+ *     shrinking
  */
 public record VolumeSpace(
     String path,
@@ -22,7 +23,10 @@ public record VolumeSpace(
     path = MessageText.shorten(path, Limit.NAME_BYTES);
   }
 
-  /** Returns the free space below which writes stop on a volume of this size, except in a burst. */
+  /**
+   * Returns the free space below which Regent stops writes on a volume of this size. During a burst
+   * of writes, they may be stopped earlier.
+   */
   public static long threshold(long totalBytes) {
     return Math.min(totalBytes / 20, 2L << 30);
   }

@@ -30,7 +30,10 @@ public final class Abridgement {
     return restore(abridged, known).filter(entry::equals).isPresent() ? abridged : entry;
   }
 
-  /** The complete entry, or nothing if it builds on other settings than {@code known}. */
+  /**
+   * Returns the complete entry, or nothing if it was abridged against settings other than {@code
+   * known}.
+   */
   public static Optional<Entry> restore(Entry entry, ServerSettings known) {
     if (entry.settings().base().isEmpty()) {
       return Optional.of(entry);
@@ -53,7 +56,10 @@ public final class Abridgement {
     return Optional.empty();
   }
 
-  /** A signed change holds a second copy of the settings that it puts into the state. */
+  /**
+   * Applies {@code form} to the settings in the entry's state, and to the second copy of them in a
+   * {@code SettingsSigned} event.
+   */
   private static Entry map(Entry entry, UnaryOperator<ServerSettings> form) {
     return new Entry(
         entry.revision(),

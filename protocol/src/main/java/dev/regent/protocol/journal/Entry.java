@@ -18,8 +18,8 @@ import java.util.Optional;
  * @param previous the revision of the preceding entry, so that the history can be followed backward
  *     past forks
  * @param at when the entry was proposed. It is for display, and no decision depends on it.
- * @param turns the entries from which the newest terms continued the ledger (L3), in order; empty
- *     in entries that were stored before this field existed
+ * @param turns for each of the newest terms, in order, the revision of the entry from which its
+ *     leader continued the ledger (L3); empty in entries that were stored before this field existed
  * @param receipts the receipts of the newest commands that had an idempotency key, oldest first. An
  *     older release drops them.
  */

@@ -39,6 +39,9 @@ public sealed interface JournalEvent {
   /** This voter confirmed a vector of incarnations in a formation exchange (L6). */
   record VectorConfirmed(long exchange, List<Voter> vector) implements JournalEvent {}
 
-  /** The leader said that the entry that names this incarnation is committed, so it votes (L6). */
+  /**
+   * The leader reported that the entry which names this journal's incarnation is committed, so this
+   * voter may vote (L6).
+   */
   record Admitted() implements JournalEvent {}
 }

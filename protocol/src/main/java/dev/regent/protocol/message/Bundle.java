@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Envelopes to one node that travel together, in the order in which they were sent.
+ * Envelopes that are sent to one node together, in their original order.
  *
- * @param proof absent in an open cluster, and from a release up to 0.4.0
+ * @param proof the sender's identity; absent in an unsecured cluster, and from release 0.4.0 or
+ *     older
  */
 public record Bundle(List<Envelope> envelopes, Optional<SenderProof> proof) {
   public Bundle(List<Envelope> envelopes) {

@@ -68,8 +68,8 @@ public sealed interface Desired {
   /**
    * Serve as the primary, with {@code rule} for synchronous replication.
    *
-   * @param sync the ledger's synchronous set. Clients are admitted when k = 0, or when k members of
-   *     S have flushed past {@code endOfRecovery} (R6).
+   * @param sync the ledger's synchronous set S, of which k members confirm each commit. Clients are
+   *     admitted when k = 0, or when k members have flushed past {@code endOfRecovery} (R6).
    */
   record Serve(Token token, TimelineId timeline, SyncRule rule, SyncSet sync, Lsn endOfRecovery)
       implements Holding {}
@@ -101,11 +101,11 @@ public sealed interface Desired {
    * Run as a standby of the promoted node.
    *
    * @param remedy what may be done to a data directory that cannot follow the primary (S2)
-   * @param readers whether the primary is confirmed, so that this node may admit readers
+   * @param readers whether this node may admit read-only clients
    * @param through the standby to stream from for as long as that works; if empty, the node streams
    *     from the primary
-   * @param nearby the standbys that a new copy prefers to the primary, which is not in their zone
-   *     (Z5); absent if there are none
+   * @param nearby the standbys in this node's zone, which are preferred as the source of a new base
+   *     backup when the primary is in another zone (Z5); absent if there are none
    */
   record Follow(
       Promotion primary,

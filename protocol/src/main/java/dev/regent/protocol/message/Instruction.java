@@ -22,12 +22,12 @@ import java.util.Optional;
  * @param receiver the session that must obey it; any other session drops it
  * @param term the term of the sending leader, so that the agent knows which leader it hears (R7)
  * @param voters the voter set in which the holder counts lease acknowledgments (L7)
- * @param ttl how long the voters keep their slots for a request that names no TTL (V5)
+ * @param ttl the duration of the lease if a lease request names no TTL (V5)
  * @param members all nodes and their addresses; empty while the configuration files define them
  *     (M8)
  * @param task the one-time operation to perform on PostgreSQL now, if any
  * @param serverSettings PostgreSQL's settings for all data nodes; empty until an operator sets some
- * @param profile the profile that overrides the timings of the node's file (V8)
+ * @param profile the profile that overrides the timings in the node's configuration file (V8)
  * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
  *     version
  * @param witness present while a witness keeps WAL
@@ -46,7 +46,10 @@ public record Instruction(
     Optional<Upgrade> upgrade,
     Optional<WitnessOrder> witness)
     implements Message {
-  /** The form for an agent that already has these settings (M18). */
+  /**
+   * Returns this Instruction without the content of large settings, for an agent that already has
+   * them (M18).
+   */
   public Instruction abridged() {
     return serverSettings
         .filter(ServerSettings::isLarge)
@@ -54,7 +57,10 @@ public record Instruction(
         .orElse(this);
   }
 
-  /** The complete Instruction, or nothing if it builds on other settings than {@code known}. */
+  /**
+   * Returns the complete Instruction, or nothing if it was abridged against settings other than
+   * {@code known}.
+   */
   public Optional<Instruction> restored(Optional<ServerSettings> known) {
     Optional<ServerSettings> abridged = serverSettings.filter(one -> one.base().isPresent());
     if (abridged.isEmpty()) {

@@ -87,11 +87,13 @@ public sealed interface Message
         Message.SettingsTried {
 
   /**
-   * Announces a node that does not vote yet, because it is unformed or has a new journal (L6).
+   * Announces a node that does not vote yet, because its cluster is not formed or its journal is
+   * new (L6).
    *
-   * @param lastExchange the newest exchange in which this voter confirmed a vector
-   * @param settingsHash the hash of the shared settings; both sides report a difference
-   * @param machine tells whether a new journal is on the same machine as the old one
+   * @param lastExchange the newest formation exchange in which this voter confirmed a vector
+   * @param settingsHash the hash of the shared settings; if it differs, both nodes report that
+   * @param machine identifies the machine, to tell whether a new journal is on the same machine as
+   *     the old one
    * @param member the sender as its own file describes it, which the leader needs to add it (M8);
    *     empty from an older release
    */
@@ -138,8 +140,8 @@ public sealed interface Message
       implements Message {}
 
   /**
-   * Refuses a Prepare (L1). If it is {@code shielded}, L8 refused it, and the term is no reason to
-   * stop leading (L4).
+   * Refuses a Prepare (L1). If {@code shielded} is true, the voter refused because it still hears
+   * its leader (L8). The candidate's higher term then does not make that leader step down (L4).
    */
   record PrepareRefused(Term term, Term promised, boolean shielded) implements Message {}
 
@@ -158,7 +160,8 @@ public sealed interface Message
   /**
    * The leader's heartbeat. It says that all entries up to {@code committed} are committed.
    *
-   * @param voters the voters that have something to report; empty from an older release
+   * @param voters the voters that cannot contribute to a majority or have warnings; empty from an
+   *     older release
    * @param format the newest format that the leader reads (M17); empty before format 7
    */
   record Beat(
@@ -175,10 +178,12 @@ public sealed interface Message
   }
 
   /**
-   * A voter's answer to a heartbeat. Sequence 0 reports its slot between two heartbeats.
+   * A voter's answer to a heartbeat. With sequence 0, it is an unrequested report of the voter's
+   * lease slot between two heartbeats.
    *
    * @param warnings what the operator should fix on the voter's node; empty from an older release
    * @param format the newest format that the voter reads (M17); empty if it reads only the first
+   *     format
    */
   record BeatReply(
       Term term,
@@ -193,7 +198,7 @@ public sealed interface Message
   /** The leader has stopped leading, and asks the receiver to stand for election (R7). */
   record HandOver(Term term) implements Message {}
 
-  /** Asks for the lease (V1, V5). It has terms once an operator has set a profile. */
+  /** Asks for the lease (V1, V5). {@code terms} is present once an operator has set a profile. */
   record LeaseRequest(Token token, Session session, Round round, Optional<LeaseTerms> terms)
       implements Message {
 
@@ -237,9 +242,9 @@ public sealed interface Message
   record ReleaseAck(Token token, Session session, Round round, Voter voter) implements Message {}
 
   /**
-   * Asks a candidate for the report and the promise of S2, after the wait for the old holder has
-   * ended. A node that follows a primary, such as the target of a switchover, only probes its
-   * server and reports (R3).
+   * Asks a candidate to disconnect its WAL receiver and report its position (S2), after the wait
+   * for the old holder's lease has ended. A node that follows a primary, such as the target of a
+   * switchover, only probes its server and reports (R3).
    *
    * @param revision the committed revision whose Instruction the session has obeyed
    */
@@ -264,7 +269,7 @@ public sealed interface Message
   /**
    * The problems that a node's PostgreSQL has found in the settings.
    *
-   * @param problems one sentence for each; empty if the server would accept the settings
+   * @param problems one sentence for each problem; empty if the server would accept the settings
    */
   record SettingsTried(
       long id, NodeId node, @Limit(bytes = Limit.MESSAGE_BYTES, items = 100) List<String> problems)

@@ -5,17 +5,24 @@ package dev.regent.protocol.message;
  * D1).
  */
 public enum Remedy {
-  /** The node is in S. Its directory may hold acknowledged writes, so it must stay as it is. */
+  /**
+   * The node is in the synchronous set. Its directory may hold acknowledged writes, so it must stay
+   * as it is.
+   */
   NONE,
 
   /**
-   * The node cannot leave S, because {@code protection} always needs k members. Only a complete
-   * copy of the promoted primary, which has every acknowledged write, may replace its directory.
-   * The node is not a candidate until the copy is consistent, and the old directory is kept (D1).
+   * The node cannot leave the synchronous set, because {@code protection} mode always needs k
+   * members. Only a complete copy of the promoted primary, which has every acknowledged write, may
+   * replace its directory. The node is not a candidate until the copy is consistent, and the old
+   * directory is kept (D1).
    */
   COPY,
 
-  /** The node is not in S. It is rewound in place, or reinitialized if a rewind is impossible. */
+  /**
+   * The node is not in the synchronous set. It is rewound in place, or reinitialized if a rewind is
+   * impossible.
+   */
   REWIND;
 
   /** Returns whether the data directory may be changed in place. */

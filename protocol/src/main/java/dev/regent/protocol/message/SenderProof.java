@@ -1,9 +1,9 @@
 package dev.regent.protocol.message;
 
 /**
- * Shows the receiver which node's key is behind a connection (W4).
+ * Proves to the receiver which node has opened a connection (W4).
  *
- * @param publicKey the sender's node key, in base64
- * @param signature of the names of the sender and the receiver, by that key
+ * @param publicKey the sender's public node key, in base64
+ * @param signature the names of the sender and the receiver, signed with that node key
  */
 public record SenderProof(String publicKey, String signature) {}

@@ -15,8 +15,9 @@ import java.util.Optional;
  * @param silentMillis the time since the last renewal of {@code watched}
  * @param opinion whether the voter can judge the holder's silence. It cannot for one maximum TTL
  *     plus the suspect time after a restart (V3).
- * @param daemonSilentMillis since the last renewal that came from the holder's daemon. It is empty
- *     if the last renewal did, and from a release without keepers (G7).
+ * @param daemonSilentMillis the time since the last renewal by the holder's daemon, as opposed to
+ *     its guard. It is empty if the latest renewal came from the daemon, and from a release without
+ *     keepers (G7).
  */
 public record SlotReport(
     Optional<Token> token,

@@ -11,11 +11,12 @@ import java.util.Optional;
 /**
  * The part of an Instruction that concerns the witness's WAL.
  *
- * @param counted the store on which acknowledged commits depend, if this node feeds or needs it
- * @param relay the promotion whose WAL the node sends. Without it, the node fetches the counted
- *     store's WAL once it has answered a report request (N5).
- * @param synchronous the data nodes in S
- * @param keptFor the standbys whose missing WAL the store keeps (N9)
+ * @param counted the witness's WAL store on which acknowledged commits depend, if this node sends
+ *     WAL to it or must fetch WAL from it
+ * @param relay the promotion whose WAL this node sends to the witness. If it is empty, the node
+ *     fetches the counted store's WAL once it has answered a report request (N5).
+ * @param synchronous the data nodes in the synchronous set
+ * @param keptFor the standbys for which the store keeps all WAL that they still lack (N9)
  */
 public record WitnessOrder(
     WitnessPlan plan,

@@ -5,12 +5,12 @@ import dev.regent.protocol.text.Limit;
 import java.util.List;
 
 /**
- * What the coordinator has announced. Its successor sends what is undelivered, and all that
- * differs.
+ * The notifications that the coordinator has sent. A new coordinator sends the undelivered
+ * messages, and announces every difference between this record and the current state.
  *
- * @param sequence rises with each record, and makes the IDs of later messages unique
- * @param timeline that of the last promotion that was announced
- * @param open the beginnings of the problems that have not ended, the critical ones first
+ * @param sequence increases with each record, and makes the IDs of later messages unique
+ * @param timeline the timeline of the last promotion that was announced
+ * @param open the messages that announced the problems that have not ended, the critical ones first
  * @param undelivered the newest messages that some receiver has not accepted
  * @param behind the names of those receivers
  */

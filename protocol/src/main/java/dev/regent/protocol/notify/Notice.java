@@ -7,7 +7,10 @@ public record Notice(Kind kind, @Limit(bytes = Limit.CODE_BYTES) String subject,
   /** What has happened. */
   public enum Kind {
     BEGAN,
-    /** A problem has begun again and again. It counts as lasting until it stays away. */
+    /**
+     * A problem has begun several times within a short period. It counts as one ongoing problem
+     * until it has been absent for a while.
+     */
     FLAPPING,
     ENDED,
     PROMOTED,

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The ledger's part of notifications. */
+/** What the ledger stores about notifications: the webhooks, and what has been announced. */
 public record Notifications(
     @Limit(items = MAX_WEBHOOKS) List<Webhook> webhooks, Announced announced) {
   public static final int MAX_WEBHOOKS = 8;
@@ -37,7 +37,7 @@ public record Notifications(
     return new Notifications(List.of(), Announced.nothing(now.index(), timeline));
   }
 
-  /** Nothing is stored once the last webhook has been removed. */
+  /** Returns the state after the change, or nothing if the last webhook has been removed. */
   public Optional<Notifications> after(Change change) {
     return switch (change) {
       case Add(Webhook added) ->

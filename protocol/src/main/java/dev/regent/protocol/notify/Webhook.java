@@ -17,7 +17,7 @@ public record Webhook(
     Optional<String> signature) {
   public static final int MAX_URL = 2000;
 
-  /** What the address expects. */
+  /** The format that the webhook's receiver expects. */
   public enum Kind {
     JSON,
     SLACK,

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The value that an administrator has chosen for one subject, which a witness must not choose. */
+/**
+ * The value that an administrator has chosen for one subject, such as the replication mode. A data
+ * node signs the order, so that a witness cannot forge it (W3).
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "subject")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Order.Mode.class, name = "mode"),
@@ -25,7 +28,10 @@ import java.util.stream.Stream;
   @JsonSubTypes.Type(value = Order.Retention.class, name = "retention")
 })
 public sealed interface Order {
-  /** What an order is about. Each subject has a rising number of its own. */
+  /**
+   * What an order is about. The signatures of each subject are numbered separately, in increasing
+   * order.
+   */
   enum Subject {
     MODE,
     WEBHOOKS,
@@ -34,7 +40,10 @@ public sealed interface Order {
     RETENTION
   }
 
-  /** The replication mode. The configuration sets the confirmations until they are ordered. */
+  /**
+   * The replication mode. {@code confirmations} is empty while the configuration files define that
+   * number.
+   */
   record Mode(ProtectionMode mode, Optional<Integer> confirmations) implements Order {}
 
   /** All webhooks. */
@@ -60,7 +69,10 @@ public sealed interface Order {
     };
   }
 
-  /** Returns what is signed. Each part follows its length, so no two orders have the same text. */
+  /**
+   * Returns the text that is signed. Each part is prefixed with its length, so no two orders have
+   * the same text.
+   */
   default String signedText(DatabaseName database, long number) {
     return Stream.concat(Stream.of("regent-order-1", database.name(), subject(), number), parts())
         .map(Object::toString)

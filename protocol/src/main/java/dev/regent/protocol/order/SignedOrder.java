@@ -5,7 +5,10 @@ import dev.regent.protocol.ServerSettings;
 
 /** An order with a data node's confirmation that an administrator has given it. */
 public record SignedOrder(Order order, ServerSettings.Signature signature) {
-  /** What the ledger stores. The order itself is in the state's other components. */
+  /**
+   * The signature as the ledger stores it. The order's value is stored in other fields of the
+   * state.
+   */
   public record Stored(Order.Subject subject, ServerSettings.Signature signature) {}
 
   public String text(DatabaseName database) {

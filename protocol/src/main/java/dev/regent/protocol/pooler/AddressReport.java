@@ -4,12 +4,13 @@ import dev.regent.protocol.NodeId;
 import java.util.Optional;
 
 /**
- * A data node's part in holding the pooler's address (E1).
+ * A data node's report on the pooler's virtual IP address (E1).
  *
  * @param address the address that this report is about, with its prefix length
  * @param ready whether the node's pooler works, so that the node can take or keep the address
- * @param generation present while the node holds the address. It is higher than that of every
- *     holder that the node knew of, or zero if the daemon found the address at its start.
+ * @param generation a number that orders the holders, present while the node holds the address. It
+ *     is higher than that of every holder that the node knew of, or zero if the daemon found the
+ *     address on the machine at its start.
  * @param otherHolder another node that has recently told this one that it holds the address
  */
 public record AddressReport(

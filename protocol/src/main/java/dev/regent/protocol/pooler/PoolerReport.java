@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A data node's part in the managed pooler. No decision about roles depends on it.
+ * A data node's report on the managed pooler. No decision about roles depends on it.
  *
  * @param admitsPoolers whether the node's PostgreSQL is set up for the logins of poolers
  * @param drainRequest present while the node is about to stop its PostgreSQL, and wants all poolers
- *     to finish their transactions there. Each request has another number.
+ *     to finish their transactions there. Each request has a new number.
  * @param ports the node's PgBouncer processes that answer
  * @param machines the application machines, if this node is the primary
  * @param verdict whether clients should use this pooler; empty from release 0.4.0 or older
- * @param address empty unless the pooler has an address, and the node has looked at its device
+ * @param address whether this node holds, or can take, the pooler's virtual IP address (E1); empty
+ *     if none is configured, or until the node's first check of it
  */
 public record PoolerReport(
     boolean admitsPoolers,

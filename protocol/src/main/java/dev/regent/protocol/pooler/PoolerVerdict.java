@@ -9,7 +9,7 @@ public enum PoolerVerdict {
   /** The pooler holds statements until a switchover, a restart or a failover has finished. */
   WAITING,
 
-  /** The daemon has just started, and has not yet looked at PgBouncer, which may be serving. */
+  /** The daemon has just started, and has not yet checked PgBouncer, which may be serving. */
   STARTING,
 
   /** The node is drained or shutting down. Its pooler serves until the end of a shutdown. */
@@ -18,7 +18,10 @@ public enum PoolerVerdict {
   /** The node has neither a majority nor a primary, so the pooler is closed. */
   CUT_OFF,
 
-  /** The majority keeps a primary that this node cannot reach, so the pooler is closed. */
+  /**
+   * The majority of the voters keeps a primary that this node cannot reach, so the pooler is
+   * closed.
+   */
   PRIMARY_UNREACHABLE,
 
   /** There is no primary, and the pooler no longer holds statements. */
@@ -32,7 +35,7 @@ public enum PoolerVerdict {
     return this == SERVING || this == WAITING;
   }
 
-  /** Returns the spelling of the status. */
+  /** Returns the verdict as the status shows it, such as "cut-off". */
   public String text() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -83,9 +83,11 @@ public record NodeReport(
     Optional<Step> step) {
 
   /**
-   * The answer to a report request: the WAL receiver stays disconnected under {@code revision}.
+   * The answer to a report request (S2): the node has disconnected its WAL receiver, and keeps it
+   * disconnected until it gets an Instruction newer than {@code revision}.
    *
-   * @param fetched the witness's store, once this node has sealed it and has all of its WAL (N5)
+   * @param fetched the witness's WAL store, once this node has sealed it and has all of its WAL
+   *     (N5)
    */
   public record Cut(Revision revision, long request, Optional<StoreId> fetched) {
     public Cut(Revision revision, long request) {
@@ -115,7 +117,10 @@ public record NodeReport(
       @Limit(bytes = Limit.MESSAGE_BYTES) String message,
       boolean retry) {
 
-    /** Every reader sees the message, which may quote PostgreSQL's log. */
+    /**
+     * Hides secrets in the message, because it may quote PostgreSQL's log and every reader of the
+     * status sees it.
+     */
     public Problem {
       message = MessageText.forReaders(message);
     }
@@ -137,7 +142,10 @@ public record NodeReport(
       @Limit(bytes = Limit.CODE_BYTES) String code,
       @Limit(bytes = Limit.MESSAGE_BYTES) String message) {
 
-    /** Every reader sees the message, which may quote PostgreSQL's log. */
+    /**
+     * Hides secrets in the message, because it may quote PostgreSQL's log and every reader of the
+     * status sees it.
+     */
     public Warning {
       message = MessageText.forReaders(message);
     }
@@ -147,8 +155,8 @@ public record NodeReport(
     }
 
     /**
-     * Returns whether the node's layout and its release allow a copy in place. Released nodes have
-     * no field for that, and say it only by naming the option.
+     * Returns whether this warning says that the node can be reinitialized in place. Reports of
+     * existing releases have no field for that, so the message is searched for the option's name.
      */
     public boolean offersCopyInPlace() {
       return is(WarningCode.MOUNT_POINT) && message.contains("reinit --in-place");
@@ -220,7 +228,10 @@ public record NodeReport(
             .map(known -> Duration.ofMillis(left * 1000 / known.bytesPerSecond()));
   }
 
-  /** Returns this report with the parts that the daemon knows and the agent does not. */
+  /**
+   * Returns this report with the parts that other components of the daemon add to the agent's
+   * report.
+   */
   public NodeReport with(
       SilenceSummary summary, Optional<PoolerReport> poolerNow, Optional<NodeHealth> healthNow) {
     return new NodeReport(

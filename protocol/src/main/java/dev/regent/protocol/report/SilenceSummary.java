@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often a node was silent while it was the primary during the last days. It is evidence for the
- * choice of a profile, and no decision depends on it.
+ * How often, in the last {@link #DAYS} days, a node was unresponsive while it was the primary. This
+ * helps operators to choose a profile, and no decision depends on it.
  *
  * @param observedMillis how long the node was the primary in that period
  * @param failovers how many of its silences would have caused a failover under each profile
@@ -29,7 +29,10 @@ public record SilenceSummary(
   /** How many days the summary covers. */
   public static final int DAYS = 7;
 
-  /** The profile is text, so that an older release can read the report of a newer one. */
+  /**
+   * The number of failovers that a profile would have caused. The profile is a string, so that an
+   * older release can read a profile that it does not know.
+   */
   public record Failovers(@Limit(bytes = Limit.CODE_BYTES) String profile, int count) {}
 
   /**

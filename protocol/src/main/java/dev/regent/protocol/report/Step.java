@@ -7,13 +7,15 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One measurement of a long step on a node. It is only shown, and no decision depends on it.
+ * The progress of a long-running step on a node. It is only for display, and no decision depends on
+ * it.
  *
- * @param kind the text of a {@link Kind}, which a newer release may extend
+ * @param kind the text of a {@link Kind}; a newer release may send other values
  * @param done the bytes that are done
  * @param total the estimated bytes of the whole step; 0 while that is unknown
- * @param work changes while the step's processes work, also in phases that have no size
- * @param replayed the position of a recovery that continues with the WAL of another server
+ * @param work a counter that changes while the step's processes are active, even in phases whose
+ *     progress cannot be measured in bytes
+ * @param replayed the replay position of a recovery that continues with the WAL of another server
  */
 public record Step(
     @Limit(bytes = Limit.CODE_BYTES) String kind,

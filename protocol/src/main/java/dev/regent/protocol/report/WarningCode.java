@@ -99,7 +99,11 @@ public enum WarningCode {
     return text;
   }
 
-  /** Returns whether a switchover or failover repeats this warning of a node before it begins. */
+  /**
+   * Returns whether this warning is shown to an operator who asks for a switchover or a failover.
+   *
+   * @param isTarget whether the node with the warning may become the new primary
+   */
   public static boolean concernsRoleChange(String code, boolean isTarget) {
     return code.equals(WRAPAROUND_VACUUM.text) || (isTarget && code.equals(SLOTS_AT_RISK.text));
   }

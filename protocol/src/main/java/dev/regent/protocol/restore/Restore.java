@@ -12,11 +12,12 @@ import java.util.Optional;
 /**
  * A restore that is under way, or that has failed.
  *
- * @param id the revision of the order. Moving the target is a new order.
+ * @param id the revision of the entry that ordered the restore. Changing the target gives the
+ *     restore a new ID.
  * @param node the data node that has the copy
  * @param timeline the timeline whose history the copy replays
  * @param since the revision at which the stage began
- * @param tablespaces where the operator wants tablespaces of the copy
+ * @param tablespaces the directories that the operator has chosen for the copy's tablespaces
  */
 public record Restore(
     Revision id,
@@ -55,7 +56,10 @@ public record Restore(
    */
   public record Switching(RestorePoint point, Instant until) implements Stage {}
 
-  /** The node is no candidate until it has put its own data directory back (B4). */
+  /**
+   * The switch to the copy was abandoned. The node is not a candidate until it has put its original
+   * data directory back (B4).
+   */
   public record Abandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements Stage {}
 
   /** The restore has ended without changing the database. */

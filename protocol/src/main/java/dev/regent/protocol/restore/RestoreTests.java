@@ -22,7 +22,7 @@ public record RestoreTests(
   public static final RestoreTests STANDARD =
       new RestoreTests(Duration.ofDays(7), Optional.empty(), Optional.empty(), Optional.empty());
 
-  /** The test that the entry {@code id} ordered from a node. */
+  /** A test that the ledger entry {@code id} ordered {@code node} to run. */
   public record Order(Revision id, NodeId node) {}
 
   /**
@@ -52,13 +52,16 @@ public record RestoreTests(
     return new RestoreTests(every, Optional.of(next), last, restoreTime);
   }
 
-  /** The state after the order has ended. */
+  /** Returns the state after the ordered test has ended with this result. */
   public RestoreTests with(Result result) {
     return new RestoreTests(
         every, Optional.empty(), Optional.of(result), result.restoreTime().or(() -> restoreTime));
   }
 
-  /** Returns whether a whole interval has passed since the last test, or else the first backup. */
+  /**
+   * Returns whether a whole interval has passed since the last test or, if there has been no test,
+   * since the start of the oldest restorable period.
+   */
   public boolean isDue(BackupSummary existing, Instant now) {
     Optional<Instant> since =
         last.map(Result::at)

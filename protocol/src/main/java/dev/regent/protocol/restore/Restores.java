@@ -17,7 +17,10 @@ public record Restores(
     Optional<Restore> current, @Limit(items = Restores.MOST_COMPLETED) List<Completed> completed) {
   public static final Restores NONE = new Restores(Optional.empty(), List.of());
 
-  /** Every ledger entry contains the list, so it is short. */
+  /**
+   * The number of completed restores that are kept. It is small, because every ledger entry
+   * contains the list.
+   */
   static final int MOST_COMPLETED = 8;
 
   /**
@@ -42,12 +45,15 @@ public record Restores(
         Stream.concat(completed.stream().skip(dropped), Stream.of(last)).toList());
   }
 
-  /** Returns the order of the last restore that became the live database. */
+  /** Returns the ID of the last restore that became the live database. */
   public Optional<Revision> lastCompleted() {
     return completed.reversed().stream().findFirst().map(Completed::id);
   }
 
-  /** Returns the replaced history that was live at the target's time, if there is one. */
+  /**
+   * Returns the last timeline of the history that was live at the target's time, if a restore has
+   * since replaced that history.
+   */
   public Optional<TimelineId> replacedAt(RestoreTarget target) {
     return target instanceof RestoreTarget.Time(Instant at)
         ? completed.stream()

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /**
  * The directories in which a restore is to put tablespaces.
  *
- * @param lines one {@code NAME=DIRECTORY} on each line, so that only the total size is limited
+ * @param lines one {@code NAME=DIRECTORY} on each line. A single string is used so that the size
+ *     limit applies to the total.
  */
 public record TablespaceMap(@Limit(bytes = Limit.MESSAGE_BYTES) String lines) {
   /** Maps no tablespace. */

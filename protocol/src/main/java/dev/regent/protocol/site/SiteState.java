@@ -10,8 +10,8 @@ import java.util.Optional;
  * This site's knowledge of which of the two sites may have a primary (X1 to X4).
  *
  * @param number the number of this site, 1 or 2
- * @param epoch increases with each move. Odd epochs belong to site 1, even ones to site 2, and 0 to
- *     neither.
+ * @param epoch increases each time the primary role moves to the other site. Odd epochs belong to
+ *     site 1, even ones to site 2, and 0 to neither.
  * @param upstream the other site's primary, which all data nodes here follow
  * @param handOver the end of the WAL at which this epoch was passed from one site to the other
  * @param timeline the newest timeline that is known to lead to the current primary
@@ -83,8 +83,9 @@ public record SiteState(
     if (!owns(other.epoch())) {
       return following(other);
     }
-    // A standby site accepts an epoch that is handed over to it. An active cluster that was formed
-    // again learns its epoch.
+    // The newer epoch belongs to this site. A standby site accepts it only with a handover. An
+    // active site accepts it only without one, which is how a cluster that was formed again learns
+    // its epoch.
     return other.handOver().isPresent() != isActive() ? at(other.epoch(), other.handOver()) : this;
   }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Something that is under way in a database cluster. It is derived from the state, not stored. */
 public sealed interface Activity {
-  /** No primary serves, and the cluster is on its way to one. */
+  /** No primary serves, and the cluster is choosing or promoting one. */
   record RoleChange(Phase phase) implements Activity {}
 
   /** This site follows the primary of the other site. */

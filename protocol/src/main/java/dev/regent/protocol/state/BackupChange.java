@@ -28,7 +28,10 @@ final class BackupChange {
         });
   }
 
-  /** A new repository begins with a full backup. */
+  /**
+   * Applies a new plan. If it names a new repository, the earlier results are dropped and a full
+   * backup is ordered.
+   */
   private static Backups configured(DatabaseState state, Revision revision, BackupPlan plan) {
     return state
         .backups()
@@ -51,7 +54,10 @@ final class BackupChange {
         .with(untested(state));
   }
 
-  /** Earlier results say nothing about a new repository, but the schedule stays. */
+  /**
+   * Keeps the interval of the restore tests but drops their results, which say nothing about a new
+   * repository.
+   */
   private static RestoreTests untested(DatabaseState state) {
     return state
         .backups()

@@ -11,8 +11,8 @@ import java.util.Optional;
 /**
  * The backups of a database cluster.
  *
- * @param order the backup to be taken; it names no node, so it passes to each new primary
- * @param last how the last order ended
+ * @param order the backup to be taken. It names no node, so a new primary takes it over.
+ * @param last the result of the last ordered backup
  * @param restoreTests if absent, the standard schedule applies
  * @param summary absent until a primary has read the repository
  */
@@ -40,7 +40,7 @@ public record Backups(
     return new Backups(plan, Optional.of(next), last, summary, restoreTests);
   }
 
-  /** The state after the order has ended. */
+  /** Returns the state after the ordered backup has ended with this result. */
   public Backups with(BackupResult result) {
     return new Backups(plan, Optional.empty(), Optional.of(result), summary, restoreTests);
   }
@@ -57,7 +57,7 @@ public record Backups(
     return restoreTests.orElse(RestoreTests.STANDARD);
   }
 
-  /** Returns whether that order is still to be carried out. */
+  /** Returns whether the backup that the entry {@code id} ordered has yet to end. */
   public boolean isOrdered(Revision id) {
     return order.filter(open -> open.id().equals(id)).isPresent();
   }

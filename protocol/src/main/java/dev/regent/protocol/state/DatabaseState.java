@@ -103,12 +103,18 @@ public record DatabaseState(
     return sync.rule();
   }
 
-  /** Returns the ordered mode, even if it is not in force yet, or else the formation's (M12). */
+  /**
+   * Returns the mode that an operator has ordered, even if it is not in force yet, or else the mode
+   * with which the cluster was formed (M12).
+   */
   public ProtectionMode wantedMode() {
     return order.map(ModeOrder::mode).orElse(mode);
   }
 
-  /** Returns the wanted k, which is {@code configured} until an operator orders another. */
+  /**
+   * Returns the wanted number of synchronous standbys, which is {@code configured} until an
+   * operator orders another.
+   */
   public int wantedConfirmations(int configured) {
     return order.map(ModeOrder::confirmations).orElse(configured);
   }
@@ -121,12 +127,18 @@ public record DatabaseState(
     return mode.isSynchronous() && wantedMode().isSynchronous();
   }
 
-  /** Returns whether performance mode is ordered, but PostgreSQL may still be waiting (M12). */
+  /**
+   * Returns whether performance mode is ordered, but commits may still be waiting for standbys
+   * (M12).
+   */
   public boolean isRelaxing() {
     return mode.isSynchronous() && !wantedMode().isSynchronous();
   }
 
-  /** The TTL that a voter grants, and a holder may count on, if a request names none (V8). */
+  /**
+   * Returns the TTL that a voter grants, and a holder may rely on, if a lease request names no TTL
+   * (V8).
+   */
   public Optional<Duration> unnamedTtl() {
     return ttl.map(maximum ->
         Collections.min(List.of(maximum, profile.map(ProfileOrder::formerTtl).orElse(maximum))));
@@ -167,7 +179,10 @@ public record DatabaseState(
     return member(node).flatMap(Member::tags).orElse(NodeTags.NONE);
   }
 
-  /** Returns whether the cluster uses this node only if it cannot do without it (Z6). */
+  /**
+   * Returns whether the node is drained, so that the cluster uses it only if it has no alternative
+   * (Z6).
+   */
   public boolean isDrained(NodeId node) {
     return tags(node).drain().isPresent();
   }
@@ -201,7 +216,10 @@ public record DatabaseState(
         .toList();
   }
 
-  /** Returns whether S, a planned set or PostgreSQL's rule names this standby (M9). */
+  /**
+   * Returns whether the synchronous set, a planned set or PostgreSQL's rule names this standby
+   * (M9).
+   */
   public boolean countsOn(NodeId node) {
     return sync.contains(node)
         || syncRule().standbys().contains(node)
@@ -212,7 +230,10 @@ public record DatabaseState(
     return witnessWal.filter(one -> one.node().equals(witness)).isPresent();
   }
 
-  /** Returns the witness if it is in S, so that acknowledged commits may depend on its WAL. */
+  /**
+   * Returns the witness if it is in the synchronous set, so that acknowledged commits may depend on
+   * its WAL.
+   */
   public Optional<WitnessWal> countedWitness() {
     return witnessWal.filter(one -> sync.contains(one.node()));
   }
@@ -246,7 +267,10 @@ public record DatabaseState(
     return notifications.map(Notifications::webhooks).orElse(List.of());
   }
 
-  /** Returns what is stored about notifications, or else how they would begin at a revision. */
+  /**
+   * Returns the stored state of notifications or, if there is none, their initial state at {@code
+   * now}.
+   */
   public Notifications notificationsAt(Revision now) {
     return notifications.orElseGet(() ->
         Notifications.none(now, lastPromoted.map(Promotion::timeline).orElse(TimelineId.NONE)));
@@ -310,7 +334,10 @@ public record DatabaseState(
     return changed(draft -> draft.members = Optional.of(List.copyOf(next)));
   }
 
-  /** The same state with another form of its settings, or after they changed. */
+  /**
+   * Returns this state with other settings: changed ones, or the abridged or complete form of the
+   * same ones (M18).
+   */
   public DatabaseState with(ServerSettings next) {
     return changed(draft -> draft.serverSettings = Optional.of(next));
   }

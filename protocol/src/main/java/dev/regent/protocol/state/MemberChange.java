@@ -81,7 +81,10 @@ final class MemberChange {
         members(state).stream().filter(member -> !member.node().equals(node)).toList());
   }
 
-  /** Cancels the removal, the task, the maintenance and the delay of a promoted node (M9). */
+  /**
+   * Cancels the removal, the task, the maintenance and the apply delay of a node that has been
+   * promoted (M9).
+   */
   static DatabaseState staying(DatabaseState state, NodeId promoted) {
     return state.member(promoted).isPresent()
         ? changed(state, promoted, MemberChange::serving)
@@ -121,7 +124,10 @@ final class MemberChange {
     return next;
   }
 
-  /** Notes that a drained primary has had its switchover, so that an abort causes no other (Z6). */
+  /**
+   * Records that a switchover away from a drained primary has started, so that it is not tried
+   * again after an abort (Z6).
+   */
   static DatabaseState switching(DatabaseState state, NodeId primary) {
     return state.isDrained(primary)
         ? inStage(state, primary, Optional.of(NodeTags.Drain.SWITCHED))
@@ -176,7 +182,10 @@ final class MemberChange {
     return state.with(state.voters().leftBy(removed.node(), revision));
   }
 
-  /** Makes the survivor the only member, which is then granted as in a new cluster (L9). */
+  /**
+   * Makes the survivor the only member. It then becomes the primary through a first grant, as in a
+   * new cluster (L9).
+   */
   static DatabaseState recovered(
       DatabaseState state, Revision revision, LedgerEvent.ClusterRecovered event) {
     Invariants.require(

@@ -17,7 +17,9 @@ import java.util.Optional;
 final class ModeChange {
   private ModeChange() {}
 
-  /** Records the order, and cancels a tightening that was under way for an earlier one. */
+  /**
+   * Records the ordered mode, and cancels any tightening of the synchronous set that is under way.
+   */
   static DatabaseState ordered(
       DatabaseState state, Revision revision, LedgerEvent.ModeOrdered ordered) {
     requirePrimary(state);
@@ -38,8 +40,9 @@ final class ModeChange {
   }
 
   /**
-   * Lowers k to the ordered number. This is safe at once, because every write that met the old
-   * promise also meets the weaker one. It stays high enough for two zones (Z2).
+   * Lowers the number of confirmations, k, to the ordered number. This is safe at once, because
+   * every write that met the old promise also meets the weaker one. k stays high enough to put each
+   * commit into two zones (Z2).
    */
   private static SyncSet atMost(DatabaseState state, LedgerEvent.ModeOrdered ordered) {
     SyncSet sync = state.sync();

@@ -28,7 +28,10 @@ public final class OrderChange {
     };
   }
 
-  /** Returns the ledger's order with the ledger's signature, which may be of another order. */
+  /**
+   * Returns the subject's current value together with its latest signature, if there is one. The
+   * signature is not verified, and may belong to an earlier value.
+   */
   public static Optional<SignedOrder> lastSigned(DatabaseState state, Order.Subject subject) {
     return state.signatures().orElse(List.of()).stream()
         .filter(stored -> stored.subject() == subject)

@@ -59,7 +59,10 @@ final class RestoreChange {
     return beside(state, stage, revision).with(accepted.timeline());
   }
 
-  /** Ends the primary's token. S and the last promotion stay, in case the switch is abandoned. */
+  /**
+   * Revokes the primary. The synchronous set and the last promotion are kept, in case the switch to
+   * the copy is abandoned.
+   */
   private static DatabaseState switching(
       DatabaseState state, Revision revision, RestoreEvent.RestoreSwitchStarted started) {
     Restore restore = state.restore().orElseThrow();
@@ -103,7 +106,10 @@ final class RestoreChange {
         new BackupEvent.BackupOrdered(BackupType.FULL, "the restore"));
   }
 
-  /** Ends a restore when the majority is lost. The survivor keeps the history that is in place. */
+  /**
+   * Ends a restore when the cluster is recovered from one node (L9). That node keeps the data
+   * directory that is in place.
+   */
   static DatabaseState forgotten(DatabaseState state) {
     return state.restore().isPresent() ? with(state, Optional.empty()) : state;
   }
@@ -123,7 +129,9 @@ final class RestoreChange {
         false);
   }
 
-  /** Moves on a restore whose copy is still beside the node's data directory. */
+  /**
+   * Advances a restore to its next stage. The copy must still be beside the node's data directory.
+   */
   private static DatabaseState beside(DatabaseState state, Restore.Stage next, Revision revision) {
     requireBeside(state);
     return with(state, Optional.of(state.restore().orElseThrow().in(next, revision)));

@@ -66,7 +66,8 @@ public final class StateChange {
       case RestoreEvent change -> RestoreChange.changed(state, revision, change);
       case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
       case BackupEvent change -> BackupChange.changed(state, revision, change);
-      // The state names the format, and an older release cannot read this event.
+      // An older release cannot read this event, and the required format is derived from the state.
+      // Storing the schedule, even an empty one, raises that format.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };
@@ -100,7 +101,10 @@ public final class StateChange {
     };
   }
 
-  /** A database is created only where none has been, because an existing one would be lost (L6). */
+  /**
+   * Allows the creation of a database only before the first grant, because an existing database
+   * would be lost (L6).
+   */
   private static DatabaseState bootstrapping(
       DatabaseState state, LedgerEvent.BootstrapStarted started) {
     Invariants.require(
@@ -246,7 +250,10 @@ public final class StateChange {
             false));
   }
 
-  /** The old promise must hold under the planned rule, because PostgreSQL changes first (S1). */
+  /**
+   * Records a planned tightening. The planned rule must keep the promise of the current synchronous
+   * set, because PostgreSQL changes before the ledger does (S1).
+   */
   private static DatabaseState planned(
       DatabaseState state, Revision revision, LedgerEvent.SyncPlanned planned) {
     requireStandbys(state, planned.target());
@@ -262,7 +269,10 @@ public final class StateChange {
         state.sync(), Optional.of(new SyncPlan(revision, planned.rule(), planned.target())));
   }
 
-  /** The rule in force must keep the new promise, unless k = 0, which promises nothing (S1). */
+  /**
+   * Changes the synchronous set. PostgreSQL's current rule must keep the new set's promise, unless
+   * k = 0, which promises nothing (S1).
+   */
   private static DatabaseState changed(DatabaseState state, LedgerEvent.SyncSetChanged changed) {
     requireStandbys(state, changed.sync());
     Invariants.require(
@@ -280,7 +290,10 @@ public final class StateChange {
         "the primary is no member of S (S4)");
   }
 
-  /** A pause in other phases would interrupt a role transition, so it is refused (H6, R4). */
+  /**
+   * Pauses a serving or resuming primary, or adopts a running one. A pause in other phases would
+   * interrupt a role transition, so it is refused (H6, R4).
+   */
   private static DatabaseState paused(DatabaseState state, LedgerEvent.Paused paused) {
     return paused
         .running()
@@ -288,7 +301,10 @@ public final class StateChange {
         .orElseGet(() -> paused(state));
   }
 
-  /** A formation over a running primary begins as a pause, and only a resume grants it (L6). */
+  /**
+   * A cluster that is formed around a running primary starts paused. Only a resume grants that
+   * primary the lease (L6).
+   */
   private static DatabaseState begunPaused(DatabaseState state, RunningPrimary running) {
     Invariants.require(
         state.phase() instanceof Phase.Vacant,

@@ -52,7 +52,7 @@ public final class UpgradeChange {
         revision, plan, previous, source, Stage.STOPPING, revision, Optional.empty());
   }
 
-  /** The primary stops as in a switchover, but to itself. */
+  /** Stops the primary by starting a switchover whose target is the primary itself. */
   private static DatabaseState stopping(DatabaseState state, Upgrade upgrade) {
     Invariants.require(
         state.phase() instanceof Phase.Primary serving
@@ -66,7 +66,10 @@ public final class UpgradeChange {
                 primary.token(), primary.holder(), primary.timeline(), upgrade.source(), false));
   }
 
-  /** Ends the primary's token. S and the last promotion stay, in case the upgrade is aborted. */
+  /**
+   * Revokes the primary. The synchronous set and the last promotion are kept, in case the upgrade
+   * is aborted.
+   */
   private static DatabaseState sealed(DatabaseState state, Revision revision) {
     Upgrade upgrade = in(state, Stage.STOPPING);
     Invariants.require(
@@ -87,7 +90,8 @@ public final class UpgradeChange {
 
   private static DatabaseState committed(DatabaseState state, Revision revision) {
     Optional<OnlineProgress> online = state.upgrade().flatMap(Upgrade::online);
-    // The copies are complete as soon as the primary has stopped, so one event does both steps.
+    // In an online upgrade, the copies are complete as soon as the primary has stopped, so this one
+    // event both revokes the primary and commits the switch.
     DatabaseState revoked = online.isPresent() ? sealed(state, revision) : state;
     Invariants.require(revoked.phase() instanceof Phase.Revoked, "no old server has a token (U4)");
     Upgrade before = in(state, online.isPresent() ? Stage.STOPPING : Stage.LINKING);
@@ -101,7 +105,8 @@ public final class UpgradeChange {
 
   /**
    * Returns whether the version that served before a committed switch still has all the data (U4).
-   * In place, the versions share their files, so the new one must never have been granted.
+   * In an upgrade in place, the versions share their files, so no node with the new version may
+   * have been granted the primary role.
    */
   public static boolean canUndoSwitch(DatabaseState state) {
     Optional<Upgrade> upgrade = state.upgradeIn(Stage.SWITCHING);
@@ -170,7 +175,10 @@ public final class UpgradeChange {
     return upgrade.in(upgrade.isCommitted() ? Stage.COMPLETED : Stage.ABORTED, revision);
   }
 
-  /** The first promotion of another version orders a full backup, because no older one fits it. */
+  /**
+   * Applies a promotion to the upgrade. The first promotion after a change of version orders a full
+   * backup, because the existing backups are of the other version.
+   */
   static DatabaseState promoted(DatabaseState state, Revision revision) {
     DatabaseState next =
         state
@@ -201,7 +209,7 @@ public final class UpgradeChange {
         .orElse(state);
   }
 
-  /** Ends an online or uncommitted upgrade when the majority is lost (L9). */
+  /** Ends an online or uncommitted upgrade when the cluster is recovered from one node (L9). */
   static DatabaseState forgotten(DatabaseState state, Revision revision) {
     Optional<String> why = Optional.of("the cluster was recovered from one node");
     return state

@@ -59,7 +59,10 @@ public record VoterSet(
     return Optional.empty();
   }
 
-  /** Returns whether the newest voter has yet to start voting, as far as the ledger knows (M2). */
+  /**
+   * Returns whether a change of voters is still open: as far as the ledger knows, the newest voter
+   * has not begun to vote (M2).
+   */
   public boolean isOpen() {
     return former.isPresent();
   }

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Counts the confirmations that put each commit of a primary into a second zone (Z2). A node
- * without a zone may be in any zone, so it never counts as being elsewhere.
+ * Calculates how many synchronous standbys must confirm a commit so that it is stored in two zones
+ * (Z2). A node without a zone may be in any zone, so it never counts as being in another zone than
+ * the primary.
  */
 public record ZoneSpread(DatabaseState state, NodeId primary) {
 

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 
 /**
  * How much of a record's component is sent to another node or stored in the journal. The serializer
- * enforces it, so that no message can exceed a frame. A text without this annotation is limited to
- * {@link #NAME_BYTES}.
+ * enforces the limit, so that no message can exceed the transport's frame size. A text without this
+ * annotation is limited to {@link #NAME_BYTES}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
@@ -22,7 +22,10 @@ public @interface Limit {
   /** For an explanation, which may quote the end of a log. */
   int MESSAGE_BYTES = 2000;
 
-  /** For a value that must never be shortened. Its size has to be checked where it enters. */
+  /**
+   * For a value that must never be shortened. The code that accepts such a value must check its
+   * size.
+   */
   int NONE = Integer.MAX_VALUE;
 
   /** The limit of the text, or of each text in the list, in UTF-8. */

@@ -50,7 +50,10 @@ final class TranslatedLog {
 
   private static final Pattern QUOTED = Pattern.compile("[\"«»“„「]([^\"«»“”」]*+)[\"«»“”」]");
 
-  /** The name of a setting that may hold a secret, or more than one word. */
+  /**
+   * Matches quoted text that is a dotted setting name, whose value may be a secret, or that has
+   * more than one word.
+   */
   private static final Pattern RISKY_VALUE = Pattern.compile("^\\w++\\.\\w++$|\\S\\s++\\S");
 
   private static final Pattern RISKY_ERROR = Pattern.compile("_command|conninfo|=");
@@ -77,7 +80,10 @@ final class TranslatedLog {
         : entry.group(1) + message.substring(0, value.end()) + Secrets.HIDDEN;
   }
 
-  /** An error explains an outage, so it stays whole unless it may quote a command or a setting. */
+  /**
+   * Returns whether an error message may quote a command or a setting. Other errors are shown
+   * whole, because they explain outages.
+   */
   private static boolean isRisky(String error) {
     return RISKY_ERROR.matcher(error).find()
         || QUOTED
@@ -86,7 +92,10 @@ final class TranslatedLog {
             .anyMatch(quoted -> RISKY_VALUE.matcher(quoted.group(1).strip()).find());
   }
 
-  /** Judges by the text around the values, because a value can have English words in any case. */
+  /**
+   * Returns whether the message is in English. Only the text outside its values is examined,
+   * because a value can contain English words whatever the message's language.
+   */
   private static boolean isEnglish(String message) {
     String beforeColon = message.replaceFirst("(?s)\".*\"", " ").replaceFirst("(?s):.*", "");
     return beforeColon.chars().allMatch(letter -> letter < 128)

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * What the ledger knows about an online upgrade beyond its stage.
  *
- * @param switches how often the two versions have changed places
+ * @param switches how often the serving version has been switched, including switches back
  * @param failure why replication between the versions has ended without an operator's command
  */
 public record OnlineProgress(

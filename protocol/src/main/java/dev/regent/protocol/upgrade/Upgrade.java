@@ -87,17 +87,22 @@ public record Upgrade(
     return isCommitted() ? previous : plan.systemId();
   }
 
-  /** Returns how often the two versions have changed places. */
+  /** Returns how often the serving version has been switched, including switches back. */
   public int switches() {
     return online.map(OnlineProgress::switches).orElse(isCommitted() ? 1 : 0);
   }
 
-  /** Returns whether a node can have the version in place that the ledger has not chosen. */
+  /**
+   * Returns whether a node's data directory may have the version that the ledger has not chosen.
+   */
   public boolean mayHaveSwitched() {
     return switches() > 0 || (online.isEmpty() && stage == Stage.ABORTED);
   }
 
-  /** Returns whether a directory with this system identifier has been replaced by the other one. */
+  /**
+   * Returns whether a data directory with this system identifier belongs to the version that a
+   * switch has replaced.
+   */
   public boolean hasReplaced(SystemId directory) {
     return mayHaveSwitched() && inactiveSystemId().equals(directory);
   }

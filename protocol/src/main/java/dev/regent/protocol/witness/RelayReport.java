@@ -14,13 +14,22 @@ import java.util.Optional;
 public record RelayReport(
     Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage, Optional<Lsn> start) {
 
-  /** How the data nodes in S confirm commits (N2). */
+  /** How reliably the data nodes in the synchronous set confirm commits (N2). */
   public enum Standbys {
-    /** WAL is waiting, and none of them has confirmed any lately. */
+    /**
+     * WAL is waiting for confirmation, and no data node in the synchronous set has confirmed any
+     * WAL recently.
+     */
     SILENT,
-    /** They have not been confirming for long, or S has no data node. */
+    /**
+     * The data nodes have been confirming for only a short time, or the synchronous set has no data
+     * node.
+     */
     RECOVERING,
-    /** They have been confirming for long enough to do without the witness. */
+    /**
+     * The data nodes have been confirming for long enough that the witness can leave the
+     * synchronous set.
+     */
     STEADY
   }
 

@@ -1,6 +1,9 @@
 package dev.regent.protocol.witness;
 
-/** The random identity of a witness's WAL store. A store that is begun again gets another (N6). */
+/**
+ * The random identity of a witness's WAL store. A store that is created again gets a new identity
+ * (N6).
+ */
 public record StoreId(long value) {
   @Override
   public String toString() {
