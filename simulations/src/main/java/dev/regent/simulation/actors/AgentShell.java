@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Runs the real {@link AgentActor} in an actor system of its own. Its blocking calls run on
- * strands. The guard, PostgreSQL and the network are simulated.
+ * simulated threads ({@link Strand}). The guard, PostgreSQL and the network are simulated.
  */
 final class AgentShell implements AgentHost {
   private final DaemonProcess process;

@@ -53,7 +53,10 @@ final class BlockingGuard extends CommandedGuard {
     parts.sim().agenda().after(delay, parts.life(), () -> gone.run());
   }
 
-  /** Sends a command without a deadline, for the engine's jobs, which have their own. */
+  /**
+   * Sends a command without a timeout. It is used by the engine's jobs, which have their own
+   * timeouts.
+   */
   void ask(GuardCommand command, Consumer<dev.regent.agent.guard.core.Answer> then) {
     guard.ask(connection, command, then);
   }
@@ -79,7 +82,7 @@ final class BlockingGuard extends CommandedGuard {
     gone = listener;
   }
 
-  /** Does nothing, because the world ends a daemon whose guard is gone. */
+  /** Does nothing, because the simulator itself ends a daemon whose guard is gone. */
   @Override
   public void onLost(Runnable lost) {}
 

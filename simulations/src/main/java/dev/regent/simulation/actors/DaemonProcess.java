@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * The simulated process of an actor system, whose threads and timers are entries of the agenda.
+ * The simulated process of an actor system. Its tasks and timers run as events on the simulator's
+ * agenda.
  *
  * <p>A task never runs at once, but later, in an order that depends on the seed. No task runs while
  * the process is frozen or after it has died.

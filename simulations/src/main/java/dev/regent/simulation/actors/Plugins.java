@@ -15,7 +15,7 @@ final class Plugins {
     return process.disk().file(StoredJournal.class, StoredJournal::new);
   }
 
-  /** Makes the pending write durable, and notifies the checks. */
+  /** Makes the pending write durable, and reports its events to the invariant checks. */
   static void keep(DaemonProcess process) {
     journal(process)
         .keep()

@@ -89,7 +89,10 @@ final class Strand {
     onInterrupt.ifPresent(Runnable::run);
   }
 
-  /** An {@code Error}, so that the daemon's exception handlers do not catch it. */
+  /**
+   * Unwinds a killed strand. It is an {@code Error}, so that the daemon's exception handlers do not
+   * catch it.
+   */
   private static final class Killed extends Error {
     private static final long serialVersionUID = 1L;
 

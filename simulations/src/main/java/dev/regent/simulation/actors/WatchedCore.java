@@ -18,16 +18,20 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Wraps the real core inside the real actor. It writes inputs and outputs to the world's trace, and
- * records which events each message must wait for. No effect of a step may leave before that step's
- * events are durable, and no early effect before those of the previous step.
+ * Wraps the real voter logic inside the real actor. It writes inputs and outputs to the world's
+ * trace, and records which journal events each message must wait for. A step's messages must not be
+ * sent before that step's events are durable. Its early messages wait only for the events of the
+ * previous step.
  */
 final class WatchedCore implements VoterLogic {
   private final NodeId self;
   private final Trace trace;
   private final StoredJournal journal;
 
-  /** The number of journal events that each message waits for, by the message's identity. */
+  /**
+   * For each message, by identity, the number of events that the journal must hold before the
+   * message is sent.
+   */
   private final IdentityHashMap<Message, Long> waiting = new IdentityHashMap<>();
 
   /** The number of events in the journal once all decisions so far are stored. */

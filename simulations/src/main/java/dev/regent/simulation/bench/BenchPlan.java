@@ -47,7 +47,10 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
     return new BenchPlan((int) runs, entries(words), strikes);
   }
 
-  /** Returns the faults that {@code --only} names, in their own order. An empty list means all. */
+  /**
+   * Returns the faults that {@code --only} names, in the order of {@link BenchFaults#names}. An
+   * empty list selects all faults.
+   */
   static List<String> faults(CommandWords words, String otherwise) throws CommandWords.Wrong {
     List<String> wanted =
         list(words, "--only", otherwise, new Known<>(BenchFaults.names(), name -> name));

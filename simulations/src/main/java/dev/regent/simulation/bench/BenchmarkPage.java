@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * The manual's benchmark page. Its fields are those of {@code results.json}, and its fixed text is
  * the resource {@code bench/page.md}.
  *
- * @param usage by {@link #usageKey}
+ * @param usage the resource usage of each idle system, by {@link #usageKey}
  * @param idleSeconds how long the usage was measured
  */
 public record BenchmarkPage(Report failover, SortedMap<String, IdleUsage> usage, long idleSeconds) {

@@ -82,8 +82,8 @@ final class PageSession {
   }
 
   /**
-   * Returns one system's faults in order. To keep the benchmark short, a fault that lasts a minute
-   * is repeated only for Regent, and only in the rows of {@link #REPEATED}.
+   * Returns the faults to inject into one system, in order. To keep the benchmark short, a fault
+   * that lasts a minute is repeated only for Regent, and only in the rows of {@link #REPEATED}.
    */
   static List<FaultUnderLoad> strikes(ComparedSystem system, List<String> faults, long runs) {
     boolean shortest = system.level() != Level.DEFAULT;

@@ -60,8 +60,9 @@ final class AutoFailoverFiles {
   }
 
   /**
-   * Returns the command that sets the keeper's network partition timeout. It must fit the monitor's
-   * timeouts, or a demotion might come after a promotion.
+   * Returns the command that sets the network partition timeout of pg_auto_failover's keeper. The
+   * timeout must be consistent with the monitor's timeouts, or the old primary might be demoted
+   * only after the standby is promoted.
    */
   static List<String> setPartitionTimeout(Path data, int seconds) {
     return List.of(

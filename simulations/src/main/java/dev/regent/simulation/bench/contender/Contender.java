@@ -43,13 +43,16 @@ public sealed interface Contender
   /** Starts a daemon that was killed, unless a supervisor does that. */
   void restartDaemon(NodeId node);
 
-  /** Requests a switchover, and returns when it is answered or soon after the request. */
+  /**
+   * Requests a switchover. Depending on the system, the call returns when the switchover has ended
+   * or soon after the request.
+   */
   void switchover(NodeId from, NodeId to);
 
   /** Tells a system without a controller that the primary has crashed. */
   default void crashed(NodeId primary, NodeId standby) {}
 
-  /** Has a system without a controller make the former primary a standby. */
+  /** In a system without a controller, turns the former primary into a standby. */
   default void rejoin(NodeId former, NodeId primary) {}
 
   /** Returns the system's own reason why it is not ready for a failover, or empty if it is. */

@@ -10,7 +10,10 @@ public enum Level {
   DEFAULT,
   /** The fastest settings that the product allows and works with. */
   FAST,
-  /** Regent's profile lan. The other products have nothing shorter than their fastest settings. */
+  /**
+   * Regent's profile {@code lan}. The other products have no equivalent, and use the same settings
+   * as for {@link #FAST}.
+   */
   LAN;
 
   /** Returns the name on the command line. */
@@ -19,8 +22,9 @@ public enum Level {
   }
 
   /**
-   * Returns how long the measuring client waits on a silent session. No outage after a lost link
-   * can be shorter than this, so with {@code lan} it is below the lease.
+   * Returns how long the measuring client waits for an answer before it gives up a session. No
+   * outage after a lost link can measure less than this, so with {@code lan} the timeout is shorter
+   * than the lease.
    */
   public Duration clientTimeout() {
     return this == LAN ? Duration.ofMillis(500) : Writer.ANSWER_TIMEOUT;

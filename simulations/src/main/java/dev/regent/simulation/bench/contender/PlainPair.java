@@ -28,8 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * PostgreSQL with a synchronous standby and no controller, which is the floor for any controller.
- * The benchmark promotes the standby as soon as the old primary's processes have exited.
+ * PostgreSQL with a synchronous standby and no controller. Its times are the lower bound for any
+ * controller. The benchmark promotes the standby as soon as the old primary's processes have
+ * exited.
  */
 public final class PlainPair implements Contender {
   private static final Duration STEP = Duration.ofMillis(2);
@@ -98,7 +99,7 @@ public final class PlainPair implements Contender {
 
   @Override
   public void crashed(NodeId primary, NodeId standby) {
-    // Await polls too slowly for the floor.
+    // Await polls too slowly for this measurement, so the loop has its own short interval.
     MonotonicTime deadline = ProbeClock.now().plus(READY_LIMIT);
     while (!Processes.in(hosts.data(primary)).isEmpty()) {
       if (ProbeClock.now().isAtLeast(deadline)) {
@@ -122,7 +123,10 @@ public final class PlainPair implements Contender {
     return Objects.requireNonNull(postmasters.get(node));
   }
 
-  /** The copy is made while the primary waits for no standby, so it will wait for none either. */
+  /**
+   * Copies the primary before {@code synchronous_standby_names} is set there. The new standby
+   * therefore lacks that setting, and its commits will not wait after a promotion.
+   */
   @Override
   public void rejoin(NodeId former, NodeId primary) {
     String data = hosts.data(former).toString();
@@ -170,7 +174,7 @@ public final class PlainPair implements Contender {
 
   @Override
   public void restartDaemon(NodeId node) {
-    // There is none.
+    // Plain PostgreSQL has no daemon.
   }
 
   @Override

@@ -86,7 +86,7 @@ public final class RegentCluster implements Contender {
 
   @Override
   public void restartDaemon(NodeId node) {
-    // The cluster's supervisor does it.
+    // The cluster's supervisor restarts the daemon.
   }
 
   @Override
@@ -117,7 +117,8 @@ public final class RegentCluster implements Contender {
 
   @Override
   public void release(NodeId node) {
-    // A machine that boots has neither the address nor the permit of its former guard.
+    // As after a real reboot, remove the VIP and the lease permit that the former guard left
+    // behind.
     stage.forgetVip(node);
     Path run = cluster.plan().node(node).files().run().resolve(ClusterPlan.DATABASE);
     try {

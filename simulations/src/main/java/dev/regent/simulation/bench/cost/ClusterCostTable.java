@@ -156,7 +156,10 @@ final class ClusterCostTable {
     return measured.stream().filter(it -> it.standstillMs() >= CostTable.DISTURBED_MS).count();
   }
 
-  /** Formats the median and range, computed in thousandths so that small values survive. */
+  /**
+   * Formats the median and the range. They are computed in thousandths, so that small values are
+   * not rounded to zero.
+   */
   private static String median(
       List<ClusterCost.Measured> measured, Function<ClusterCost.Measured, Optional<Double>> value) {
     List<Long> thousandths =

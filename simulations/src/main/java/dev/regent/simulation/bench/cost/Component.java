@@ -51,7 +51,10 @@ public enum Component {
                 .map(line -> of(found.command(), line.replace('\0', ' '))));
   }
 
-  /** Returns whether the component counts. PostgreSQL does not, as all systems have it. */
+  /**
+   * Returns whether the component counts toward a system's usage. PostgreSQL does not, because all
+   * systems have it.
+   */
   boolean isControl() {
     return this != POSTGRESQL;
   }

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What everything but PostgreSQL uses on the three hosts.
+ * The resources that the controllers' long-running processes use on the three hosts, without
+ * PostgreSQL and helper programs.
  *
- * @param cpuPercent of one core
+ * @param cpuPercent the CPU time, as a percentage of one core
  */
 public record ControllerUsage(double cpuPercent, double anonymousMib, double residentMib) {
   public static ControllerUsage during(Duration window, LabHosts hosts) {

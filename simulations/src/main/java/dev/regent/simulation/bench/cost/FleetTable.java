@@ -100,7 +100,10 @@ final class FleetTable {
     Verdict of(FleetCost.Measured measured);
   }
 
-  /** The worst of several runs counts. A disturbed run proves nothing, whatever it shows. */
+  /**
+   * Returns the table row for one target. The target is met only if every run meets it. The row is
+   * marked if a run was disturbed, because such a run's figures are unreliable.
+   */
   private static String target(String title, List<FleetCost> fleets, Judge judge) {
     List<FleetCost.Measured> measured =
         fleets.stream().flatMap(fleet -> fleet.measured().stream()).toList();

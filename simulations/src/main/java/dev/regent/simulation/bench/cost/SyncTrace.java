@@ -30,7 +30,10 @@ final class SyncTrace implements AutoCloseable {
   private static final List<String> CALLS =
       List.of("fsync", "fdatasync", "sync_file_range", "sync", "syncfs", "msync");
 
-  /** A task's name may contain any character. Its ID ends just before the CPU's number. */
+  /**
+   * Matches a traced call. A task's name may contain any character, so its ID is found just before
+   * the CPU's number.
+   */
   private static final Pattern CALL =
       Pattern.compile(
           "^.*-(\\d+) +\\[\\d+\\].*: sys_(%s)\\(.*$".formatted(String.join("|", CALLS)));
@@ -97,7 +100,7 @@ final class SyncTrace implements AutoCloseable {
   }
 
   /**
-   * Returns the number of calls so far, by name.
+   * Returns the number of sync calls so far, by the name of the calling process.
    *
    * @param names the names of the traced processes; their children count as {@code others}
    * @throws DrillFailed if the kernel dropped events
