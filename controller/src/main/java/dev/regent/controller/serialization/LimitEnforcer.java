@@ -19,7 +19,7 @@ final class LimitEnforcer extends BeanSerializerModifier {
   @Override
   public List<BeanPropertyWriter> changeProperties(
       SerializationConfig config, BeanDescription record, List<BeanPropertyWriter> components) {
-    // Jackson changes this list afterwards.
+    // The list must be mutable, because Jackson changes it afterwards.
     return components.stream()
         .map(LimitEnforcer::limited)
         .collect(Collectors.toCollection(ArrayList::new));
@@ -35,7 +35,10 @@ final class LimitEnforcer extends BeanSerializerModifier {
         : new LimitedWriter(component, limit.bytes(), limit.items());
   }
 
-  /** A check reads the component a second time, so only text and lists get one. */
+  /**
+   * Returns whether the type is a text or a list. Only these are checked, because a check reads the
+   * component a second time.
+   */
   private static boolean mayExceedLimit(JavaType type) {
     return type.hasRawClass(Optional.class)
         ? mayExceedLimit(type.containedTypeOrUnknown(0))

@@ -56,8 +56,9 @@ public final class WireFormat {
   }
 
   /**
-   * Inspects the types that only a role change uses, and has the code compiled that handles an
-   * entry such as {@code sample}. A real failover is nearly always the daemon's first.
+   * Warms up the serialization for a role change, because a real failover is nearly always the
+   * daemon's first. It has Jackson inspect the types that a role change uses, and encodes and
+   * decodes {@code sample} repeatedly so that the JIT compiler compiles that code.
    */
   public static void prepareForRoleChange(Optional<Entry> sample) {
     sample

@@ -66,7 +66,10 @@ public final class DeadlineScheduler extends AbstractScheduler implements Closea
     return 1e9 / tickNanos;
   }
 
-  /** Akka relies on its marked tasks being run, such as those that shut its dispatchers down. */
+  /**
+   * Stops the scheduler, and runs the pending tasks that are marked {@code TaskRunOnClose}. Akka
+   * relies on that, for example to shut its dispatchers down.
+   */
   @Override
   public void close() {
     thread.shutdownNow();
@@ -124,7 +127,10 @@ public final class DeadlineScheduler extends AbstractScheduler implements Closea
       }
     }
 
-    /** The next run is armed after this one has ended, so two never overlap. */
+    /**
+     * Runs a repeating timer's work. The next run is scheduled only after this one has ended, so
+     * two runs never overlap.
+     */
     private void repeat(long deadline) {
       try {
         if (pending.contains(this)) {

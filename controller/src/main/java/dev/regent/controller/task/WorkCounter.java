@@ -26,7 +26,9 @@ public enum WorkCounter {
     return source.getAsLong();
   }
 
-  /** Takes the total from a class that counts for itself. */
+  /**
+   * Makes {@link #total} return the value of {@code other}, for a class that keeps its own count.
+   */
   public void readFrom(LongSupplier other) {
     source = other;
   }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The cluster's certificate authority. All data nodes have its key, and no witness does. It signs
- * their certificates and PostgreSQL's settings.
+ * the data nodes' certificates and PostgreSQL's settings.
  */
 public record Authority(MemberKey key) {
   /** The file's name in a data node's directory of secrets. */
@@ -101,8 +101,9 @@ public record Authority(MemberKey key) {
       keytool.put(Map.of(ALIAS, key));
       List<String> more =
           Stream.concat(Stream.of("-signer", ALIAS), extensions(names).stream()).toList();
-      // libpq before 15 ignores a certificate's addresses, but it reads the common name if there is
-      // no DNS name. An IPv6 address cannot be a DNS name.
+      // libpq before 15 ignores a certificate's IP addresses, but it reads the common name if there
+      // is no DNS name. An IPv6 address cannot be listed as a DNS name, so it is used as the common
+      // name.
       String subject = names.getFirst().contains(":") ? names.getFirst() : "PostgreSQL";
       Keytool.keep(file, head(names) + keytool.generate(subject, more).text());
     }
@@ -151,7 +152,10 @@ public record Authority(MemberKey key) {
     return "# Made by Regent for %s, with the authority %s\n".formatted(names, key.digest());
   }
 
-  /** An IPv4 address is also listed as a DNS name, where libpq before 15 looks for it. */
+  /**
+   * Returns the keytool options for a server certificate with these names. An IPv4 address is also
+   * listed as a DNS name, where libpq before 15 looks for it.
+   */
   private static List<String> extensions(List<String> names) {
     Stream<String> asNames = names.stream().filter(name -> !name.contains(":")).map("dns:"::concat);
     Stream<String> asAddresses =

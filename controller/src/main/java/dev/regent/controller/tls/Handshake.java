@@ -5,7 +5,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** Runs a TLS handshake between two engines in this process, without a network. */
+/** Runs a TLS handshake between two {@link SSLEngine}s in this process, without a network. */
 public final class Handshake {
   /** More steps than any handshake takes. */
   private static final int STEPS_MAX = 100;

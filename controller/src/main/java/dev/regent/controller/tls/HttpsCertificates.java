@@ -35,7 +35,8 @@ public final class HttpsCertificates {
    * @param issued the file for the certificate that the authority issues
    * @param names the names in that certificate
    * @param given the operator's certificate file
-   * @param outside the names under which a certificate for another key may be presented
+   * @param outside the host names for which the operator's certificate is presented even if it is
+   *     for a key other than the node's own
    */
   public record Sources(
       Optional<Authority> authority,
@@ -51,7 +52,10 @@ public final class HttpsCertificates {
     this.own = KeyWithChain.of(tls.own());
   }
 
-  /** From the next refresh on, a node without an authority shows this self-signed certificate. */
+  /**
+   * Sets the self-signed certificate that a node without an authority presents from the next
+   * refresh on.
+   */
   public void useSelfSigned(MemberKey corrected) {
     own = KeyWithChain.of(corrected);
   }

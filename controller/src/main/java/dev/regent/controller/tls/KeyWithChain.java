@@ -18,7 +18,8 @@ record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
   }
 
   /**
-   * Parses a chain. Its key is the node's if the certificate is for that, or else is in the text.
+   * Parses a certificate chain and finds its private key. That is the node's own key if the first
+   * certificate is for it; otherwise the key must be in the text.
    */
   static KeyWithChain parse(String text, MemberKey node) throws IOException {
     List<X509Certificate> chain = Pem.certificates(text);

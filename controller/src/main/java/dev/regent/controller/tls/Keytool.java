@@ -25,14 +25,20 @@ import java.util.stream.Stream;
  * @param directory a private temporary directory, which {@link #close} deletes
  */
 record Keytool(Path directory) implements AutoCloseable {
-  /** From 1970 until the end of 9999 in UTC. X.509 has no later day, and rustls no earlier one. */
+  /**
+   * The keytool options for a certificate that is valid from 1970 until the end of 9999 in UTC.
+   * X.509 cannot express a later year, and the TLS library rustls rejects dates before 1970.
+   */
   static final List<String> FOR_EVER =
       List.of("-startdate", "1970/01/01 00:00:00", "-validity", "2932895");
 
   /** The key store requires a password, but only the directory's mode protects the keys. */
   private static final String PASSWORD = "for a moment";
 
-  /** The password protects nothing, and stretching it would take half of keytool's time. */
+  /**
+   * The properties that set how often the key store's password is hashed. They are set to 1,
+   * because the password protects nothing, and the hashing would take half of keytool's time.
+   */
   private static final List<String> ITERATION_COUNTS =
       Stream.of("keyPbe", "certPbe", "mac")
           .map("keystore.pkcs12.%sIterationCount"::formatted)
@@ -92,7 +98,10 @@ record Keytool(Path directory) implements AutoCloseable {
     return take();
   }
 
-  /** The same key and name with a new self-signed certificate that never ends. */
+  /**
+   * Returns the same key with a new self-signed certificate that has the same name and never
+   * expires.
+   */
   MemberKey signAgain(MemberKey key, List<String> extensions) throws IOException {
     put(Map.of("new", key));
     run(

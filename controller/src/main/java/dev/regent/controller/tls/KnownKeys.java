@@ -18,7 +18,8 @@ final class KnownKeys extends X509ExtendedTrustManager {
   private final Consumer<KeyDigest> refused;
 
   /**
-   * @param known Creates a trust manager.
+   * Creates a trust manager.
+   *
    * @param known is asked during each handshake, so it must not block
    * @param refused is told of each unknown key that a peer presents
    */

@@ -28,7 +28,8 @@ import java.util.Set;
  */
 public record MemberKey(PrivateKey secret, X509Certificate certificate) {
   /**
-   * The file in a node's state directory. It holds both in PEM, which other programs accept too.
+   * The file in a node's state directory. It holds the key and the certificate in PEM, which other
+   * programs accept too.
    */
   public static final String FILE = "node-key.pem";
 
@@ -85,7 +86,10 @@ public record MemberKey(PrivateKey secret, X509Certificate certificate) {
     return digest(key.getEncoded());
   }
 
-  /** Returns the name of a {@link #publicKey} without parsing the key, unless it is not base64. */
+  /**
+   * Returns the digest of a {@link #publicKey} without parsing the key, or nothing if the text is
+   * not base64.
+   */
   public static Optional<KeyDigest> digest(String publicKey) {
     try {
       return Optional.of(digest(Base64.getDecoder().decode(publicKey)));

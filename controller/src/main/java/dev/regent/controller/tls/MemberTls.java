@@ -39,7 +39,8 @@ public final class MemberTls {
   private static final String VERSION = "TLSv1.3";
 
   /**
-   * The daemon runs without the optimizing compiler, which the JDK needs to use AES instructions.
+   * ChaCha20 comes first, because AES is slow here: the daemon runs without the optimizing JIT
+   * compiler, which the JDK needs to use the CPU's AES instructions.
    */
   private static final List<String> CIPHERS =
       List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
@@ -108,7 +109,8 @@ public final class MemberTls {
 
   /**
    * Has {@link #closeRevoked} end an HTTPS connection when the node whose key it has presented is
-   * excluded (K6). A node that is only removed may still be waiting for that command's answer.
+   * excluded (K6). The connection of a node that is only removed stays open, because that node may
+   * still be waiting for the answer to the remove-node command.
    */
   public void watchCaller(Closeable connection, SSLSession session) {
     caller(session).ifPresent(node -> callers.put(connection, node));
@@ -123,7 +125,8 @@ public final class MemberTls {
     try {
       connection.close();
     } catch (IOException failed) {
-      // The command line uses this class too, and must not pay for the start of the logger.
+      // The logger is not kept in a static field, because the command line uses this class too and
+      // would be slowed by initializing the logging.
       LoggerFactory.getLogger(MemberTls.class)
           .warn("A connection to {} was not closed: {}", peer, failed.getMessage());
     }
@@ -243,7 +246,10 @@ public final class MemberTls {
     https = forHttps(keys);
   }
 
-  /** Client certificates are accepted only for HTTPS, never between nodes. */
+  /**
+   * Creates the context for HTTPS. It trusts the keys of API clients as well as those of nodes,
+   * whereas connections between nodes accept only the keys of nodes.
+   */
   private SSLContext forHttps(NodeKeyManager keys) {
     Supplier<List<KeyDigest>> known =
         () ->
@@ -273,7 +279,10 @@ public final class MemberTls {
     return versioned(engine);
   }
 
-  /** Returns sockets that accept any server. The user must check its key with {@link #caller}. */
+  /**
+   * Returns sockets that accept any server. The calling code must check the server's key with
+   * {@link #caller}.
+   */
   public SSLSocketFactory unverifiedSockets() {
     return context(new KeyManager[] {new NodeKeyManager(own())}, new KnownKeys(_ -> true, _ -> {}))
         .getSocketFactory();

@@ -14,7 +14,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Presents the node's key, whichever issuers the peer trusts. Some host names have another key. */
+/**
+ * Presents the node's key, whichever issuers the peer trusts. A different key can be presented for
+ * particular host names that a client asks for.
+ */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own key";
 
@@ -25,7 +28,11 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
     this(KeyWithChain.of(key), Map.of());
   }
 
-  /** The keys of {@code byName} are the host names that clients ask for (SNI), in lowercase. */
+  /**
+   * Creates a key manager that presents {@code key} by default.
+   *
+   * @param byName other keys, by the lowercase host name that a client asks for (SNI)
+   */
   NodeKeyManager(KeyWithChain key, Map<String, KeyWithChain> byName) {
     this.key = key;
     this.byName = byName;

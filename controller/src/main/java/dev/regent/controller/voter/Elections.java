@@ -122,7 +122,10 @@ final class Elections {
     }
   }
 
-  /** M18: a candidate that has the same large settings does not get them again. */
+  /**
+   * Returns the entry to send to a candidate, without its large settings if the candidate already
+   * has them (M18).
+   */
   private static Entry forCandidate(Entry entry, Message.Prepare prepare) {
     return prepare.settings().equals(Optional.of(entry.settings().since()))
         ? Abridgement.abridge(entry, entry.settings())
@@ -140,7 +143,10 @@ final class Elections {
     }
   }
 
-  /** M18: a promise whose entry cannot be restored is treated as lost. */
+  /**
+   * Counts a promise. If its entry omits large settings that this voter does not have, the message
+   * is treated as lost (M18).
+   */
   static void promise(Turn turn, Message.Promise promise) {
     Optional<Entry> whole =
         promise.accepted().flatMap(entry -> Abridgement.restore(entry, turn.replica().settings()));

@@ -20,7 +20,10 @@ import java.util.Optional;
 final class Follower {
   private Follower() {}
 
-  /** M18: an entry that cannot be restored is treated as lost, and asked for in full. */
+  /**
+   * Handles an Accept. If its entry omits large settings that this voter does not have, the entry
+   * is not stored, and the leader is asked for the full entry (M18).
+   */
   static void accept(Turn turn, NodeId from, Message.Accept accept) {
     Abridgement.restore(accept.entry(), turn.replica().settings())
         .ifPresentOrElse(
@@ -96,7 +99,10 @@ final class Follower {
     }
   }
 
-  /** Turns a learner into a voter. It does not know what its previous incarnation granted (V3). */
+  /**
+   * Turns a learner into a voter. The voter does not know what its previous incarnation granted, so
+   * it treats its lease slot as taken for one maximum TTL (V3).
+   */
   private static void admit(Turn turn) {
     turn.persist(new JournalEvent.Admitted());
     var lease = turn.setup().lease();
@@ -111,7 +117,10 @@ final class Follower {
     turn.note(Effect.Level.INFO, "admitted as a voter at " + turn.replica().acceptedRevision());
   }
 
-  /** Follows a leader that was just heard, which ends this voter's own candidacy or lower term. */
+  /**
+   * Follows a leader that was just heard. That ends this voter's own candidacy, or its leadership
+   * in a lower term.
+   */
   private static void heard(Turn turn, NodeId leader, Term term) {
     turn.seen(term);
     // A repeated Accept may come from a leader that a later promise has already superseded (L4).

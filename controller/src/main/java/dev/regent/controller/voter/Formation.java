@@ -45,7 +45,10 @@ final class Formation {
     }
   }
 
-  /** Sends a hello whose envelope tells a node of a superseded formation about this one (L9). */
+  /**
+   * Sends a hello to a node of a superseded formation. The envelope carries the ID of this
+   * formation, from which the node learns that its own has been replaced (L9).
+   */
   static void introduceTo(Turn turn, NodeId node) {
     turn.send(node, helloOf(turn));
   }
@@ -220,7 +223,11 @@ final class Formation {
             state.voters().names(new Voter(node, hello.incarnation(), hello.machine())));
   }
 
-  /** A standby without a vote has nothing but its address for an operator to confirm. */
+  /**
+   * Returns the event that records the new address of a standby without a vote, if the command
+   * confirms that its old machine is gone. Such a node has no voter to replace, so only its address
+   * changes.
+   */
   static Optional<LedgerEvent> relocation(Turn turn, DatabaseState state, Command command) {
     return command instanceof Command.ConfirmVoterGone confirm
             && state.voters().of(confirm.node()).isEmpty()

@@ -226,10 +226,12 @@ final class Leader {
     }
     turn.become(leading.beating(turn.now()));
     var roll = Optional.of(VoterHealthReport.of(turn.state(), turn.now()));
-    // After stepping down, this node reports from it until the next leader's first heartbeat.
+    // After stepping down, this node shows this report of the voters' health until the next
+    // leader's first heartbeat.
     turn.keep(turn.upkeep().told(roll.get()));
     var format = Optional.of(Format.NEWEST);
-    // The answers to an entry or an Instruction that has just been sent may still be on their way.
+    // Nothing is resent for a third of the heartbeat interval after an entry or an Instruction was
+    // sent, because the answers may still be on their way.
     MonotonicTime sent =
         leading.pending().map(Leadership.Pending::since).orElse(turn.leaderMemory().committedAt());
     boolean repeats = turn.now().isAtLeast(sent.plus(interval.dividedBy(3)));
@@ -307,7 +309,10 @@ final class Leader {
         .isPresent();
   }
 
-  /** Stops leading and lets the other voters stand first, so that it does not get stuck again. */
+  /**
+   * Stops leading, and delays this voter's next candidacy so that another voter is elected, because
+   * this one might get stuck again.
+   */
   private static void stopStuck(Turn turn, Leadership.Leading leading) {
     Duration timeout = turn.setup().election().electionTimeout();
     String revision = leading.pending().orElseThrow().entry().revision().toString();

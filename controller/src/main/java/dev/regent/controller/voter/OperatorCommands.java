@@ -54,7 +54,8 @@ final class OperatorCommands {
       return;
     }
     NodeId leader = following.leader().get();
-    // Leaders name their format from format 7 on.
+    // Leaders report their format from format 7 on, so one that reports none is taken to read
+    // format 6.
     if (ask.command().format() > turn.upkeep().leaderFormat().orElse(Format.SCHEDULE)) {
       answer(turn, ask, unreadable(List.of(leader), ask.command().format()));
     } else {
@@ -134,7 +135,10 @@ final class OperatorCommands {
     };
   }
 
-  /** A new node's zone comes from its hello, so the command's own format does not cover it. */
+  /**
+   * Returns whether the verdict adds a node that has a zone. The zone comes from the node's hello,
+   * so the format of the command itself does not show that the entry needs {@link Format#ZONES}.
+   */
   private static boolean addsZone(CommandRules.Verdict.Settled verdict) {
     return tried(verdict) instanceof CommandResult.Possible(LedgerEvent.NodeAdded added)
         && added.member().zone().isPresent();
@@ -200,7 +204,11 @@ final class OperatorCommands {
     return refusal(turn, format, format >= Format.SCHEDULE);
   }
 
-  /** A signer has seen every node run this release, so a lost node blocks no signed order (W3). */
+  /**
+   * Returns whether the command is a signed order, possibly scheduled. An unreachable node does not
+   * block such an order, because the signer has already seen every node run a release that can read
+   * it (W3).
+   */
   private static boolean isSigned(Command command) {
     return command instanceof Command.Schedule later
         ? isSigned(later.command())
@@ -245,10 +253,12 @@ final class OperatorCommands {
    */
   static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    // No operator asks for a hook's result, so it must not lock out non-voting nodes either.
+    // From this format on, non-voting nodes must be able to read it too. The result of a hook is
+    // recorded without an operator asking for it, and must not lock such nodes out.
     List<NodeId> readers =
         format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
-    // A node that is down must not block a recovery whose entries it can read later.
+    // No journal is written in the format VOLUMES. A node that has not answered can therefore read
+    // the entries later, and must not block the recovery that needs this format.
     boolean isStored = format != Format.VOLUMES;
     return leading.committed().state().format() >= format
         ? List.of()
@@ -269,7 +279,10 @@ final class OperatorCommands {
     turn.proposedFor();
   }
 
-  /** Answers the commands when leadership ends. The outcome of a pending proposal is unknown. */
+  /**
+   * Refuses the waiting commands when leadership ends. The command of a pending proposal gets no
+   * answer, because its outcome is unknown.
+   */
   static void abandoned(Turn turn) {
     turn.asks().forEach(ask -> noQuorum(turn, ask));
     turn.waiting(List.of());

@@ -11,7 +11,10 @@ import java.util.Optional;
 final class OtherFormation {
   private OtherFormation() {}
 
-  /** Such a message is never acted on; only the relation between the two formations counts. */
+  /**
+   * Compares the sender's formation with this voter's own. The content of the message is never
+   * acted on.
+   */
   static void received(Turn turn, Envelope envelope) {
     FormationId theirs = envelope.formation().orElseThrow();
     FormationId ours = turn.replica().state().orElseThrow().formation();
@@ -32,7 +35,10 @@ final class OtherFormation {
     }
   }
 
-  /** Starts a new journal, so that the returned nodes cannot elect a primary of their own. */
+  /**
+   * Starts a new journal, so that the nodes of the replaced cluster that have come back cannot
+   * elect a primary of their own (L9).
+   */
   private static void giveUpVote(Turn turn, NodeId survivor) {
     turn.note(
         Effect.Level.ERROR,

@@ -48,8 +48,9 @@ public final class PermitRules {
   }
 
   /**
-   * A permit that an earlier life left open shows which token holds the slot, so that token need
-   * not wait (V3). Every other token waits for the keeper's last extension too.
+   * Returns the lease slot after a restart, from a permit that the voter left open before it. The
+   * permit shows which token holds the slot, so that token need not wait (V3). Every other token
+   * waits for the maximum TTL and for the keeper's last extension.
    */
   private static LeaseSlot afterRestart(VoterState voter, Extension extension, MonotonicTime now) {
     PermitTerms terms = extension.terms();

@@ -47,12 +47,18 @@ final class Proposals {
         turn.setup().self(), new Message.Accepted(entry.revision(), turn.replica().signature()));
   }
 
-  /** Records the members that this voter knows, which may be those of its file (M8). */
+  /**
+   * Proposes to record the members that this voter knows, which may be those of its configuration
+   * file (M8).
+   */
   static void recordMembers(Turn turn) {
     propose(turn, membersRecorded(turn, turn.setup().members()));
   }
 
-  /** Leaves out the zones if they would lock out a node that cannot read them (M17). */
+  /**
+   * Returns the event that records these members. It leaves out their zones if a node cannot read
+   * that format and would be locked out (M17).
+   */
   static LedgerEvent membersRecorded(Turn turn, List<Member> members) {
     List<NodeId> older = hasZones(members) ? OperatorCommands.older(turn, Format.ZONES) : List.of();
     if (older.isEmpty()) {
@@ -67,7 +73,10 @@ final class Proposals {
         members.stream().map(member -> member.in(Optional.empty())).toList());
   }
 
-  /** Zones count only in the ledger, so those of the file are recorded as soon as possible. */
+  /**
+   * Returns whether the members should be recorded now because the configuration file gives them
+   * zones. Zones take effect only in the ledger, so they are recorded as soon as possible.
+   */
   static boolean areZonesDue(Turn turn, RoleView view) {
     return view.state().members().isEmpty()
         && view.state().phase() instanceof Phase.Primary

@@ -15,12 +15,12 @@ final class Recovery {
   private Recovery() {}
 
   /**
-   * Starts the voter. If its journal has forgotten a promise or an entry, it starts a new one, as
-   * if the journal were lost.
+   * Starts the voter. If its journal is behind the high-water mark, and so has lost a promise or an
+   * entry, the voter starts a new journal, as if the old one were lost.
    *
-   * <p>Otherwise writes could be lost. Suppose that w acknowledges k = 0, an older copy of its
-   * journal is restored, and the primary dies. Together with b, which was offline, w would promote
-   * b without the writes that the primary acknowledged alone.
+   * <p>Otherwise writes could be lost. Suppose that the witness w acknowledges k = 0, an older copy
+   * of its journal is restored, and the primary dies. Together with the standby b, which was
+   * offline, w would promote b without the writes that the primary acknowledged alone.
    */
   static void begin(Turn turn, VoterInput.Recovered recovered) {
     Replica replica = turn.replica();

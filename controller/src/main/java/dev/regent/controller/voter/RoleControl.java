@@ -34,7 +34,8 @@ final class RoleControl {
   private RoleControl() {}
 
   static void act(Turn turn, Leadership.Leading leading) {
-    // M19: a majority answered at the addresses of this node's file, so they are the right ones.
+    // This node has moved, and a majority has answered at the addresses in its configuration file.
+    // Those addresses are therefore right, and are recorded in the ledger (M19).
     if (turn.setup().hasMoved(leading.committed().state())) {
       Proposals.recordMembers(turn);
       return;
@@ -68,7 +69,10 @@ final class RoleControl {
     }
   }
 
-  /** Like an operator's restart, this one needs the members in the ledger first. */
+  /**
+   * Orders the restart of a standby that needs one for its logical replication slots. As for an
+   * operator's restart, the members are recorded first if the ledger does not name them yet.
+   */
   private static void restartForSlots(Turn turn, RoleView view) {
     AnchorRestart.due(view)
         .filter(restart -> OperatorCommands.older(turn, restart.format()).isEmpty())
@@ -213,7 +217,10 @@ final class RoleControl {
     turn.become(leaderMemory);
   }
 
-  /** Identifies the report's probe. If its release does not number probes, each report is one. */
+  /**
+   * Identifies the report's probe. If the node's release does not number its probes, each report
+   * counts as a new probe.
+   */
   private static LeaderMemory.Look look(NodeReport report) {
     return new LeaderMemory.Look(report.session(), report.look().orElse(report.sequence()));
   }

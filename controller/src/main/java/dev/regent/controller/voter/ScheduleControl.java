@@ -23,7 +23,10 @@ import java.util.Optional;
  * as if an operator had just given it. Role decisions always take precedence.
  */
 final class ScheduleControl {
-  /** A command that is later than this is dropped, because the operator may no longer want it. */
+  /**
+   * A command that is overdue by more than this is dropped, because the operator may no longer want
+   * it.
+   */
   static final Duration LATEST = Duration.ofMinutes(5);
 
   private ScheduleControl() {}

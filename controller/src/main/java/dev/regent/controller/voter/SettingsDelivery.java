@@ -18,8 +18,9 @@ import java.util.Optional;
 /**
  * Decides when a leader sends large settings, and when it only refers to them (M18).
  *
- * <p>They go to a receiver that lacks them, and again only after that receiver has answered. So
- * they neither slow a failover nor pile up in front of lease renewals or for a frozen node.
+ * <p>The settings are sent to a receiver that lacks them, and are sent again only after that
+ * receiver has answered. They therefore do not slow a failover, do not delay lease renewals, and do
+ * not pile up in the queue of a frozen node.
  */
 final class SettingsDelivery {
   private SettingsDelivery() {}
@@ -85,14 +86,18 @@ final class SettingsDelivery {
   }
 
   /**
-   * The obeyed revision outlives a daemon, but the settings may not. An agent reports a leader only
-   * once its present daemon has had a complete Instruction.
+   * Returns whether the agent has these settings. Its obeyed revision is not proof enough, because
+   * that survives a restart of the daemon and the settings may not. The report must also name a
+   * leader, which it does only once the present daemon has received a complete Instruction.
    */
   private static boolean has(NodeReport report, ServerSettings settings) {
     return report.leader().isPresent() && !settings.since().isAbove(report.obeyed());
   }
 
-  /** Whether the agent's newest report came long enough after the last transfer to show a loss. */
+  /**
+   * Returns whether the settings may be sent to the agent: either they have not been sent yet, or
+   * its newest report came so long after the last transfer that the transfer must have been lost.
+   */
   private static boolean hasHadTime(Turn turn, NodeId node) {
     MonotonicTime last = transfers(turn).agents().get(node);
     Duration patience = turn.setup().election().electionTimeout();

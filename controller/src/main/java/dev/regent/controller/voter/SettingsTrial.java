@@ -19,7 +19,10 @@ import java.util.TreeMap;
  * value never reaches a running server (M14, M16). A check ends with the leader's term.
  */
 final class SettingsTrial {
-  /** This is shorter than the time for which an operator's command waits for its answer. */
+  /**
+   * How long the data nodes have to answer. It is shorter than the time for which an operator's
+   * command waits for its answer.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
   private SettingsTrial() {}

@@ -192,7 +192,8 @@ final class Turn {
       Duration suspectTime = setup.lease().suspectTime();
       setup = setup.by(entry.state());
       if (setup.lease().suspectTime().compareTo(suspectTime) < 0) {
-        // The holder has not heard of the shorter profile yet, so its silence starts anew (V8).
+        // The holder may not have heard of the shorter profile yet, so the count of its silence
+        // restarts (V8).
         watch = watch.renewed(now);
       }
       watch = watch.on(entry.state().phase().leasable(), now);
@@ -242,12 +243,18 @@ final class Turn {
     keep(upkeep().warning(code, Optional.of(message)));
   }
 
-  /** Stops leading or standing. The voter starts no election before {@code standFrom}. */
+  /**
+   * Becomes a follower, which ends any leadership or candidacy. The voter starts no election before
+   * {@code standFrom}.
+   */
   void follow(Optional<NodeId> leader, MonotonicTime standFrom) {
     follow(leader, standFrom, leadership.restsUntil());
   }
 
-  /** Stops leading after a transfer. No Prepare or heartbeat shortens this rest (R7). */
+  /**
+   * Stops leading for a transfer of leadership. The voter starts no election before {@code until},
+   * and no Prepare or heartbeat shortens that time (R7).
+   */
   void rest(MonotonicTime until) {
     follow(Optional.empty(), until, until);
   }

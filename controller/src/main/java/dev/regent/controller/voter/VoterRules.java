@@ -30,7 +30,10 @@ public final class VoterRules {
     return initial(file, recovered, now, now);
   }
 
-  /** The same for a voter that has certainly granted no lease since {@code silentSince} (V3). */
+  /**
+   * Returns the state at startup of a voter that has certainly granted no lease since {@code
+   * silentSince}. The wait after a restart is counted from that time (V3).
+   */
   public static VoterState initial(
       VoterSetup file, Replica recovered, MonotonicTime now, MonotonicTime silentSince) {
     VoterSetup setup = recovered.state().map(file::by).orElse(file);

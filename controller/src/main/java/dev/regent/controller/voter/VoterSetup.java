@@ -24,8 +24,9 @@ import java.util.stream.Stream;
  *     name
  * @param settingsHash the hash of the shared settings (L6)
  * @param machine identifies this machine (L6)
- * @param members all nodes of the database, from this node's file or from the ledger
- * @param overridden the timings of this node's file, while the ledger's profile overrides them
+ * @param members all nodes of the database, from this node's configuration file or from the ledger
+ * @param overridden the timings of this node's configuration file, while the ledger's profile
+ *     overrides them
  */
 public record VoterSetup(
     NodeId self,
@@ -40,7 +41,7 @@ public record VoterSetup(
 
   /**
    * Returns this setup with the ledger's members (M8) and profile (V8). Once the ledger names them,
-   * it overrides the file.
+   * it overrides the configuration file.
    */
   VoterSetup by(DatabaseState state) {
     return state
@@ -50,7 +51,11 @@ public record VoterSetup(
         .timedBy(state.profile().map(ProfileOrder::name));
   }
 
-  /** The file's timings return if the proposal of the first profile is never committed. */
+  /**
+   * Returns this setup with the timings of the profile, or with those of the configuration file if
+   * there is no profile. A profile can disappear again if the entry that first set one is never
+   * committed.
+   */
   private VoterSetup timedBy(Optional<ProfileName> profile) {
     if (profile.isEmpty() && overridden.isEmpty()) {
       return this;
@@ -78,8 +83,8 @@ public record VoterSetup(
   }
 
   /**
-   * M19: whether this node listens at another address than the ledger has for it. Its file is then
-   * newer than the ledger, as after a move to another network.
+   * Returns whether this node listens at another address than the ledger has for it (M19). Its
+   * configuration file is then newer than the ledger, as after a move to another network.
    */
   public boolean hasMoved(DatabaseState state) {
     return state
@@ -88,7 +93,10 @@ public record VoterSetup(
         .isPresent();
   }
 
-  /** A node that has moved keeps the addresses of its file until the ledger has them. */
+  /**
+   * Returns the ledger's members. If this node has moved, they keep the addresses from its
+   * configuration file until the ledger has recorded those.
+   */
   private List<Member> located(DatabaseState state, List<Member> named) {
     return hasMoved(state) ? named.stream().map(this::atKnownAddress).toList() : named;
   }

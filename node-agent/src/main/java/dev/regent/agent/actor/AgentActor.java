@@ -136,7 +136,10 @@ public final class AgentActor {
     timers.startTimerWithFixedDelay(new AgentCommand.LookNow(), Duration.ZERO, beat);
   }
 
-  /** A standby usually catches up within a fraction of the time between two regular probes. */
+  /**
+   * Probes again soon while clients wait for the standbys to catch up (R6), which usually takes
+   * only a fraction of the time between two regular probes.
+   */
   private void probeSoonIfClientsWait() {
     if (!Agent.awaitsStandbys(state)) {
       quickProbes = 0;

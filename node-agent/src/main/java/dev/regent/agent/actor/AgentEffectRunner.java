@@ -30,7 +30,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out an agent's effects. Quick ones run at once, and blocking ones run on workers. */
+/**
+ * Carries out an agent's effects. Quick ones run at once, and blocking ones run on {@link Workers}.
+ */
 final class AgentEffectRunner {
   private static final Logger LOG = LoggerFactory.getLogger("dev.regent.agent");
 
@@ -38,7 +40,10 @@ final class AgentEffectRunner {
   private final AgentPorts ports;
   private final Map<Long, Workers.Running> jobs = new TreeMap<>();
 
-  /** Runs changes to the VIP in order, without waiting for a kill. */
+  /**
+   * Runs changes to the VIP in order, on a thread of their own, so that they do not wait for a kill
+   * of PostgreSQL.
+   */
   private final Executor vip;
 
   /** Stores Instructions in the background, so that a stalled disk cannot delay a renewal. */
@@ -152,8 +157,9 @@ final class AgentEffectRunner {
   }
 
   /**
-   * To the agent, the next job never ends, as if the engine hung. Fencing needs no job (H2), and
-   * the guard keeps its deadline (H3).
+   * Interrupts the running jobs and starts no more. To the agent, the next job then never ends, as
+   * if the engine hung. That is safe, because fencing needs no job (H2), and the guard still
+   * enforces its deadline (H3).
    */
   void suspendJobs() {
     suspended = true;
@@ -214,7 +220,9 @@ final class AgentEffectRunner {
     }
   }
 
-  /** Drops the VIP and then kills every process, without waiting for a running job (H2). */
+  /**
+   * Drops the VIP and then kills every PostgreSQL process, without waiting for a running job (H2).
+   */
   private void fence() {
     var self = context.getSelf();
     var _ =

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  * @param milestones receives the milestones that this node reaches during a change of primary
  * @param lost called when the guard has exited or serves another daemon; the daemon then exits
  * @param gate returns the reason why a promotion must not begin, if any; may block
- * @param silences receives this node's silences as the primary
+ * @param silences records the gaps in the renewals of the lease while this node is the primary
  * @param pooler supplies the managed pooler's part of a report; never blocks
  */
 public record AgentPorts(

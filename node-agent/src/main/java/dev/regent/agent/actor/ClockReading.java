@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 record ClockReading(MonotonicTime boot, Instant wall) {
   private static final Duration TOLERANCE = Duration.ofMillis(2);
 
-  /** After this many, the last reading is used. That can only end a lease early. */
+  /**
+   * After this many attempts, the last reading is used even if it took too long. At worst, that
+   * looks like a jump of the wall clock and ends a lease early.
+   */
   private static final int MAX_ATTEMPTS = 10;
 
   static ClockReading take(Supplier<MonotonicTime> bootClock, InstantSource wallClock) {

@@ -184,7 +184,10 @@ public final class SubCommands {
     return new ChangeCommand(change, Confirmation.ofProcess());
   }
 
-  /** Looks in other modules only for a name that is not built in, because that takes time. */
+  /**
+   * Returns the command with this name. Other modules are searched only if no built-in command
+   * matches, because loading them takes time.
+   */
   public Optional<SubCommand> find(String name) {
     return named(commands(builtIn), FORMER_NAMES.getOrDefault(name, name))
         .or(() -> named(others(), name));

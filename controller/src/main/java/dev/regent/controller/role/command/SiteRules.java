@@ -70,7 +70,8 @@ public final class SiteRules {
   private static Verdict begin(RoleView view) {
     boolean isNew = view.state().phase() instanceof Phase.Vacant;
     if (!isNew && view.settings().site().filter(site -> site.number() != 1).isPresent()) {
-      // With epoch 2, a cluster that was restored from a backup would depose the real one (X3).
+      // Site 2 would serve in epoch 2, so a cluster that was restored from a backup would depose
+      // the real site 1 (X3).
       return CommandRules.refuse(
           Kind.UNFIT,
           "a running cluster can only become site 1; create site 2 with empty directories");
@@ -106,8 +107,8 @@ public final class SiteRules {
   }
 
   /**
-   * Returns why the target is too far behind. The primary would abandon such a move, which would
-   * end its token.
+   * Returns why the target at the other site is too far behind, if it is. The primary would abandon
+   * a switchover to such a target, and would lose its fencing token by doing so.
    */
   private static Optional<String> behind(Optional<NodeReport> primary, NodeId target) {
     Optional<Lsn> received =
@@ -127,7 +128,8 @@ public final class SiteRules {
   }
 
   /**
-   * Hands the epoch to the other site. The primary has stopped, so no WAL follows {@code end} (X2).
+   * Proposes the next epoch, which makes the other site the active one (X2). The primary has
+   * stopped, so no WAL follows {@code end}.
    */
   public static RoleDecision handOver(RoleView view, WalPosition end) {
     return new RoleDecision.Propose(
@@ -164,8 +166,8 @@ public final class SiteRules {
   }
 
   /**
-   * Grants a primary once this site owns the epoch and its nodes have stopped following the other
-   * site.
+   * Grants the primary role to the best node, once this site owns the epoch and its nodes have
+   * stopped following the other site.
    */
   public static RoleDecision whileStandby(RoleView view) {
     if (!view.state().site().orElseThrow().isActive()) {
@@ -180,8 +182,9 @@ public final class SiteRules {
   }
 
   /**
-   * Selects the best node. An abandoned timeline may have the highest number, so nodes on one come
-   * last. A node that an operator has excluded is chosen only if no other qualifies.
+   * Selects the best node to promote. Nodes on an abandoned timeline come last, even though that
+   * timeline may have the highest number. Among the others, a node that an operator has excluded
+   * from promotion is chosen only if no other qualifies.
    */
   private static Optional<NodeReport> best(RoleView view, List<NodeReport> fit) {
     List<NodeReport> current =

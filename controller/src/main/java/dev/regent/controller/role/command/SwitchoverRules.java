@@ -25,7 +25,10 @@ import java.util.Optional;
 
 /** Checks a command to switch over, and chooses its target (R3). */
 public final class SwitchoverRules {
-  /** A switchover waits for its target to catch up, so a larger lag is refused at once (R3). */
+  /**
+   * The largest replication lag that the target of a switchover may have (R3). A switchover waits
+   * for its target to catch up, so one with a larger lag is refused at once.
+   */
   public static final long MAX_SWITCHOVER_LAG_BYTES = 16L << 20;
 
   private SwitchoverRules() {}
@@ -75,14 +78,17 @@ public final class SwitchoverRules {
                 .formatted(zone, obstacle(view, holder, there)));
   }
 
-  /** Lists the zones, for a command that has named another one. */
+  /** Lists the existing zones, for the refusal of a command that names an unknown zone. */
   static String zones(RoleView view) {
     return view.state().zones().isEmpty()
         ? "no node has a zone"
         : "the zones are " + view.state().zones();
   }
 
-  /** Says why the first of these standbys is no target. A refusal has no room for all reasons. */
+  /**
+   * Returns why the first unfit one of these standbys cannot be the target. A refusal is too short
+   * to give the reason for every standby.
+   */
   static String obstacle(RoleView view, NodeId holder, List<NodeId> standbys) {
     return standbys.stream()
         .flatMap(node ->
@@ -200,7 +206,9 @@ public final class SwitchoverRules {
         : slow(view, report);
   }
 
-  /** Returns what the target's own report says against a switchover to it. */
+  /**
+   * Returns why the target cannot be promoted according to its own report, if there is a reason.
+   */
   private static Optional<String> unable(RoleView view, NodeReport target) {
     if (target.announcesStop()) {
       return Optional.of("it is shutting down");

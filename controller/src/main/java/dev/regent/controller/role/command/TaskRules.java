@@ -80,7 +80,7 @@ final class TaskRules {
     };
   }
 
-  /** Q5: no copy is replaced from a damaged one. */
+  /** Refuses to reinitialize a node from a source that has damaged pages (Q5). */
   private static Optional<Verdict> damagedSource(RoleView view, Command.RunTask order) {
     NodeId source = order.source().orElse(view.serving().holder().node());
     return view.last(source)
@@ -108,14 +108,15 @@ final class TaskRules {
                 : refuse(Kind.UNFIT, "PostgreSQL on %s cannot be copied now".formatted(source)));
   }
 
-  /** Says that the command needs another primary first. */
+  /** Words the refusal of a command that cannot run on the primary, and advises a switchover. */
   static String isPrimary(RoleView view, NodeId node) {
     return node + " is the primary; " + CommandRules.advice(view).switchoverFirst();
   }
 
   /**
-   * A primary that cannot open sessions may be restarted beside any standby. The standby can have
-   * the same fault without having noticed it yet, and could then not serve as the primary.
+   * Refuses to restart the primary if a standby could take over. A primary on which new sessions
+   * fail may always be restarted, because the standby can have the same fault without having
+   * noticed it yet, and could then not serve as the primary.
    */
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {
     boolean servesClients =
@@ -138,13 +139,19 @@ final class TaskRules {
     return irreplaceable(view, node).flatMap(why -> refuse(Kind.UNFIT, why));
   }
 
-  /** The option that a node's warning advises must be accepted (I14). */
+  /**
+   * Returns whether one of the node's warnings advises reinitializing it in place. A command that
+   * Regent advises must be accepted (I14).
+   */
   private static boolean offersInPlace(RoleView view, NodeId node) {
     return view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
         .anyMatch(NodeReport.Warning::offersCopyInPlace);
   }
 
-  /** A second order would delete the copy that the first one is making. */
+  /**
+   * Refuses to reinitialize a node in place while that is already under way. The second order would
+   * delete the copy that the first one is making.
+   */
   private static Optional<Verdict> repeated(RoleView view, NodeId node) {
     return view.state()
         .member(node)
@@ -156,7 +163,10 @@ final class TaskRules {
                 node + " is being reinitialized in place already; see regent status"));
   }
 
-  /** Returns why no copy can take the place of a node's data directory. */
+  /**
+   * Returns why the node's data directory cannot be replaced by a new copy, if the node has warned
+   * about a mount point.
+   */
   static Optional<String> irreplaceable(RoleView view, NodeId node) {
     return view.fresh(node).stream()
         .flatMap(report -> report.warnings().stream().flatMap(List::stream))

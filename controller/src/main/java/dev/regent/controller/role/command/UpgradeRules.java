@@ -54,7 +54,10 @@ final class UpgradeRules {
             .anyMatch(node -> view.fresh(node).flatMap(NodeReport::problem).isPresent());
   }
 
-  /** The command that ends an upgrade on the version that served last undoes a failed switch. */
+  /**
+   * Decides a command after the switch to the other major version has failed. Only the command that
+   * ends the upgrade on the version that served last is accepted, and it undoes the switch.
+   */
   private static Verdict whileStuck(Upgrade upgrade, MajorUpgradeCommand command) {
     String why = "PostgreSQL %d has failed to take over".formatted(upgrade.activeVersion());
     boolean undoes =
@@ -124,7 +127,10 @@ final class UpgradeRules {
         .findFirst();
   }
 
-  /** Every data node takes part, because only a node with all the WAL can keep its files (U2). */
+  /**
+   * Returns why a data node cannot take part in the upgrade, if it cannot. Every data node must
+   * take part, because only a node with all the WAL can keep its files (U2).
+   */
   private static Optional<String> unfit(RoleView view, NodeId node, NodeReport primary) {
     NodeTags tags = view.state().tags(node);
     if (tags.maintenance() || tags.delay().isPresent()) {

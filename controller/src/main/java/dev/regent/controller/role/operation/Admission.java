@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Refuses a command that {@link Overlaps} forbids during a current activity. An automatic failover
- * is not a command, so it never comes here.
+ * is not a command, so it is never checked here.
  */
 public final class Admission {
   private Admission() {}
@@ -35,7 +35,10 @@ public final class Admission {
             new CommandResult.Refused(kind(command, activity), text(view, activity, advice)));
   }
 
-  /** An abandoned restore does not hold on to its node, because removing a lost node ends it. */
+  /**
+   * Returns the node that the activity occupies, if any. An abandoned restore does not count,
+   * because removing its lost node must stay possible: that removal ends the restore.
+   */
   private static Optional<NodeId> busyNode(Activity activity) {
     return switch (activity) {
       case Activity.NodeWork work -> Optional.of(work.node());
@@ -52,7 +55,10 @@ public final class Admission {
         : command instanceof Command.OfMembers change && change.node().equals(node);
   }
 
-  /** For an upgrade, the API reports a busy node like any other node that cannot take part. */
+  /**
+   * Returns the kind of the refusal. An upgrade that a busy node prevents is refused as {@code
+   * UNFIT}, as for any other node that cannot take part.
+   */
   private static CommandResult.Kind kind(Command command, Activity activity) {
     boolean isOfNode =
         activity instanceof Activity.NodeWork || activity instanceof Activity.Removing;

@@ -11,7 +11,8 @@ import java.util.function.Function;
 
 /**
  * Words the advice in a refusal or in the status. It names a command only if that command would be
- * accepted now (I14). The refusal of a command that is tried here must not lead back to it.
+ * accepted now (I14), and finds that out by deciding the command as a trial. The refusal of such a
+ * trial must not advise the same command again, or the recursion would not end.
  *
  * @param refusal decides a command in the current state, and returns why it is refused
  */
@@ -28,7 +29,10 @@ public record Advice(Function<Command, Optional<String>> refusal) {
     return first(new Command.Resume(BY), "resume", "ending the pause");
   }
 
-  /** Gives the same advice in the status, where no other command is waiting for it. */
+  /**
+   * Advises to end the pause, or says what prevents that. This wording is for the status, so it
+   * omits the "first" of {@link #resumeFirst}.
+   */
   public String resume() {
     return refusal
         .apply(new Command.Resume(BY))
@@ -44,7 +48,7 @@ public record Advice(Function<Command, Optional<String>> refusal) {
         "a change to availability mode");
   }
 
-  /** Advises the profile fast, or says what prevents it. */
+  /** Advises the timing profile {@code fast}, or says what prevents it. */
   public String fastProfileFirst() {
     return first(
         new Command.SetProfile(ProfileName.FAST, BY),
@@ -52,7 +56,10 @@ public record Advice(Function<Command, Optional<String>> refusal) {
         "a change of the profile");
   }
 
-  /** Offers a failover as an alternative. Like the other offers, the text may be empty. */
+  /**
+   * Offers a failover as an alternative. As with the other {@code or} methods, the text is empty if
+   * the command would be refused.
+   */
   public String orFailover() {
     return or(new Command.Failover(Optional.empty(), false, BY), "failover");
   }
@@ -62,7 +69,7 @@ public record Advice(Function<Command, Optional<String>> refusal) {
     return or(new Command.RemoveNode(node, BY), "remove-node --node " + node);
   }
 
-  /** Offers a vote for a node as an alternative. */
+  /** Offers giving the node a vote as an alternative. */
   public String orGiveVote(NodeId node) {
     return or(new Command.SetVote(node, true, BY), "give-vote --node " + node);
   }

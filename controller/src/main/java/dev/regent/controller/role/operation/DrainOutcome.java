@@ -13,7 +13,10 @@ import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.text.MessageText;
 import java.util.Optional;
 
-/** Judges a drain, which is done when commits no longer depend on its nodes (Z6). */
+/**
+ * Determines the outcome of a drain, which is done when commits no longer depend on the drained
+ * nodes (Z6).
+ */
 final class DrainOutcome {
   private DrainOutcome() {}
 

@@ -2,7 +2,7 @@ package dev.regent.controller.role.operation;
 
 import dev.regent.protocol.journal.Entry;
 
-/** What has become of the work that a ledger entry began. */
+/** The outcome so far of the operation that a ledger entry started. */
 public sealed interface OperationOutcome {
   /** The work continues, and is in this stage. */
   record Running(String stage) implements OperationOutcome {}
@@ -14,8 +14,9 @@ public sealed interface OperationOutcome {
   record Failed(String why) implements OperationOutcome {}
 
   /**
-   * Judges one entry. The caller passes {@code begun} itself and then each later entry in turn, and
-   * the first outcome that is not {@link Running} is final.
+   * Returns the outcome, as of the entry {@code now}, of the operation that {@code begun} started.
+   * As {@code now}, the caller passes {@code begun} itself and then each later entry in turn. The
+   * first outcome that is not {@link Running} is final.
    */
   static OperationOutcome of(Entry begun, Entry now) {
     return new OutcomeRules(begun, now).judge();

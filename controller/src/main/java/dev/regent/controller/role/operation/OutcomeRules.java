@@ -29,9 +29,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Judges operations. A new event does not compile without a rule, unless it is a {@link
- * ServiceEvent}, which is done once it is committed. A service whose orders take time needs a case
- * of its own, as the backups have.
+ * Determines the outcome of an operation from a later ledger entry. The switch is exhaustive, so a
+ * new event type needs a case here, unless it is a {@link ServiceEvent}, which counts as done once
+ * it is committed. A service event that starts lasting work, such as a backup, needs a case of its
+ * own.
  */
 final class OutcomeRules {
   private static final OperationOutcome DONE = new Done();
@@ -72,13 +73,13 @@ final class OutcomeRules {
       case BackupEvent event -> backups(event);
       case RestoreEvent event -> restore(event);
       case UpgradeEvent event -> upgrade(event, now.upgrade().orElseThrow());
-      // The entry that the command becomes at its time is judged in its place.
+      // The outcome comes from the entry that is committed when the scheduled command runs.
       case LedgerEvent.CommandScheduled _ -> new Running("scheduled");
-      // These store a value, which each node applies when it learns of it.
+      // These events store a value, which each node applies when it learns of it.
       case LedgerEvent.ParametersChanged _, LedgerEvent.AccessRulesChanged _ -> DONE;
       case LedgerEvent.SettingsSigned _, LedgerEvent.ProfileChanged _ -> DONE;
       case ServiceEvent _, LedgerEvent.Paused _, LedgerEvent.SyncPlanned _ -> DONE;
-      // These record something that has happened.
+      // These events record something that has already happened.
       case LedgerEvent.Genesis _, LedgerEvent.LeaderElected _, LedgerEvent.VoterReplaced _ -> DONE;
       case LedgerEvent.Promoted _, LedgerEvent.Resumed _, LedgerEvent.SyncSetChanged _ -> DONE;
       case LedgerEvent.ModeRelaxed _, LedgerEvent.ScheduleEnded _ -> DONE;
@@ -101,7 +102,10 @@ final class OutcomeRules {
         : new Running(MessageText.kind(now.phase()));
   }
 
-  /** Commits cannot wait for more standbys than the synchronous set has. */
+  /**
+   * A change of the mode is done when the mode and the number of synchronous standbys are in force.
+   * That number is capped at the size of the synchronous set.
+   */
   private OperationOutcome mode(LedgerEvent.ModeOrdered order) {
     if (now.wantedMode() != order.mode() || now.wantedConfirmations(0) != order.confirmations()) {
       return new Failed("a later command has set another replication mode");
@@ -135,7 +139,11 @@ final class OutcomeRules {
     };
   }
 
-  /** The ledger learns that a new standby has the data when it joins the synchronous set. */
+  /**
+   * Adding a node is done when its vote is as ordered. A new standby that may be synchronous must
+   * also have joined the synchronous set, because only that shows in the ledger that it has the
+   * data.
+   */
   private OperationOutcome added(Member member) {
     NodeId node = member.node();
     boolean isAwaited =
@@ -159,7 +167,9 @@ final class OutcomeRules {
   }
 
   /**
-   * The synchronous set changes only under a primary, so without one the options are just stored.
+   * Options that exclude a node from the synchronous set are done when commits no longer depend on
+   * that node. The set changes only under a primary, so without a primary the command is done once
+   * the options are stored.
    */
   private OperationOutcome tagged(LedgerEvent.NodeTagged order) {
     NodeId node = order.node();
@@ -183,7 +193,8 @@ final class OutcomeRules {
             .map(NodeTask::ordered)
             .toList();
     if (order.kind() == NodeTask.Kind.RELOAD) {
-      // A task or a promotion that replaces a reload reads the configuration files too.
+      // Any task or promotion that replaces the reload also reads the configuration files, so the
+      // reload is done in that case too.
       return doneOrRunning(pending.isEmpty(), "reload");
     }
     if (pending.contains(begun.revision())) {
@@ -191,7 +202,8 @@ final class OutcomeRules {
     }
     NodeId node = order.nodes().getFirst();
     if (latest instanceof LedgerEvent.Promoted) {
-      // A restart of the primary ends with its promotion, but a promoted standby drops its task.
+      // A restart of the primary ends with its promotion, so it has succeeded. A standby that is
+      // promoted drops its task unfinished.
       return doneOrFailed(
           begun.state().isLastPromoted(node), node + " became the primary before it had finished");
     }
@@ -210,14 +222,20 @@ final class OutcomeRules {
     };
   }
 
-  /** Only a full backup ever replaces an order, and its result then counts for both. */
+  /**
+   * A backup is done or has failed when the next result is recorded. A pending order is only ever
+   * replaced by the order for a full backup, whose result then counts for both.
+   */
   private OperationOutcome backup() {
     return latest instanceof BackupEvent.BackupEnded(var result)
         ? doneOrFailed(result.succeeded(), result.detail())
         : new Running("backup");
   }
 
-  /** A test whose standby is lost is ordered again on another one, whose result then counts. */
+  /**
+   * If the standby that runs a restore test is lost, the test is ordered again on another standby,
+   * and that result counts.
+   */
   private OperationOutcome restoreTest() {
     if (latest instanceof BackupEvent.RestoreTestEnded(var result)) {
       return doneOrFailed(result.passed(), result.detail());

@@ -17,9 +17,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The table of what may overlap. Each instance is a row, which says for one kind of command whether
- * it may start during each activity. A new command does not compile until it has a row, and a new
- * activity does not compile until it has a column.
+ * The table of which commands may start during which activities. Each instance is the row for one
+ * kind of command, and each component is the column for one kind of activity. The switches are
+ * exhaustive, so a new command needs a row, and a new activity needs a column.
  *
  * @param noPrimary during a role change, and at a site that follows the other one
  * @param replication while the copies of an online upgrade follow the primary
@@ -53,18 +53,24 @@ record Overlaps(
   private static final Overlaps SERVING =
       new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, YES, YES);
 
-  /** The command would end an online upgrade, or make its switch impossible. */
+  /** The row for commands that would end an online upgrade, or make its switch impossible. */
   private static final Overlaps NO_COPIES =
       new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, NO, YES);
 
   private static final Overlaps DELAY =
       new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, NO, YES);
 
-  /** A node has one task at a time, so a new one would erase the one that is pending. */
+  /**
+   * The row for restarts and reloads. A node has one task at a time, so a new one would erase a
+   * pending restart or reinitialization.
+   */
   private static final Overlaps TASK =
       new Overlaps(NO, NO, NODE, NODE, YES, YES, YES, YES, YES, YES);
 
-  /** A new copy may replace a restart, because it is the remedy for a server that cannot start. */
+  /**
+   * A reinitialization may replace a pending restart, because it is the remedy for a server that
+   * cannot start.
+   */
   private static final Overlaps REINIT =
       new Overlaps(NO, NO, YES, NODE, YES, YES, YES, YES, YES, YES);
 
@@ -75,7 +81,10 @@ record Overlaps(
   private static final Overlaps BACKUP =
       new Overlaps(NO, YES, YES, YES, YES, YES, NO, YES, YES, YES);
 
-  /** A restore can be the way out of a failover that is stuck, so its rules judge the phase. */
+  /**
+   * A restore is allowed without a primary, because it can be the way out of a failover that is
+   * stuck. The rules for restores check the phase themselves.
+   */
   private static final Overlaps RESTORE =
       new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, NO, NO);
 
@@ -96,9 +105,10 @@ record Overlaps(
       case Command.RemoveNode _ -> REMOVAL;
       case Command.SetVote _ -> VOTE;
       case DrainCommand order -> order instanceof DrainCommand.Drain ? SERVING : ANY_TIME;
-      // This needs no primary, because a standby that was excluded may be the only node left.
+      // SetNode is allowed without a primary, because a standby that was excluded from promotion
+      // may be the only node left.
       case Command.SetNode set -> set.delay().orElse(Duration.ZERO).isZero() ? ANY_TIME : DELAY;
-      // This replaces a reinitialization that waits for room.
+      // A reinitialization in place may replace an ordinary one that is waiting for disk space.
       case Command.RunTask task when task.kind() == NodeTask.Kind.COPY_IN_PLACE -> SERVING;
       case Command.RunTask task -> task.kind() == NodeTask.Kind.COPY ? REINIT : TASK;
       case BackupCommand.StartBackup _ -> BACKUP;
@@ -114,7 +124,7 @@ record Overlaps(
       case Command.ConfirmFenced _, Command.RecordFence _, Command.ConfirmVoterGone _ -> ANY_TIME;
       case MajorUpgradeCommand.AbortUpgrade _, MajorUpgradeCommand.KeepUpgrade _ -> ANY_TIME;
       case MajorUpgradeCommand.ReportUpgrade _, MajorUpgradeCommand.FinishUpgrade _ -> ANY_TIME;
-      // The command inside is looked up when it is decided.
+      // These commands wrap another command, whose own row is checked when it is decided.
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> ANY_TIME;
       case OrderCommand.Signed _ -> ANY_TIME;
     };
@@ -135,12 +145,16 @@ record Overlaps(
       case Activity.BackingUp _ -> backup;
       case Activity.Restoring _ -> restore;
       case Activity.Upgrading(var running) -> running.isReplicating() ? replication : upgrade;
-      // These hinder only another order of their own kind, whose rules say when it replaces them.
+      // These activities conflict only with another command of the same kind, and that command's
+      // rules decide whether it replaces them.
       case Activity.VoteChanging _, Activity.ModeChanging _, Activity.TestingRestore _ -> YES;
     };
   }
 
-  /** PostgreSQL does not start with a logical replication slot and a lower {@code wal_level}. */
+  /**
+   * Returns whether the command may set {@code wal_level} below {@code logical}. PostgreSQL would
+   * then not start while a logical replication slot exists.
+   */
   private static boolean mayLowerWalLevel(Command.SetParameters order) {
     return order.reset().stream().anyMatch("wal_level"::equalsIgnoreCase)
         || order.set().entrySet().stream()

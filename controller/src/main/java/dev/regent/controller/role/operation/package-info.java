@@ -1,4 +1,4 @@
-/** Whether an operation may start beside the others, and what has become of it. */
+/** Decides whether an operation may start while others are running, and determines its outcome. */
 @NullMarked
 package dev.regent.controller.role.operation;
 

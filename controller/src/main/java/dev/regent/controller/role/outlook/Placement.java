@@ -35,7 +35,10 @@ public record Placement(List<Node> nodes, NodeId primary, ProtectionMode mode, i
       return kind == Kind.DATA || kind == Kind.EXCLUDED;
     }
 
-    /** A node without a zone may be anywhere, so it counts as lost with every zone. */
+    /**
+     * Returns whether the node outlasts the loss of the zone. A node without a zone may be
+     * anywhere, so it counts as lost with every zone.
+     */
     boolean survives(Zone lost) {
       return zone.filter(own -> !own.equals(lost)).isPresent();
     }
@@ -68,7 +71,10 @@ public record Placement(List<Node> nodes, NodeId primary, ProtectionMode mode, i
     return new Node(member.node(), member.zone(), kind(state, member), member.votes());
   }
 
-  /** Maintenance ends, so it is a matter of health and not of the placement. */
+  /**
+   * Returns the node's kind. Maintenance is ignored because it is temporary: it counts as a matter
+   * of health, not of placement.
+   */
   private static Kind kind(DatabaseState state, Member member) {
     if (member.copy().isEmpty()) {
       return state.keepsWal(member.node()) && state.witnessWal().orElseThrow().enabled()

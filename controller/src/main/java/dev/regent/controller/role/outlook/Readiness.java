@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 
 /**
  * What the cluster could rely on if it lost a zone. A change that is under way may or may not
- * complete after that loss, so each list has every outcome, and all of them must be good enough.
+ * complete after that loss, so each list has every possible outcome, and the zone may fail only if
+ * the cluster survives with each of them.
  *
  * @param voterSets the sets of voters whose majority may be needed
- * @param syncSets the values of (S, k) that a failover may have to satisfy
+ * @param syncSets the synchronous sets (S, k) that a failover may have to satisfy
  * @param modes the replication modes that may be in force
  */
 record Readiness(
@@ -31,7 +32,8 @@ record Readiness(
     List<NodeId> current = state.voters().nodes();
     List<NodeId> ordered =
         state.members().orElseThrow().stream().filter(Member::votes).map(Member::node).toList();
-    // An ordered removal can be committed although the addition before it is stuck.
+    // The removal of a voter can be committed while an addition that was ordered before it is
+    // stuck, which leaves only these voters.
     List<NodeId> staying = current.stream().filter(ordered::contains).toList();
     List<NodeId> former =
         state.voters().former().map(set -> set.stream().map(Voter::node).toList()).orElse(current);
@@ -45,7 +47,10 @@ record Readiness(
         troubles);
   }
 
-  /** Returns what a placement comes to once all nodes are healthy and all changes are complete. */
+  /**
+   * Returns the readiness that a placement has once all nodes are healthy and all changes are
+   * complete.
+   */
   static Readiness healthy(Placement placement) {
     List<NodeId> standbys =
         placement.ids(

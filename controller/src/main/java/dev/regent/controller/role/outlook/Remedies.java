@@ -103,7 +103,10 @@ final class Remedies {
         .filter(_ -> isAccepted(order));
   }
 
-  /** The ledger does not know whether the cluster is secured, which decides the command. */
+  /**
+   * Advises adding a node. The text names both commands, because the right one depends on whether
+   * the cluster is secured, which the ledger does not record.
+   */
   private static String invite(String what, String option) {
     return "add a %s with regent invite%s --zone ZONE (regent add-node in an unsecured cluster)"
         .formatted(what, option);

@@ -20,8 +20,9 @@ record VotePlan(List<Command.SetVote> steps, List<Zone> survivable) {
   private static final int MOST = 7;
 
   /**
-   * Returns the plan that lets the most zones fail, including all that may fail already. Among
-   * equals, it has the fewest steps and takes the fewest votes away.
+   * Returns the plan that makes the loss of the most zones survivable, including every zone that
+   * may fail already, or nothing if no plan is an improvement. Among equal plans, it picks the one
+   * with the fewest steps, and then the one that takes the fewest votes away.
    */
   static Optional<VotePlan> best(Placement placement) {
     List<Zone> before = ZoneLoss.survivable(placement);

@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Says what a change of the members does to the zones that may fail. It compares healthy clusters,
- * because the change outlasts the present faults.
+ * Describes how a membership change affects which zones may fail. The comparison assumes that all
+ * nodes are healthy, because the change outlasts the present faults.
  */
 public final class ZoneForecast {
   private ZoneForecast() {}

@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The rule Z4. A zone may fail if the cluster would then accept commits again without an operator,
- * and would lose none that it has acknowledged. The nodes outside the zone must hold a majority,
- * and either the primary or enough members of S for S2.
+ * Decides whether a zone may fail (Z4). It may if the cluster would then accept commits again
+ * without an operator, and would lose none that it has acknowledged. The nodes outside the zone
+ * must hold a majority, and include either the primary or enough members of the synchronous set to
+ * choose a successor (S2).
  */
 record ZoneLoss(Placement placement, Readiness readiness, Zone zone) {
 
@@ -77,7 +78,10 @@ record ZoneLoss(Placement placement, Readiness readiness, Zone zone) {
     return Optional.empty();
   }
 
-  /** A witness answers only through a standby that fetches its WAL (N4). */
+  /**
+   * Returns an obstacle if the zone has the primary, and no standby outside it could take over with
+   * every commit. A witness counts only together with a standby that can fetch its WAL (N4).
+   */
   private Optional<Obstacle> noSuccessor() {
     if (!losesPrimary()) {
       return Optional.empty();
@@ -104,7 +108,8 @@ record ZoneLoss(Placement placement, Readiness readiness, Zone zone) {
   }
 
   /**
-   * In protection mode, the next primary needs its synchronous standbys from the same survivors.
+   * Returns an obstacle if commits in protection mode would wait for lack of synchronous standbys.
+   * If the primary is lost, one surviving standby replaces it and no longer counts.
    */
   private Optional<Obstacle> commitsWait() {
     if (!readiness.modes().contains(ProtectionMode.PROTECTION)) {
@@ -121,7 +126,10 @@ record ZoneLoss(Placement placement, Readiness readiness, Zone zone) {
             .formatted(left, placement.confirmations(), reasons(unfit, standbysOutside())));
   }
 
-  /** A witness stands in only where commits wait for one standby (N2). */
+  /**
+   * Returns the nodes outside the zone that could confirm commits. A witness that keeps WAL counts
+   * only if commits wait for one standby (N2).
+   */
   private List<NodeId> standbysOutside() {
     return placement.ids(node ->
         node.survives(zone)

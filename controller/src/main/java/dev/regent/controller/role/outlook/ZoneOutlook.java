@@ -25,9 +25,10 @@ public record ZoneOutlook(
    * The answer for one zone.
    *
    * @param reason why the zone must not fail; empty if it may
-   * @param advice the commands that would change that
-   * @param atRisk whether it must not fail, although the present machines and mode would allow it
-   * @param misplaced whether that would be so even if all nodes were healthy
+   * @param advice the commands that would let the zone fail safely
+   * @param atRisk whether the zone must not fail, although the present machines and mode would
+   *     allow it
+   * @param misplaced whether the zone would be at risk even if all nodes were healthy
    */
   public record Verdict(
       Zone zone,
@@ -66,7 +67,10 @@ public record ZoneOutlook(
         new ZoneOutlook(verdicts, members(state, one -> one.zone().isEmpty()), isSpread(state)));
   }
 
-  /** Returns the activity during which a lost node may need an operator. */
+  /**
+   * Describes the current activity, if it is one during which the loss of a node may need an
+   * operator.
+   */
   private static Optional<String> activity(DatabaseState state) {
     if (state.upgrade().filter(one -> one.isRunning() && !one.isReplicating()).isPresent()) {
       return Optional.of("an upgrade of PostgreSQL is under way");
@@ -97,7 +101,8 @@ public record ZoneOutlook(
           Optional<Remedies.Fault> fault = remedies.of(zone);
           Optional<String> now =
               new ZoneLoss(placement, readiness, zone).obstacle().map(ZoneLoss.Obstacle::text);
-          // A fault of the placement outlasts all other reasons, so it is the one to name.
+          // A fault of the placement outlasts all other reasons, so it is reported in preference to
+          // them.
           Optional<Remedies.Fault> named =
               fault.filter(_ -> now.isPresent() || barred.isPresent() || !isPlaced);
           Optional<String> reason =

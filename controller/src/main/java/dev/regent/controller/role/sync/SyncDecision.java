@@ -53,7 +53,8 @@ public final class SyncDecision {
 
   /**
    * Ends synchronous replication in the ledger once PostgreSQL has stopped waiting for standbys
-   * (M12). If the command itself ended it, a failover right afterwards could lose earlier commits.
+   * (M12). If the set-mode command ended it directly, a failover right afterwards could lose
+   * earlier commits.
    */
   private static RoleDecision abandon(
       DatabaseState state, NodeReport primary, TimelineId timeline) {
@@ -69,8 +70,8 @@ public final class SyncDecision {
   }
 
   /**
-   * Lets the witness confirm commits as soon as no standby does (N2), which cancels a plan. This
-   * also records a store that has replaced the counted one (N6).
+   * Adds the witness to S as soon as no standby confirms commits (N2), which also cancels a planned
+   * tightening. If the witness is in S and has a new WAL store, this records that store (N6).
    */
   private static Optional<RoleDecision> countWitness(RoleView view, WitnessView witness) {
     DatabaseState state = view.state();
@@ -91,7 +92,10 @@ public final class SyncDecision {
     return Optional.of(new RoleDecision.Propose(counted));
   }
 
-  /** A primary that is alone, as after a failover, gains the witness by a raise under S1 (N8). */
+  /**
+   * Plans to make the witness the only member of S if the primary has no synchronous standby, as
+   * after a failover (N8). That raises k to 1, so it is a tightening under S1.
+   */
   private static Optional<RoleDecision> raiseWithWitness(RoleView view, WitnessView witness) {
     SyncSet target = new SyncSet(List.of(witness.node()), 1);
     return view.state().sync().isAlone() && witness.canConfirm()
@@ -104,9 +108,10 @@ public final class SyncDecision {
   }
 
   /**
-   * Lowers k in the ledger when fewer than k members are left, and removes one lost member from S
-   * for each step. With two members and k = 2, the survivor has every commit. "One of the two"
-   * would also be true, but the survivor could then not be promoted on its own.
+   * In availability mode, lowers k in the ledger when fewer than k members of S are left. For each
+   * step by which k falls, one lost member is removed from S. For example, with two members and k =
+   * 2, the survivor has every commit, so S becomes that survivor with k = 1. Keeping both members
+   * with k = 1 would also be true, but the survivor could then not be promoted on its own.
    */
   private static Optional<RoleDecision> relax(RoleView view) {
     SyncSet sync = view.state().sync();
@@ -119,8 +124,9 @@ public final class SyncDecision {
   }
 
   /**
-   * Gives up the confirmations that only the zones asked for, when too few members are left for
-   * them (Z3). This applies in protection mode too, whose promise is the configured number.
+   * Lowers a k that was raised for the zones, when too few members are left for it (Z3). k never
+   * falls below the configured number of synchronous standbys here, so this applies in protection
+   * mode too, which promises only that number.
    */
   private static Optional<RoleDecision> fallBack(RoleView view, ZoneSync zones) {
     SyncSet sync = view.state().sync();

@@ -33,7 +33,10 @@ final class SyncStandbys {
     return alive;
   }
 
-  /** Standbys join an empty S one at a time, because ANY 1 (b, c) would then break S1. */
+  /**
+   * Returns the standbys that are ready to join S. They join an empty S one at a time, because
+   * going straight to {@code ANY 1 (b, c)} would break S1.
+   */
   static List<NodeId> joining(RoleView view, Phase.Primary primary) {
     SyncSet sync = view.state().sync();
     List<NodeId> joining = new ArrayList<>();
@@ -88,9 +91,10 @@ final class SyncStandbys {
   }
 
   /**
-   * Returns how long probes must show a standby stuck. They notice that up to two probes late, so
-   * the loss of a zone of standbys would cost more than a failover. A daemon that has been silent
-   * for the whole time makes up for half of it (Z3).
+   * Returns how long the primary's probes must show a standby to be stuck before it counts as lost.
+   * The probes notice a stall up to two probes late, so losing a zone of standbys would block
+   * writes for longer than a failover does. The time is therefore halved for a standby with a zone
+   * whose daemon has been silent for the whole time (Z3).
    */
   private static Duration stall(RoleView view, NodeId node) {
     boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();
@@ -99,7 +103,10 @@ final class SyncStandbys {
         .dividedBy(isSilent && view.state().zone(node).isPresent() ? 2 : 1);
   }
 
-  /** The witness leaves S like a lost member once the standbys confirm steadily again (N2). */
+  /**
+   * Returns whether the node is the witness and should leave S, which it does like a lost member.
+   * That is the case if it is no longer wanted, or once the standbys confirm steadily again (N2).
+   */
   private static boolean isRelieved(RoleView view, NodeId node) {
     return WitnessView.of(view)
         .filter(witness -> witness.node().equals(node))
@@ -110,8 +117,8 @@ final class SyncStandbys {
   }
 
   /**
-   * Returns whether a drained standby can be done without (Z6). In protection mode it confirms
-   * commits for as long as they would otherwise wait.
+   * Returns whether the node is a drained standby that is not needed in S (Z6). In protection mode,
+   * it is needed for as long as commits would wait without it.
    */
   static boolean isSpared(RoleView view, NodeId node) {
     DatabaseState state = view.state();
@@ -133,7 +140,11 @@ final class SyncStandbys {
             .isPresent();
   }
 
-  /** Every server has only just started, so a standby that reports is given more time. */
+  /**
+   * Returns whether the standby still has time to connect after the switch to another major
+   * version. Every server has only just started then, so a standby whose daemon reports gets a
+   * grace period (U5).
+   */
   private static boolean isConnectingAfterUpgrade(RoleView view, NodeId node) {
     return view.state().upgrade().filter(one -> one.isRunning() && one.switches() > 0).isPresent()
         && view.fresh(node).isPresent()
@@ -141,8 +152,9 @@ final class SyncStandbys {
   }
 
   /**
-   * A standby leaves S before it stops, so that no commit waits for it. It stays if the primary is
-   * stopping too, because it can then take over should the primary not come back.
+   * Returns whether the standby has announced its shutdown and should leave S first, so that no
+   * commit waits for it. It stays in S if the primary is stopping too, because it can then take
+   * over if the primary does not come back.
    */
   private static boolean isAboutToStop(RoleView view, NodeId node) {
     return view.fresh(node).filter(NodeReport::announcesStop).isPresent()

@@ -19,7 +19,10 @@ import java.util.Optional;
 
 /** Follows a planned tightening of the synchronous set until the ledger can rely on it (S1). */
 final class SyncTightening {
-  /** The position that the members must reach: x on the primary's timeline. */
+  /**
+   * The position that the members must reach: the LSN {@code x}, which the primary read after the
+   * new setting was in force, on the primary's timeline.
+   */
   private record Mark(TimelineId timeline, Lsn x) {}
 
   private SyncTightening() {}
@@ -52,7 +55,10 @@ final class SyncTightening {
     return new RoleDecision.Propose(new LedgerEvent.SyncSetChanged(target, reason, store));
   }
 
-  /** Returns whether k members of the new S have reached x. A new member must have replayed it. */
+  /**
+   * Returns whether k members of the new S have flushed the WAL up to the mark. Every standby that
+   * joins must also have replayed it.
+   */
   private static boolean isPast(RoleView view, SyncPlan plan, Mark mark) {
     List<NodeId> past = new ArrayList<>();
     for (NodeId node : plan.target().members()) {

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tells {@link SyncDecision} which k keeps each commit in two zones, and which steps towards it
- * keep that promise meanwhile (Z2, Z3). Every step still obeys S1.
+ * Tells {@link SyncDecision} which k keeps each commit in two zones, and how to reach that k
+ * without breaking the two-zone promise on the way (Z2, Z3). Every step still obeys S1.
  *
  * @param confirms whether a standby streams from the serving primary and keeps up
  */
@@ -27,9 +27,10 @@ record ZoneSync(RoleView view, ZoneSpread spread, Predicate<NodeId> confirms) {
   }
 
   /**
-   * Returns the k to which these members are raised for their zones, or 0. Enough of them must
-   * confirm already: after the loss of a zone, its standbys stay members for a while, and commits
-   * would wait for them. A witness confirms only with k = 1 (N2).
+   * Returns the k that keeps each commit in two zones with these members, or 0 if k is not raised
+   * for the zones. It is raised only if that many members confirm already: after the loss of a
+   * zone, its standbys stay members for a while, and commits would wait for them. It is not raised
+   * while the witness is a member, because a witness confirms only with k = 1 (N2).
    */
   int raised(List<NodeId> members) {
     return spread
@@ -53,15 +54,19 @@ record ZoneSync(RoleView view, ZoneSpread spread, Predicate<NodeId> confirms) {
         .map(k -> new SyncSet(members, k));
   }
 
-  /** Sorts lost members for their removal. Dropping one in the primary's zone costs no promise. */
+  /**
+   * Sorts lost members for removal, with those that may be in the primary's zone first. Removing
+   * them does not break the promise that each commit is in two zones.
+   */
   List<NodeId> nearFirst(List<NodeId> lost) {
     return lost.stream().sorted(Comparator.comparing(spread::isElsewhere)).toList();
   }
 
   /**
-   * Returns which of the willing standbys join now. While each commit is in two zones, they join
-   * one at a time, and one that needs a higher k joins only together with that raise. If the ledger
-   * listed it first, a commit could be in the primary's zone alone.
+   * Returns which of the ready standbys ({@code willing}) join S now. While each commit is in two
+   * zones, they join one at a time, and a standby that needs a higher k joins only together with
+   * that raise. If the ledger added the standby before the raise, a commit could be in the
+   * primary's zone alone.
    */
   List<NodeId> admitted(List<NodeId> willing, List<NodeId> alive) {
     int k = sync().confirmations();

@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * @param phaseSince when the newest change of phase was committed
  * @param round the round of report requests that is under way (S2)
  * @param standbys how well each standby keeps up
- * @param judged the probe of the primary by which the standbys were last judged
+ * @param judged the probe of the primary from which {@code standbys} was last updated
  * @param touchedAt when the primary's agent last heard this leader, according to its reports (R7)
  * @param transfers when large settings were last sent (M18)
  */
@@ -49,7 +49,10 @@ public record LeaderMemory(
    */
   public record ReportRound(long number, Revision revision, MonotonicTime startedAt) {}
 
-  /** Identifies one probe of a server, by the session and the number in its reports. */
+  /**
+   * Identifies one probe of a server by the agent's session and the probe's number in the agent's
+   * reports.
+   */
   public record Look(Session session, long number) {}
 
   /** Returns a leader's memory at the start of its term. */

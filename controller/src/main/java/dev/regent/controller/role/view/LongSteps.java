@@ -16,13 +16,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The long steps that the data nodes are in, for the status. A node reports most of them itself.
- * Catching up is derived here, because only a voter knows the positions of both servers.
+ * Tracks the long-running step of each data node, such as a copy, for the status. A node reports
+ * most steps itself. Whether a standby is catching up is derived here, because only a voter knows
+ * the WAL positions of both the standby and the primary.
  */
 public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
   public static final LongSteps NONE = new LongSteps(Collections.emptySortedMap());
 
-  /** A standby is catching up only if it is behind by more than both of these. */
+  /**
+   * A standby counts as catching up only if its lag exceeds both this size and {@link #LAG_TIME}.
+   */
   private static final long LAG_BYTES = 16L << 20;
 
   private static final Duration LAG_TIME = Duration.ofSeconds(3);
@@ -70,7 +73,10 @@ public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
     return new LongSteps(Collections.unmodifiableSortedMap(next));
   }
 
-  /** Release 0.4.0 reports only its copies. */
+  /**
+   * Returns the step that the node reports. Nodes of release 0.4.0 report no steps, only the
+   * progress of a copy.
+   */
   private static Optional<Step> reported(NodeReport report) {
     return report
         .step()

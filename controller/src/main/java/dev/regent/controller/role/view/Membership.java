@@ -23,7 +23,10 @@ public record Membership(SortedMap<NodeId, Status> nodes) {
   /** A node that is downed twice within this time is probably at one end of a broken link. */
   static final Duration REPEATED = Duration.ofMinutes(1);
 
-  /** A broken link is noticed again within this time after both of its ends have rejoined. */
+  /**
+   * After both ends of a broken link have rejoined, Akka notices the broken link again within this
+   * time.
+   */
   static final Duration PROBATION = Duration.ofSeconds(10);
 
   /** The state of one daemon in Akka Cluster. */
@@ -44,7 +47,7 @@ public record Membership(SortedMap<NodeId, Status> nodes) {
    * @param since when the state began
    * @param downings how often the node has been downed since this voter started
    * @param downedAt when it was last downed
-   * @param repeated whether that happened shortly after the time before
+   * @param repeated whether it was last downed within {@link #REPEATED} of being downed before
    */
   public record Status(
       State state,
@@ -58,7 +61,10 @@ public record Membership(SortedMap<NodeId, Status> nodes) {
       return state == State.UP && repeated && now.isBefore(since.plus(PROBATION));
     }
 
-    /** Akka forgets a downed member, but the verdict stands until the node is a member again. */
+    /**
+     * Returns the status after Akka has reported {@code next}. Akka forgets a downed member, but
+     * here the node stays {@code DOWNED} until it is a member again.
+     */
     private Status after(State next, MonotonicTime now) {
       if (next == state || (next == State.ABSENT && state == State.DOWNED)) {
         return this;

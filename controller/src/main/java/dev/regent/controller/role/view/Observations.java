@@ -56,8 +56,8 @@ public record Observations(
   }
 
   /**
-   * A voter's report of its lease slot. The voter's revision matters, because a slot that is free
-   * at an older entry can still be granted to the old token again (V2).
+   * A voter's report of its lease slot. The voter's revision matters, because a voter that has not
+   * accepted the revocation yet can still grant its free slot to the old token again (V2).
    *
    * @param accepted the revision that the voter had accepted when it reported
    */

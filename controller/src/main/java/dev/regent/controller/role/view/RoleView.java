@@ -79,13 +79,13 @@ public record RoleView(
   }
 
   /**
-   * Returns whether a majority of the voters, each with an opinion, has seen no renewal of the
-   * token for the suspect time (R1).
+   * Returns whether a majority of the voters has seen no renewal of the token for the suspect time
+   * (R1). A voter that has only just started does not count (V3).
    *
    * <p>Only voters that have accepted the current entry count. While a resuming holder waits for
-   * the slots of its former token to expire, every voter counts silence for its new token. If a
-   * report from that period were used after {@code Resumed}, it would revoke a holder that has just
-   * acquired its lease.
+   * the lease slots of its former token to expire, every voter sees no renewal of its new token. If
+   * a report from that period were used after {@code Resumed}, it would revoke a holder that has
+   * just acquired its lease.
    */
   public boolean isSilent(Token token) {
     long suspect = lease.suspectTime().toMillis();
@@ -158,7 +158,10 @@ public record RoleView(
         .isPresent();
   }
 
-  /** Returns the phase for a command that is admitted only while a primary serves. */
+  /**
+   * Returns the current phase, which must be {@link Phase.Primary}. It is for decisions that are
+   * made only while a primary serves.
+   */
   public Phase.Primary serving() {
     Invariants.require(state().phase() instanceof Phase.Primary, "a primary serves");
     return (Phase.Primary) state().phase();

@@ -23,7 +23,10 @@ public record SettingsTransfers(
     return new SettingsTransfers(voters, with(agents, node, now));
   }
 
-  /** Forgets the transfers to agents, because each needs a committed change at once. */
+  /**
+   * Forgets the transfers to agents after the settings have changed, so that every agent gets the
+   * new settings at once.
+   */
   SettingsTransfers changed() {
     return new SettingsTransfers(voters, Collections.emptySortedMap());
   }

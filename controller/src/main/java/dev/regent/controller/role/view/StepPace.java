@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The rate at which the rest of a long step shrinks, from which the time left follows. For a
- * standby that is catching up, that rate is its gain on the primary.
+ * Measures how fast the remaining work of a long-running step shrinks, to estimate the time left.
+ * For a standby that is catching up, that is the rate at which its lag shrinks.
  *
  * @param since when the voter first saw the step
  * @param advancedAt when the step last showed progress or work
@@ -22,13 +22,22 @@ public record StepPace(
     Sample newer,
     Sample latest) {
 
-  /** The shortest window, and the time after which a step without progress stands still. */
+  /**
+   * The shortest window over which the rate is measured. It is also the time without progress after
+   * which a step counts as stalled.
+   */
   public static final Duration WINDOW = Duration.ofSeconds(10);
 
-  /** A rate over a shorter time would be mostly noise. */
+  /**
+   * The shortest measurement that gives an estimate. A rate over a shorter time would be mostly
+   * noise.
+   */
   private static final Duration SHORTEST = Duration.ofSeconds(3);
 
-  /** The window of a step that runs for long is this fraction of its age. */
+  /**
+   * The window of a long-running step is its age divided by this number, if that is longer than
+   * {@link #WINDOW}.
+   */
   private static final int WINDOWS = 10;
 
   /** The bytes that were left at some time. */
@@ -39,7 +48,11 @@ public record StepPace(
     return new StepPace(step, now, now, first, first, first);
   }
 
-  /** Returns the pace after another measurement. A step that goes back has begun again. */
+  /**
+   * Returns the pace after another measurement. If the amount done has decreased, the step has
+   * restarted, and so does the measurement. A standby that is catching up is exempt, because its
+   * lag may grow.
+   */
   StepPace seen(Step next, MonotonicTime now) {
     boolean chases = next.is(Step.Kind.CATCH_UP);
     if (!next.kind().equals(step.kind()) || (!chases && next.done() < step.done())) {
@@ -52,7 +65,8 @@ public record StepPace(
       return new StepPace(next, since, advanced, sample, sample, sample);
     }
     if (!chases && next.done() == step.done()) {
-      // A large copy is counted less often than it is reported.
+      // A large copy is measured less often than it is reported, so an unchanged value is not a new
+      // sample.
       return new StepPace(next, since, advanced, older, newer, latest);
     }
     Duration window = longer(WINDOW, now.since(since).dividedBy(WINDOWS));
@@ -71,7 +85,10 @@ public record StepPace(
     return now.since(advancedAt);
   }
 
-  /** Returns nothing unless a recent rate is known at which the step would end. */
+  /**
+   * Returns the estimated time left, or nothing if there is no recent rate at which the step would
+   * end.
+   */
   public Optional<Duration> timeLeft(MonotonicTime now) {
     boolean isRecent =
         still(now).compareTo(WINDOW) < 0

@@ -22,8 +22,9 @@ public final class WitnessOrders {
   }
 
   /**
-   * Only a committed promotion is relayed (N7). The relay continues through a pause, because
-   * PostgreSQL's synchronous rule does.
+   * Returns whether the node relays its WAL to the witness. A primary does so only after its
+   * promotion is committed (N7). The relay continues during a pause, because PostgreSQL keeps
+   * waiting for its synchronous standbys then.
    */
   private static boolean relays(DatabaseState state, NodeId node) {
     boolean serves =

@@ -49,7 +49,10 @@ public record WitnessView(RoleView view, WitnessWal witness) {
         && view.leaderMemory().health(node()).filter(StandbyHealth::isConfirming).isPresent();
   }
 
-  /** Returns whether the relay has filled another store than the one that S names (N6). */
+  /**
+   * Returns whether the witness is in S, and the relay has filled a different store than the one
+   * that the ledger records for it (N6).
+   */
   public boolean hasNewStore() {
     return view.state().sync().contains(node())
         && store()
@@ -78,7 +81,10 @@ public record WitnessView(RoleView view, WitnessWal witness) {
     return WitnessOrders.fetches(state, report.session().node()) && !hasFetched(state, report);
   }
 
-  /** Returns whether the report's node has sealed the store that S names, and has its WAL (N5). */
+  /**
+   * Returns whether the report's node has sealed the witness's store that the ledger records, and
+   * has fetched its WAL (N5).
+   */
   public static boolean hasFetched(DatabaseState state, NodeReport report) {
     return state
         .countedWitness()
