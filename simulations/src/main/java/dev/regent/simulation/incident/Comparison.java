@@ -114,7 +114,10 @@ public final class Comparison {
     return rows;
   }
 
-  /** Returns how many transitions both have in the same order. */
+  /**
+   * Returns the number of transitions that the recorded history and the replay have in the same
+   * order.
+   */
   public long same() {
     return rows.stream().filter(Row::isBoth).count();
   }

@@ -3,7 +3,10 @@ package dev.regent.simulation.incident;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** Formats a comparison with a line for each transition, both its times and their difference. */
+/**
+ * Formats a comparison with a line for each transition: its recorded time, its replayed time and
+ * their difference.
+ */
 public final class ComparisonText {
   private ComparisonText() {}
 

@@ -83,7 +83,11 @@ final class DumpReader {
     return new Dump(text("name", root, "name"), cluster, transitions);
   }
 
-  /** The events of services, and the remaining events of restores, change no role. */
+  /**
+   * Returns whether the replay skips this event because it changes no role. This applies to the
+   * events of backups and restores, and to each {@link ServiceEvent} that is not also a {@link
+   * TransitionKind}.
+   */
   private static boolean isLeftOut(String event) {
     boolean isOfService =
         Arrays.stream(ServiceEvent.class.getAnnotation(JsonSubTypes.class).value())

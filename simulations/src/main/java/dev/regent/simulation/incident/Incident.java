@@ -26,13 +26,18 @@ import java.util.stream.Stream;
  * reported.
  */
 public final class Incident {
-  /** By this time the witness has become the leader, as it does in every new cluster. */
+  /**
+   * The time of the first replayed transition. By then the witness has become the leader, as it
+   * does in every new cluster.
+   */
   private static final Duration LEAD = Duration.ofSeconds(15);
 
-  /** By this time an initial switchover has finished, too. */
+  /**
+   * Replaces {@link #LEAD} if the replay has to begin with a switchover to the recorded primary.
+   */
   private static final Duration LEAD_WITH_SWITCHOVER = Duration.ofSeconds(35);
 
-  /** No fault precedes the transition that it causes by this much. */
+  /** An upper bound on the time between a fault and the transition that it causes. */
   private static final Duration CAUSING = Duration.ofSeconds(6);
 
   private static final Duration AFTER = Duration.ofSeconds(20);

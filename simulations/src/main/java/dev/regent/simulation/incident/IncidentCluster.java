@@ -131,7 +131,10 @@ record IncidentCluster(WorldSettings settings, List<String> assumed) {
     return names.isEmpty() ? "none" : String.join(", ", names);
   }
 
-  /** Returns the node that initializes the database cluster when all data nodes are empty. */
+  /**
+   * Returns the first primary of the replay: the node that initializes the database cluster when
+   * all data nodes are empty.
+   */
   String first() {
     return settings.dataNodes().getFirst().name();
   }

@@ -14,7 +14,10 @@ import java.util.Optional;
  * @param shortened the number of idle periods that were shortened
  */
 record Recorded(List<Transition> formed, String primary, List<Moment> moments, int shortened) {
-  /** A longer idle period would reveal nothing new, and is shortened to this. */
+  /**
+   * The longest idle period in a replay. Longer ones are shortened to this, because they would
+   * reveal nothing new.
+   */
   static final Duration MOST_QUIET = Duration.ofMinutes(2);
 
   private static final Duration FORMING = Duration.ofSeconds(30);
@@ -30,7 +33,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
   /**
    * Selects the part of a history that can be replayed.
    *
-   * @param lead the time of the first transition, which leaves room for its cause
+   * @param lead the time of the first transition in the replay, late enough for the fault that
+   *     causes it to be injected before
    */
   static Recorded of(Dump dump, Duration lead, IncidentCluster cluster) {
     List<Transition> all = dump.transitions();
@@ -50,7 +54,10 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return new Recorded(formed, primary, moments, shortened);
   }
 
-  /** Returns the gap between two transitions, at least zero, as leaders' clocks may differ. */
+  /**
+   * Returns the time between two transitions, or zero if it is negative. That can happen because
+   * the clocks of successive leaders may differ.
+   */
   private static Duration quiet(Transition before, Transition after) {
     Duration between = Duration.between(before.at(), after.at());
     return between.isNegative() ? Duration.ZERO : between;
@@ -104,7 +111,10 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     };
   }
 
-  /** Returns whether a standby joins a new cluster, or its preferred leader takes over. */
+  /**
+   * Returns whether the next transition is still part of the cluster's formation: it follows soon
+   * after the previous one, and either a standby joins or the preferred leader takes over.
+   */
   private static boolean isForming(Transition before, Transition next, String leader) {
     boolean joins =
         next.what() == TransitionKind.SYNC_PLANNED

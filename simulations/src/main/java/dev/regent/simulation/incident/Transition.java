@@ -39,7 +39,10 @@ record Transition(
         reason.isPresent());
   }
 
-  /** This release's sentence for a reason. The history may be from a release with other wording. */
+  /**
+   * Returns this release's sentence for a reason code. The recorded sentence is replaced because
+   * the history may be from a release with other wording.
+   */
   private String sentence(String code) {
     String name = code.toUpperCase(Locale.ROOT).replace('-', '_');
     if (what == TransitionKind.PRIMARY_REVOKED) {

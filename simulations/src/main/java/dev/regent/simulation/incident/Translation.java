@@ -129,7 +129,10 @@ final class Translation {
     return step(moment, before, loss(index, node, StepVerb.POWER_OFF), node);
   }
 
-  /** Chooses a node's fault. If it is soon replaced as a voter, it lost its power and journal. */
+  /**
+   * Returns the step that makes a node fail. If the history soon replaces the node as a voter, the
+   * node loses its power and its journal. In any other case the step is {@code otherwise}.
+   */
   private StepVerb loss(int index, String node, StepVerb otherwise) {
     boolean isReplaced =
         soon(index, LATER)
@@ -313,7 +316,11 @@ final class Translation {
     causes.add(new Cause(moment, steps, ""));
   }
 
-  /** A machine fails silently, so its server may be reported lost only after it has returned. */
+  /**
+   * Returns whether the node was replaced as a voter a moment ago. A failed machine is only noticed
+   * after the suspect time, so its server may be reported lost after the machine has already
+   * returned.
+   */
   private boolean hasJustReturned(String node, Moment moment) {
     Duration missed = profile.lease().suspectTime().plus(BRIEF);
     return Optional.ofNullable(returned.get(node))

@@ -81,8 +81,7 @@ public final class LabCommand implements SubCommand {
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
-    // The same address belongs to another server in the next lab, so connections must not be
-    // reused.
+    // Each new lab gives the same addresses to new servers, so HTTP connections must not be reused.
     System.setProperty("http.keepAlive", "false");
     try {
       return run(CommandWords.of(LabHelp.SYNTAX, arguments), terminal);
@@ -209,7 +208,12 @@ public final class LabCommand implements SubCommand {
     return Shell.interactive(List.of("ip", "netns", "exec", wanted, shell));
   }
 
-  /** The scenarios and faults to run, the scenarios' file of outcomes, and the faults' cluster. */
+  /**
+   * What {@code regent lab run} was asked to run.
+   *
+   * @param file the file that receives the outcomes of the scenarios
+   * @param shape the cluster on which the faults run; each scenario defines its own
+   */
   private record Chosen(
       List<Scenario> scenarios,
       List<String> faults,

@@ -44,7 +44,7 @@ final class ShapeOptions {
         ClusterShape.Zones.NONE);
   }
 
-  /** Returns the cluster of {@code --layout}, or nothing without that option. */
+  /** Returns the cluster that {@code --layout} describes, or empty if that option is not given. */
   static Optional<ClusterShape> inZones(CommandWords words) throws CommandWords.Wrong {
     Optional<String> word = words.text("--layout");
     if (word.isEmpty()) {

@@ -9,7 +9,8 @@ import java.util.List;
  * A partial failure of a network of three nodes.
  *
  * @param name a short description
- * @param third the node outside the cut link, or one of the two that are neither deaf nor mute
+ * @param third the node that is at neither end of the cut link; if one node cannot receive or
+ *     cannot send at all, one of the other two
  */
 public record Cut(String name, List<Direction> directions, NodeId third) {
 

@@ -14,7 +14,10 @@ import dev.regent.simulation.world.node.VoterHost;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Runs one row of the table: sets up its leader and primary, cuts the network, and waits. */
+/**
+ * Runs one row of the {@link CutTable}: sets up the row's leader and primary, cuts the network, and
+ * waits for the cluster to recover.
+ */
 public final class CutRun {
   /** The maximum delay of a message to or from the slow node. */
   static final Duration SLOW = Duration.ofMillis(300);
@@ -38,8 +41,8 @@ public final class CutRun {
   /**
    * The result of one row.
    *
-   * @param settled the time from the cut until a primary held the lease, committed and obeyed for
-   *     good; empty if that did not happen within the bound
+   * @param settled the time from the cut until there was a lasting primary that held the lease,
+   *     acknowledged writes and obeyed the leader; empty if there was none at the end of the run
    * @param primary the primary at the end
    * @param leader the leader at the end
    * @param missing the condition that was not met at the end
@@ -145,7 +148,10 @@ public final class CutRun {
         : Optional.empty();
   }
 
-  /** Commits a pause, and reports a problem unless the primary obeys it soon. */
+  /**
+   * Checks that the leader's decisions reach the primary, by ordering a pause. Returns a problem
+   * unless the primary's agent is paused within {@link #ORDER_LIMIT}.
+   */
   private Optional<String> disobedient() {
     cluster.ask(new Command.Pause(BY));
     long end = cluster.world().now() + Nanos.of(ORDER_LIMIT);

@@ -1,8 +1,8 @@
 package dev.regent.simulation.mutants;
 
 /**
- * A scripted scene for mutants that random seeds do not find. It passes on the real core, and
- * throws on a core that breaks its rule, because of a violated invariant or a wrong outcome.
+ * A scripted scene that detects a mutant which random seeds do not find. It passes on the real
+ * code. With the mutant, it throws because an invariant is violated or the outcome is wrong.
  *
  * <p>An implementation needs a constructor without parameters, because each mutant loads the class
  * anew.

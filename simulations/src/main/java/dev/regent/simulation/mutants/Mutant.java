@@ -5,8 +5,8 @@ import dev.regent.protocol.Invariants;
 /**
  * A deliberate bug, given as a replacement in a source file.
  *
- * @param rule the rule of docs/internals/safety.md or the trap of docs/internals/postgres.md that
- *     it breaks
+ * @param rule the rule of docs/internals/safety.md that the bug breaks, or the PostgreSQL pitfall
+ *     of docs/internals/postgres.md that it runs into
  * @param why a one-line description of the bug
  * @param file the source file, relative to the root of the repository
  * @param before the text to replace, which must occur exactly once in the file

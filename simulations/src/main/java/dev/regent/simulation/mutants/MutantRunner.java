@@ -87,7 +87,10 @@ public final class MutantRunner {
     return new Tried(new MutantVerdict.Outcome.Survived(), seeds.count());
   }
 
-  /** Plays a scene on the real core first, because a scene that always fails proves nothing. */
+  /**
+   * Plays a scene without the mutant and then with it. The first run is needed because a scene that
+   * always fails proves nothing.
+   */
   private Tried play(Finder.Scene scene, SimulatorBuild mutated) {
     String sane = healthyScenes.computeIfAbsent(scene.name(), name -> healthy.scene(scene));
     if (!sane.isEmpty()) {

@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The simulator, loaded with either a mutated core or the real one. */
+/** The simulator, loaded with either the mutated classes or the real ones. */
 final class SimulatorBuild {
   private final Class<?> bridge;
 
@@ -13,7 +13,7 @@ final class SimulatorBuild {
     this.bridge = bridge;
   }
 
-  /** Returns the simulator with the real core. */
+  /** Returns the simulator with the real, unmutated classes. */
   static SimulatorBuild healthy() {
     return new SimulatorBuild(Bridge.class);
   }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Finds the most important periods of a run, which a reader should see first. */
 final class Headline {
-  /** A slow disk can cause a pause this long, so it does not count as an outage. */
+  /** The longest pause that does not count as an outage, because a slow disk can cause it. */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
   private Headline() {}

@@ -111,7 +111,10 @@ final class Picture {
     end();
   }
 
-  /** Draws a segment for each role, which continues when the VIP or the leadership moves. */
+  /**
+   * Draws a segment for each state of the node's server. A move of the VIP or of the leadership
+   * does not split a segment.
+   */
   private void segments(String node) {
     for (NodeSnapshot.Part part : NodeSnapshot.Part.values()) {
       recording

@@ -24,7 +24,7 @@ final class Troubles {
   private final Recording recording;
   private final List<Trouble> all = new ArrayList<>();
 
-  /** The active faults by their index in {@link #all}, with the steps that end each. */
+  /** Maps each active fault, by its index in {@link #all}, to the steps that would end it. */
   private final SortedMap<Integer, List<String>> open = new TreeMap<>();
 
   private Troubles(Recording recording) {

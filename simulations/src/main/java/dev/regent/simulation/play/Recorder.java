@@ -75,7 +75,10 @@ final class Recorder implements Inspector {
     }
   }
 
-  /** Records a change of the lease, which ends one guard budget after the guard's deadline (H3). */
+  /**
+   * Records a change of the node's lease. The lease expires later than the guard's deadline by the
+   * guard budget, which is the time that the guard has to kill the server (H3).
+   */
   private void lease(Node node) {
     Optional<Armed> now = node.guard().flatMap(guard -> guard.state().rights().armed());
     Optional<Armed> before = Optional.ofNullable(armed.get(node.id()));
@@ -131,7 +134,10 @@ final class Recorder implements Inspector {
     }
   }
 
-  /** Marks new decisions. It runs after {@link LinearLedgerCheck}, which then knows the entry. */
+  /**
+   * Marks the newly committed ledger entries as decisions. This runs after {@link
+   * LinearLedgerCheck} has recorded them.
+   */
   @Override
   public void claimed(NodeId from, Revision revision) {
     if (begun && revision.isAbove(told)) {

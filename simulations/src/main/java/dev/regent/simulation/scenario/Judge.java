@@ -11,7 +11,10 @@ import java.util.TreeMap;
 
 /** Checks a recording against the expectations of its scenario. */
 public final class Judge {
-  /** A shorter gap is not an outage: a client writes every 20 ms, and a disk may be slow. */
+  /**
+   * The longest gap between writes that does not count as an outage. A client writes every 20 ms,
+   * and a disk may be slow.
+   */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
   private final Recording recording;

@@ -10,7 +10,7 @@ package dev.regent.simulation.scenario;
 public record NodeSnapshot(Part part, boolean vip, boolean leads) {
   /** The state of the node's database server. */
   public enum Part {
-    /** The machine is off, or the node has no database server. */
+    /** The machine is off. */
     OFF("off"),
     /** The node votes and has no database server. */
     WITNESS("witness"),

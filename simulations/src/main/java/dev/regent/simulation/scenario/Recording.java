@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The record of a run under any scheme. Times are virtual nanoseconds since the cluster settled.
+ * The record of a run under any scheme, that is, under Regent or the model of another deployment.
+ * Times are virtual nanoseconds since the cluster settled.
  *
  * @param nodes the nodes, in the order in which they are displayed
  * @param cast the node that a role such as {@code primary} stands for
@@ -176,8 +177,9 @@ public record Recording(
   }
 
   /**
-   * Ignores short gaps, because a client waits up to one and a half intervals between attempts, and
-   * then waits for its commit.
+   * Adds an unanswered write for each of the client's intervals within the gap. Gaps of up to three
+   * intervals are ignored, because a client waits up to one and a half intervals between attempts,
+   * and then waits for its commit.
    */
   private void addUnanswered(List<Long> unanswered, Span silence) {
     if (silence.length() > 3 * triesEach) {

@@ -33,7 +33,10 @@ public record Scenario(
     List<Expectation> expected,
     Optional<SchemeSettings> scheme,
     Optional<RealSettings> real) {
-  /** The roles that can stand for a node. They refer to the time when the cluster settled. */
+  /**
+   * The roles by which a scenario can name a node. Each means the node that had the role when the
+   * cluster settled.
+   */
   static final List<String> ROLES = List.of("primary", "standby", "standby2", "witness", "leader");
 
   public Scenario {

@@ -296,7 +296,10 @@ public final class ScenarioReader {
     return expected;
   }
 
-  /** Reports an unknown sentence with only those forms that share a word with it, for brevity. */
+  /**
+   * Reports an unknown sentence. To keep the message short, it lists only the forms that share a
+   * word with the sentence.
+   */
   private void unknown(
       ScenarioText section, ScenarioText.Element element, List<String> said, List<String> forms) {
     List<String> like =

@@ -16,7 +16,7 @@ final class Heartbeats {
   private final BitSet rows = new BitSet();
   private final SortedMap<Integer, Long> times = new TreeMap<>();
 
-  /** Rows count as fresh for {@code window} nanoseconds. */
+  /** Creates the table, in which a row counts as fresh for {@code window} nanoseconds. */
   Heartbeats(SchemeCluster cluster, long window) {
     this.cluster = cluster;
     this.window = window;

@@ -66,7 +66,10 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
     common.bootServers();
   }
 
-  /** Runs one check. A failure ends this keepalived, and its checks with it. */
+  /**
+   * Runs one check and schedules the next. A failed check ends this node's keepalived, so that no
+   * further check runs.
+   */
   private void check(SchemeHost host, Life life) {
     if (host != cluster.primary() && standbyAsksPrimary) {
       askPrimary(host, life);
@@ -101,7 +104,8 @@ final class KeepalivedOpenGaussModel implements OnKeepalived {
         !asked.runs()
             || !cluster.wires().daemonsConnect(host.id(), asked.id())
             || (connects(asked) && !asked.database().admits());
-    // gsql exits with 2 if it cannot connect, and misc_dynamic treats 2 to 255 as a weight.
+    // gsql exits with 2 if it cannot connect. With misc_dynamic, keepalived takes an exit status
+    // from 2 to 255 as a new weight, and not as a failure.
     boolean fails = !asked.database().admits() && !miscDynamic;
     if (hangs) {
       cluster.agenda().after(miscTimeout, life, () -> primaryIsLost(host));

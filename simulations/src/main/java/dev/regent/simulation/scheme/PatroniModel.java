@@ -12,8 +12,9 @@ import dev.regent.simulation.scheme.vrrp.Notify;
 
 /**
  * Models Patroni with etcd and a watchdog. An address for HAProxy is held by keepalived, with
- * priorities 101 and 100, and with {@code pkill -0 haproxy} as a check of weight 2 every 2 s. In a
- * step, the daemon is Patroni unless the setting {@code daemon} names another component.
+ * priorities 101 and 100, and with {@code pkill -0 haproxy} as a check of weight 2 every 2 s. A
+ * step such as {@code kill daemon} acts on Patroni, unless the setting {@code daemon} names another
+ * component.
  */
 final class PatroniModel implements Scheme {
   private static final Routers.Usual KEEPALIVED =

@@ -74,7 +74,10 @@ final class Routers {
     return routers.get(place);
   }
 
-  /** Starts settled, with the address on the primary and the given result of each node's check. */
+  /**
+   * Starts keepalived in its settled state, with the address on the primary and the given result of
+   * each node's check.
+   */
   void begin(Predicate<SchemeHost> checkSucceeds) {
     for (SchemeHost host : cluster.dataHosts()) {
       of(host).beginAtRest(host == cluster.primary(), checkSucceeds.test(host));

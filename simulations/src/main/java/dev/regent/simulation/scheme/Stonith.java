@@ -18,7 +18,9 @@ final class Stonith {
     this.patience = knobs.time("stonith.timeout", "10s");
   }
 
-  /** Fences the others as far as possible, then does {@code what}. */
+  /**
+   * Powers off the other primaries if the device answers, and then runs {@code what} in any case.
+   */
   void thenOrSilent(SchemeHost host, Runnable what) {
     switch (device) {
       case "answers" -> {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Injects a random subset of the kinds of faults, at random times and for random durations. It has
- * its own random generator, so that a seed gives the same faults even if the core changes.
+ * its own random generator, so that a seed gives the same faults even if Regent's code changes.
  */
 public final class Chaos {
   private static final int SEEDS_FOR_ONE_WITH_MODES = 3;
@@ -45,7 +45,8 @@ public final class Chaos {
         some.add(fault);
       }
     }
-    // These depend on the seed without drawing a number, so other seeds keep their faults.
+    // These two kinds are chosen from the seed itself and not from the random generator, so that
+    // they do not change the faults of the other seeds.
     if (world.settings().seed() % SEEDS_FOR_ONE_WITH_MODES == 0) {
       some.add(FaultKind.SET_MODE);
     }

@@ -93,7 +93,10 @@ final class AppendClient implements Runnable {
     }
   }
 
-  /** A read locks the row, so it waits for the standby like a write, and fails on a standby. */
+  /**
+   * Returns the SQL for an operation. A read locks the row, so that it waits for the synchronous
+   * standby as a write does, and fails on a standby.
+   */
   private static String statement(int key, Operation.Kind kind) {
     return switch (kind) {
       case Operation.Append(int value) ->

@@ -53,7 +53,8 @@ public final class LabProbes implements AutoCloseable {
   /**
    * The parameters of one run.
    *
-   * @param number a number that is used only once for each database
+   * @param number the number of the run, from which the writers' IDs are derived; no two runs on
+   *     one database may have the same
    * @param beat the interval of each data node's local writer
    */
   public record Run(int number, Duration beat) {}
@@ -131,7 +132,10 @@ public final class LabProbes implements AutoCloseable {
     return writer.commits().acknowledged().size();
   }
 
-  /** Returns the commits of the local writers in order. They match the simulator's clients. */
+  /**
+   * Returns the commits of the data nodes' local writers, in order of acknowledgment. These writers
+   * correspond to the simulator's clients.
+   */
   public List<Commit> localCommits() {
     return sorted(local.stream());
   }

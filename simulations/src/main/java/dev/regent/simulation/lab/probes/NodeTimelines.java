@@ -17,7 +17,9 @@ public final class NodeTimelines {
 
   private record Seen(MonotonicTime at, String node, NodeSnapshot look) {}
 
-  /** Records a node's state from the given time on. A node's times must not decrease. */
+  /**
+   * Records a node's state from the given time on. The calls for one node must be in order of time.
+   */
   public synchronized void show(MonotonicTime at, String node, NodeSnapshot look) {
     if (!look.equals(last.put(node, look))) {
       seen.add(new Seen(at, node, look));

@@ -34,16 +34,19 @@ record LabOutcome(
   }
 
   /**
-   * The probes' measurements. An outage counts if it began or ended within the scenario's length.
+   * The probes' measurements. Outages are measured until the end of the scenario's length, without
+   * the recovery that follows.
    *
-   * @param byVip the outage of the client that writes through the VIP
-   * @param byHosts the outage of the client that knows all hosts
-   * @param reads the outage of the reader
+   * @param byVip the longest outage of the client that writes through the VIP
+   * @param byHosts the longest outage of the client with a multi-host connection string
+   * @param reads the longest outage of the reader
    * @param dualWritable how long two nodes acknowledged commits at once
    * @param lost the number of acknowledged rows that the primary lacks, or -1 if unknown
-   * @param redundantAfter the time until redundancy, from the last step or from the repair after it
+   * @param redundantAfter the time until the cluster was redundant again, counted from the last
+   *     step, or from the final repair if that was needed
    * @param standstill the longest time for which this process got no CPU
-   * @param vipHolders the VIP's holders as a client saw them, in the form {@code 0s a}
+   * @param vipHolders the VIP's holders as a client saw them, each as a time and a host, such as
+   *     {@code 0s a}
    */
   record Measures(
       Duration byVip,
@@ -78,7 +81,10 @@ record LabOutcome(
         : Verdict.FAILED;
   }
 
-  /** Returns whether no invariant was broken and the cluster recovered. A stall excuses neither. */
+  /**
+   * Returns whether no invariant was broken and the cluster recovered. A run that fails either
+   * condition counts as failed even if the machine stalled.
+   */
   private boolean isSound() {
     return recording.broken().isEmpty() && unsettled.isEmpty();
   }

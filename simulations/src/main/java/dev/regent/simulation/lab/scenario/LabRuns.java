@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Runs scenarios in labs. Those with the same shape share a lab while it stays healthy. */
+/**
+ * Runs scenarios in labs. Scenarios with the same {@link ClusterShape} share a lab, as long as it
+ * stays healthy and none of them changes the cluster.
+ */
 public final class LabRuns {
   private final LabSetup site;
   private final Screen screen;

@@ -70,7 +70,7 @@ final class ScenarioRun {
    * Runs the scenario and judges it.
    *
    * @param promised the rows acknowledged in earlier runs in this lab, to which this run adds
-   * @param number a number that is used only once in each lab
+   * @param number the number of this run, which must be unique within the lab
    * @throws DrillFailed if the scenario could not begin
    */
   static LabOutcome run(Scenario scenario, Lab lab, AcknowledgedRows promised, int number) {
@@ -101,7 +101,14 @@ final class ScenarioRun {
     return words;
   }
 
-  /** What is known when the writers have stopped. */
+  /**
+   * The state of the cluster after the steps of the scenario.
+   *
+   * @param judged the time at which the scenario's length was over
+   * @param redundant whether the cluster was redundant then, before any repair
+   * @param redundantAfter how long it took to become redundant, or empty if it never did
+   * @param unsettled what was still missing when the cluster should have recovered
+   */
   private record Observed(
       MonotonicTime judged,
       boolean redundant,

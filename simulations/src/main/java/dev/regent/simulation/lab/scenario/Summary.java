@@ -12,7 +12,8 @@ import java.util.List;
  * @param outageMs the longest time without an acknowledged write
  * @param twoWritableMs the longest time in which two nodes were writable
  * @param lost the number of missing acknowledged writes, or -1 if they could not be checked
- * @param vip the initial role of the VIP's holder when the run was judged, or "nobody"
+ * @param vip the node that held the VIP at the end, named by the role that it had at the start, or
+ *     "nobody"
  */
 public record Summary(long outageMs, long twoWritableMs, int lost, String vip) {
   private static final String NOBODY = "nobody";
@@ -25,7 +26,10 @@ public record Summary(long outageMs, long twoWritableMs, int lost, String vip) {
         vip(recording));
   }
 
-  /** Summarizes a real run, using the evidence of the rows as well as that of the node probes. */
+  /**
+   * Summarizes a real run. The time with two writable nodes is the longer of what the node probes
+   * saw and what the acknowledged commits prove.
+   */
   static Summary of(LabOutcome outcome) {
     Summary seen = of(outcome.recording());
     return new Summary(

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record ChangeImpact(
     String order, Effect effect, Duration took, Duration byVip, Duration byHosts, Duration reads) {
-  /** A client does not notice a shorter pause; see {@code Judge}. */
+  /** The longest pause that does not count as an outage. {@code Judge} uses the same limit. */
   private static final Duration UNNOTICED = Duration.ofMillis(500);
 
   /** The effect of a command on the servers, as far as writers notice it. */

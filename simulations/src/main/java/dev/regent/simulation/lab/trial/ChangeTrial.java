@@ -38,7 +38,10 @@ public final class ChangeTrial {
     this.load = load;
   }
 
-  /** Returns two data nodes, a witness and two spare nodes, with asynchronous replication. */
+  /**
+   * Returns a cluster of two data nodes, a witness and two spare nodes, with asynchronous
+   * replication.
+   */
   public static ClusterShape shape(Profile profile) {
     ClusterShape usual = ClusterShape.usual();
     return new ClusterShape(

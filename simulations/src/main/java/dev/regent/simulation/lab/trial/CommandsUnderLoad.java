@@ -106,7 +106,10 @@ final class CommandsUnderLoad {
     return problems;
   }
 
-  /** Waits for redundancy, because a node that is still returning may have the missing rows. */
+  /**
+   * Waits for redundancy before the rows are checked, because a node that is still recovering may
+   * have rows that would count as missing. Returns the problem if the wait times out.
+   */
   private Optional<String> settle() {
     try {
       RedundancyWatch.awaitCalm(cluster, LIMIT);
@@ -116,7 +119,10 @@ final class CommandsUnderLoad {
     }
   }
 
-  /** Prints the outages that writers noticed, and returns those that were too long. */
+  /**
+   * Prints the outages during each command, and returns a complaint for each outage that was too
+   * long. It returns none if the machine stalled, because the times then prove nothing.
+   */
   private List<String> noticed() {
     List<ChangeImpact> all = spans.stream().map(this::seen).toList();
     screen.print(ChangeImpact.header());

@@ -35,7 +35,10 @@ import java.util.SortedMap;
 record SiteCluster(LocalCluster cluster, LabHosts stage) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Plans a secured cluster that retains so little WAL that a link failure can outlast it. */
+  /**
+   * Plans a secured cluster that retains little WAL, so that a link failure can make the other site
+   * fall behind the retained WAL.
+   */
   static SiteCluster plan(LabHosts stage, ClusterDirectory place, String vip, Screen screen) {
     Topology all = stage.network().topology();
     Topology own = new Topology(all.id(), place.nodes().stream().map(all::host).toList());
@@ -88,7 +91,10 @@ record SiteCluster(LocalCluster cluster, LabHosts stage) {
     return Await.some(LIMIT, "a majority of " + cluster.nodes(), cluster::status);
   }
 
-  /** Waits until this site reports that it follows, and has replayed the other's current WAL. */
+  /**
+   * Waits until this site reports that it is a redundant standby site, and its servers have
+   * replayed the active site's current WAL.
+   */
   void awaitFollowing(SiteCluster active) {
     Await.until(LIMIT, cluster.nodes() + " follow", () -> isStandby() && status().redundant());
     String query = "SELECT pg_last_wal_replay_lsn() >= '%s'".formatted(active.position());

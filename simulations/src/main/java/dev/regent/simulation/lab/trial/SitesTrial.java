@@ -34,7 +34,10 @@ import java.util.regex.Pattern;
  * except those lost in a forced failover.
  */
 public final class SitesTrial {
-  /** This is several times longer than a cluster takes to replace its own silent primary. */
+  /**
+   * How long the link stays cut. This is several times longer than a cluster takes to replace its
+   * own silent primary.
+   */
   private static final Duration CUT = Duration.ofSeconds(20);
 
   private static final Pattern LOSS = Pattern.compile("wrote after TL\\d+ (\\S+) is lost");
@@ -58,7 +61,8 @@ public final class SitesTrial {
   /**
    * The result of a step.
    *
-   * @param forcedAfter the time from which the first site's rows may be lost
+   * @param forcedAfter after a forced failover, the time from which rows that the first site
+   *     acknowledged may be lost; otherwise empty
    */
   private record Seen(String text, Optional<MonotonicTime> forcedAfter) {
     Seen(String text) {
@@ -270,7 +274,10 @@ public final class SitesTrial {
     return ProbeClock.now().since(mended);
   }
 
-  /** Advances the WAL, as an hour of writes would, until the second site's next file is removed. */
+  /**
+   * Switches WAL segments and runs checkpoints, in place of a long period of writes, until the
+   * primary has removed the segment that the second site needs next.
+   */
   private void outrunSlots() {
     String gone =
         "SELECT count(*) = 0 FROM pg_ls_waldir() WHERE name = '%s'"

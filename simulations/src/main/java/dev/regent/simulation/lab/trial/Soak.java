@@ -139,7 +139,10 @@ public final class Soak {
     lab.network().apply(Cuts.NONE);
   }
 
-  /** Collects the revisions of all revocations, because a history shows only the newest entries. */
+  /**
+   * Adds the revocations in the nodes' histories to those seen so far, and returns them all. They
+   * have to be collected repeatedly, because a history shows only the newest entries.
+   */
   private Set<String> revocations() {
     for (NodeId node : cluster.nodes()) {
       cluster.history(node).stream()

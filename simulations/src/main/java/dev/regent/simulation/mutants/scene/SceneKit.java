@@ -19,7 +19,10 @@ public final class SceneKit {
 
   private SceneKit() {}
 
-  /** Returns two settled data nodes and a witness, where a is the primary and w is the leader. */
+  /**
+   * Returns a settled cluster of two data nodes and a witness, where a is the primary and w is the
+   * leader.
+   */
   public static Cluster usual(long seed) {
     return settled(WorldSettings.usual(seed));
   }
@@ -67,7 +70,10 @@ public final class SceneKit {
     }
   }
 
-  /** Delivers a message as a network could: late, or from a process that has since ended. */
+  /**
+   * Delivers a message to a node directly. This models a message that arrives late, or from a
+   * process that has since ended.
+   */
   public static void arrives(Cluster cluster, NodeId from, NodeId to, Message message) {
     cluster
         .node(to)

@@ -85,7 +85,7 @@ public final class Log {
     streamFrom(other);
   }
 
-  /** Returns the last row of this log that is in {@code wanted}. */
+  /** Returns the last row of this log that is in {@code wanted}, or -1 if there is none. */
   public int lastOf(BitSet wanted) {
     for (int place = rows.size() - 1; place >= 0; place--) {
       if (wanted.get(rows.get(place))) {

@@ -11,7 +11,8 @@ import java.util.function.Function;
 /**
  * The writing clients. An external client writes to the virtual IP address, at the node that its
  * ARP table names; it measures the service as applications see it. Local sessions on each node
- * write for as long as their server commits, and so reveal what a second primary loses.
+ * write for as long as their server commits, and so reveal the writes that are lost when there are
+ * two primaries.
  */
 public final class SchemeClients {
   static final long EACH = 20 * Nanos.MILLI;
@@ -29,7 +30,10 @@ public final class SchemeClients {
     this.arpEntry = vipAtRest;
   }
 
-  /** Sets the server to which the address's holder forwards clients. The default is its own. */
+  /**
+   * Sets the server to which the holder of the virtual IP address forwards clients. By default,
+   * clients reach the holder's own server.
+   */
   public void route(Function<SchemeHost, Optional<SchemeHost>> other) {
     route = other;
   }

@@ -73,8 +73,8 @@ public final class SchemeRecorder {
   }
 
   /**
-   * Returns the node whose history counts at the end: preferably a primary, with the latest
-   * timeline.
+   * Returns the node against whose log lost rows are counted at the end: preferably a primary, with
+   * the latest timeline.
    */
   private SchemeHost lastPrimary() {
     return cluster.dataHosts().stream()

@@ -231,7 +231,10 @@ final class Patroni {
     }
   }
 
-  /** Compares this node with the others, and ignores those that do not answer. */
+  /**
+   * Returns whether no other node is a primary or has a longer log. Nodes that do not answer are
+   * ignored.
+   */
   private boolean isHealthiest() {
     return others.stream()
         .filter(other -> other.isAlive() && other.database.answers())

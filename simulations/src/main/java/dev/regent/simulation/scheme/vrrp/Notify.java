@@ -11,6 +11,9 @@ public interface Notify {
   /** Runs {@code notify_fault}. */
   default void fault() {}
 
-  /** Signals that keepalived has started, so that its other checks can begin. It is no script. */
+  /**
+   * Called when keepalived has started, so that its other checks can begin. This does not
+   * correspond to a notify script.
+   */
   default void started() {}
 }

@@ -61,7 +61,9 @@ public final class VrrpRouter {
     return state == State.MASTER && !life.isEnded();
   }
 
-  /** Returns the process, with which keepalived's other activities end. */
+  /**
+   * Returns keepalived's process. Work that is scheduled in this process ends when keepalived does.
+   */
   public Life life() {
     return life;
   }

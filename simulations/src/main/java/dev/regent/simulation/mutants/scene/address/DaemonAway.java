@@ -4,7 +4,10 @@ import dev.regent.protocol.pooler.PoolerVerdict;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;
 
-/** E1: the holder's daemon is away while its PgBouncer keeps serving. */
+/**
+ * E1: the daemon of the node that holds the pooler's address is down, while its PgBouncer keeps
+ * serving.
+ */
 public final class DaemonAway implements Directed {
   @Override
   public void play() {

@@ -7,7 +7,9 @@ import dev.regent.simulation.mutants.Directed;
 import java.util.List;
 import java.util.Optional;
 
-/** E1: the address moves when its holder is lost, is stopping, or has no working pooler. */
+/**
+ * E1: the pooler's address moves when its holder is lost, is stopping, or has no working pooler.
+ */
 public final class HolderLost implements Directed {
   @Override
   public void play() {

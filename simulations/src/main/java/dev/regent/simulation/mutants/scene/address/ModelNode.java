@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A data node of a {@link ModelNetwork}. A scene sets what the rest of its daemon would find. */
+/**
+ * A data node of a {@link ModelNetwork}. A scene sets its fields directly, in place of the checks
+ * that a real daemon runs.
+ */
 final class ModelNode {
   final NodeId id;
   final Map<NodeId, Told> heard = new HashMap<>();
@@ -19,7 +22,10 @@ final class ModelNode {
   boolean daemonRuns = true;
   boolean machineRuns = true;
 
-  /** False while a daemon that has just started says nothing about the address. */
+  /**
+   * False while a daemon that has just started neither decides nor reports anything about the
+   * address.
+   */
   boolean reportsAddress = true;
 
   AddressChoice choice = AddressChoice.start(false, MonotonicTime.ZERO);

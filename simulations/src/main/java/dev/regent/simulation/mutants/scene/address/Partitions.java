@@ -4,7 +4,7 @@ import dev.regent.protocol.pooler.PoolerVerdict;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;
 
-/** E1: data nodes lose each other, while the clients still reach them all. */
+/** E1: the data nodes lose contact with each other, while the clients still reach them all. */
 public final class Partitions implements Directed {
   @Override
   public void play() {

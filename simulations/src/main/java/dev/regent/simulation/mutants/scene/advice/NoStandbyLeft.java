@@ -6,7 +6,10 @@ import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 
-/** I14: the standby is off, so no refusal may advise a switchover. Only the invariant judges. */
+/**
+ * I14: the standby is off, so no refusal may advise a switchover. The scene has no assertion of its
+ * own, and relies on the check of that invariant.
+ */
 public final class NoStandbyLeft implements Directed {
   @Override
   public void play() {

@@ -13,7 +13,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.postgres.ByHand;
 import java.util.Optional;
 
-/** I14, R5: new sessions fail on the primary, and its standby has not noticed the same fault. */
+/**
+ * I14, R5: new sessions fail on the primary, and an operator orders a restart. The primary must be
+ * restarted in place, once, and then serve again.
+ */
 public final class RestartAsCure implements Directed {
   @Override
   public void play() {

@@ -12,8 +12,9 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * I14, M17: in protection mode, the only standby is lost, and a new coordinator has never heard
- * which formats it reads. A change of the mode must still let commits continue.
+ * I14, M17: in protection mode, the only standby is lost, and a new coordinator has never learned
+ * which ledger formats that standby can read. A change to availability mode must still let commits
+ * continue.
  */
 public final class StandbyNeverHeard implements Directed {
   @Override

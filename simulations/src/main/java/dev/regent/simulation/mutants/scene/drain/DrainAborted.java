@@ -8,7 +8,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.DrainSteps;
 import dev.regent.simulation.world.WorldSettings;
 
-/** Z6: the switchover of a drain is aborted, and clients are not disconnected a second time. */
+/**
+ * Z6: the switchover of a drain is aborted. Regent must not try it again by itself, which would
+ * disconnect the clients a second time.
+ */
 public final class DrainAborted implements Directed {
   @Override
   public void play() {

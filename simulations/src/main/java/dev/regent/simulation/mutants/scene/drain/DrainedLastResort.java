@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Z6: in protection mode, a drained standby confirms commits while the other one is lost. It takes
- * over when it is the only candidate, and hands the role on once it can.
+ * Z6: in protection mode, a drained standby becomes synchronous while the other standby is lost. It
+ * is promoted when it is the only candidate, and switches over to another node as soon as it can.
  */
 public final class DrainedLastResort implements Directed {
   @Override

@@ -10,7 +10,10 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 import java.util.Optional;
 
-/** Z5: a switchover stays in the primary's zone, although other standbys have earlier names. */
+/**
+ * Z5: a switchover without a target stays in the primary's zone, although standbys in another zone
+ * come first in order of name.
+ */
 public final class SuccessorInTheZone implements Directed {
   @Override
   public void play() {

@@ -5,8 +5,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * H3: the machine freezes between the guard's decision to promote and the signal, for longer than
- * its lease (trace 7).
+ * H3: the machine freezes for longer than its lease, after the guard has decided to promote
+ * PostgreSQL and before it sends the signal (trace T7).
  */
 public final class FrozenBeforeTheSignal implements Directed {
   @Override

@@ -4,7 +4,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H3: the guard and the daemon are killed, and PostgreSQL keeps running (trace 25). */
+/** H3: the guard and the daemon are killed, and PostgreSQL keeps running (trace T25). */
 public final class GuardAndDaemonDie implements Directed {
   @Override
   public void play() {

@@ -8,7 +8,10 @@ import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.Optional;
 
-/** V7: the deadline of a released token must not kill the standby that was started afterward. */
+/**
+ * V7: after a switchover, the old primary runs as a standby. The guard must not kill it when the
+ * deadline of its released token passes.
+ */
 public final class QuietSwitchover implements Directed {
   @Override
   public void play() {

@@ -18,7 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Q1, Q2, Q4: damage is noticed, outlasts a crash, and is repaired from the standby. */
+/**
+ * Q1, Q2, Q4: a damaged page on the primary is noticed, stays on record after a crash, and is
+ * repaired by a copy from the standby.
+ */
 public final class DamagedPrimary implements Directed {
   @Override
   public void play() {

@@ -15,7 +15,8 @@ import dev.regent.simulation.world.postgres.ByHand;
 import java.util.Optional;
 
 /**
- * Q3, Q5: a damaged standby takes over only from a lost machine, and is then no source of a copy.
+ * Q3, Q5: a standby with a damaged page is promoted only when the primary's machine is lost.
+ * Afterward, no node may be reinitialized from it.
  */
 public final class DamagedStandby implements Directed {
   @Override

@@ -4,7 +4,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
 import dev.regent.simulation.mutants.Directed;
 
-/** F2, F4, F6, F7: unarchived WAL fills a volume, and then the archive returns. */
+/** F2, F4, F6, F7: WAL that cannot be archived fills a volume, and then archiving works again. */
 public final class DeadArchive implements Directed {
   @Override
   public void play() {

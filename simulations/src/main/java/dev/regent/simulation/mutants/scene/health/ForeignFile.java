@@ -10,7 +10,10 @@ import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;
 
-/** F3, F5: a file fills the primary, first beside a crowded standby and during a pause. */
+/**
+ * F3, F5: a file that does not belong to PostgreSQL fills the primary's volume. Regent switches
+ * over only once the cluster is no longer paused and the standby has enough free space.
+ */
 public final class ForeignFile implements Directed {
   @Override
   public void play() {

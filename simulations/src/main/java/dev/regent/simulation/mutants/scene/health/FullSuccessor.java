@@ -7,7 +7,10 @@ import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 
 import dev.regent.simulation.mutants.Directed;
 
-/** F5: tables have filled the smaller node, which a failover then makes the primary. */
+/**
+ * F5: tables have almost filled the standby's volume, and a failover then makes it the primary.
+ * Writes must move back to the node that has room.
+ */
 public final class FullSuccessor implements Directed {
   @Override
   public void play() {

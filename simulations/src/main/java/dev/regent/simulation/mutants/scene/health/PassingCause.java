@@ -4,7 +4,10 @@ import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
 import dev.regent.simulation.mutants.Directed;
 
-/** F7, F9: a stop ends with its cause, and a copy gives up its room before writes stop. */
+/**
+ * F7, F9: writes resume once the cause of their stop has passed, and a copy of the data beside the
+ * server is deleted before writes are stopped.
+ */
 public final class PassingCause implements Directed {
   @Override
   public void play() {

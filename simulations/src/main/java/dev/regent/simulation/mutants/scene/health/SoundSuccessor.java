@@ -10,7 +10,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.postgres.ByHand;
 
-/** Q3: of two standbys with the same WAL, the sound one takes over. */
+/** Q3: of two standbys with the same WAL, the one without a damaged page is promoted. */
 public final class SoundSuccessor implements Directed {
   @Override
   public void play() {

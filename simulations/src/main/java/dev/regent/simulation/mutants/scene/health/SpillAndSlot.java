@@ -4,7 +4,11 @@ import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
 import dev.regent.simulation.mutants.Directed;
 
-/** F2, F4: a steady volume only gets a warning; then a query and a slot fill it. */
+/**
+ * F2, F4: a volume that is nearly full but not growing only causes a warning. Then a query's
+ * temporary files and a replication slot fill it, so the query is canceled and the slot is given
+ * up.
+ */
 public final class SpillAndSlot implements Directed {
   @Override
   public void play() {

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Q7, Q11: the coordinator dies between two messages, and the next one carries on. */
+/**
+ * Q7, Q11: the coordinator dies after it has announced a wraparound warning. Its successor must
+ * announce the end of that problem, and a failover that has not been announced yet.
+ */
 public final class UnsentNews implements Directed {
   @Override
   public void play() {

@@ -23,7 +23,10 @@ final class WatchedCluster {
   final ModelVolume a = new ModelVolume();
   final ModelVolume b = new ModelVolume();
 
-  /** Runs for some seconds. Clients do the given work each second, while a takes their writes. */
+  /**
+   * Runs the cluster for {@code time} seconds. Calls {@code work} in each second in which node a
+   * accepts writes.
+   */
   void write(int time, Runnable work) {
     for (int second = 0; second < time; second++) {
       if (cluster.isServing(A) && (!a.isStopped() || a.stubbornWriter)) {

@@ -1,4 +1,7 @@
-/** Scenes for the outages that a failover cannot cure (F2 to F7, Q1 to Q11). */
+/**
+ * Scenes about full disks and data health, whose outages a failover cannot cure (F2 to F9, Q1 to
+ * Q12).
+ */
 @NullMarked
 package dev.regent.simulation.mutants.scene.health;
 

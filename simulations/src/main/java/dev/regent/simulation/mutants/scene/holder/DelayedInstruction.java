@@ -9,7 +9,7 @@ import dev.regent.simulation.world.Mail;
 
 /**
  * L5: an outdated instruction arrives late, at a restarted daemon that has not received any other
- * yet (traces 4, 24).
+ * yet (traces T4, T24).
  */
 public final class DelayedInstruction implements Directed {
   @Override

@@ -13,8 +13,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * E2: the holder dies in the middle of a generation of its list. The clients' first answers go to
- * its hardware address, and one client's receive window contains the first sequence number.
+ * E2: the holder of a virtual address dies while it is sending a new generation of its list of
+ * client connections. The new holder must still end every open connection, although the clients'
+ * first answers go to the old holder's MAC address, and one client ignores the first sequence
+ * number because it lies in its receive window.
  */
 public final class LostClients implements Directed {
   private static final byte[] SERVER = {10, 0, 0, 100};

@@ -6,7 +6,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L5: the leader has not learned of the primary's new session, and keeps instructing the old one.
+ * L5: the primary's guard restarts, which begins a new session. The leader has not learned of that
+ * session, and keeps sending instructions for the old one.
  */
 public final class OldLife implements Directed {
   @Override

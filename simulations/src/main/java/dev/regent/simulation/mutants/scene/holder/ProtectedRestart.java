@@ -8,7 +8,7 @@ import dev.regent.simulation.world.WorldSettings;
 
 /**
  * R6: in protection mode, the primary restarts in place while its standby is off. Crash recovery
- * makes unconfirmed rows visible, so clients must not be let in yet (trace 12).
+ * makes unconfirmed rows visible, so clients must not be let in yet (trace T12).
  */
 public final class ProtectedRestart implements Directed {
   @Override

@@ -13,7 +13,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.node.Node;
 
-/** G9: the guard answers health checks without its daemon, but never beside another primary. */
+/**
+ * G9: the guard answers the primary's health checks while its daemon is down, but never after
+ * another node has become the primary.
+ */
 public final class HealthChecks implements Directed {
   private static final HealthNotice LAST_WORD =
       new HealthNotice(

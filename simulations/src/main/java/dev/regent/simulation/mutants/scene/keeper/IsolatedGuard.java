@@ -5,7 +5,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.base.Nanos;
 
-/** G4: a guard that reaches only its own keeper must kill PostgreSQL before the slots expire. */
+/**
+ * G4: a guard that reaches only its own keeper must kill PostgreSQL before the voters' lease grants
+ * expire.
+ */
 public final class IsolatedGuard implements Directed {
   @Override
   public void play() {

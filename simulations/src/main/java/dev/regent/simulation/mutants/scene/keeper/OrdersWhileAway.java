@@ -7,7 +7,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
-/** G1, G7: a pause and a switchover are ordered while the primary's daemon is away. */
+/** G1, G7: a switchover and a pause are ordered while the primary's daemon is down. */
 public final class OrdersWhileAway implements Directed {
   @Override
   public void play() {

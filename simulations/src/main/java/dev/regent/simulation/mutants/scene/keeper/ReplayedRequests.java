@@ -4,7 +4,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** G3: recorded requests of a primary that has crashed must not keep its lease alive. */
+/**
+ * G3: the last renewal requests of a primary that has crashed are replayed to the keepers. They
+ * must not keep its lease alive.
+ */
 public final class ReplayedRequests implements Directed {
   @Override
   public void play() {

@@ -7,7 +7,10 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Collections;
 import java.util.TreeMap;
 
-/** G4, G6, G7: PostgreSQL dies or hangs while its daemon is away, and a standby takes over. */
+/**
+ * G4, G6, G7: a standby takes over if PostgreSQL dies while the primary's daemon is down, or if
+ * that daemon stays down for too long.
+ */
 public final class UnattendedFaults implements Directed {
   @Override
   public void play() {

@@ -1,4 +1,4 @@
-/** Scenarios for the mutants of the guard's renewals and the keepers (G1 to G7). */
+/** Scenes for the mutants of the guard's renewals and the keepers (G1 to G9). */
 @NullMarked
 package dev.regent.simulation.mutants.scene.keeper;
 

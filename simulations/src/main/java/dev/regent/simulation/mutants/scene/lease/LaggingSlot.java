@@ -8,8 +8,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R2: the only other voter that reports a free lease grant has not learned of the revocation. Its
- * state still names the old token, so it could grant that token again after it was counted.
+ * R2: the only other voter that reports having no lease grant has not learned of the revocation.
+ * The leader must not count that voter, because its state still names the old token and it could
+ * grant that token again.
  */
 public final class LaggingSlot implements Directed {
 

@@ -8,7 +8,7 @@ import dev.regent.simulation.script.Cluster;
 
 /**
  * V3: a voter renews the lease, loses its journal, and is replaced before that renewal has expired.
- * The next holder then asks it for a lease grant (trace 20).
+ * The next holder then asks it for a lease grant (trace T20).
  */
 public final class LearnersSlot implements Directed {
   @Override
@@ -21,7 +21,8 @@ public final class LearnersSlot implements Directed {
         SceneKit.seconds(9),
         () -> cluster.node(SceneKit.C).disk().recovered().isVoter());
 
-    // Until the server on c is back, a would be the only candidate.
+    // The primary is killed only after the server on c is back. Before that, node a would be the
+    // only candidate.
     cluster.runFor(SceneKit.seconds(1)).killPostmaster(SceneKit.A, false);
 
     cluster.expectPrimaryOtherThan(SceneKit.A, SceneKit.seconds(12));

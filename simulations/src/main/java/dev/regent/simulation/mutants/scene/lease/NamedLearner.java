@@ -9,9 +9,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R2, V3: the primary's machine returns without its journal, and its token is revoked before it
- * learns that it votes again. The lease grants of its former incarnation and of the witness are
- * still valid. The standby's has expired, because the last requests did not reach it.
+ * R2, V3: the primary's machine returns without its journal, and its token is revoked before the
+ * node learns that it is a voter again. Two lease grants are still valid: the witness's, and the
+ * one that the node made before it lost its journal. The standby's grant has expired, because the
+ * last requests did not reach it.
  */
 public final class NamedLearner implements Directed {
   @Override

@@ -8,8 +8,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.Mail;
 
 /**
- * V5: an ack of an earlier round arrives late, during a round whose requests reach no other node
- * (trace 19).
+ * V5: an ack of an earlier renewal round arrives late, during a round whose requests reach no other
+ * node (trace T19).
  */
 public final class OldRound implements Directed {
   @Override

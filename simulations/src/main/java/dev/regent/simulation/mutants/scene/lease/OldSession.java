@@ -8,7 +8,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** V2: a request has the right token, but comes from a session that the grant does not name. */
+/**
+ * V2: a lease request has the right token, but comes from another session than the one that was
+ * granted the primary role.
+ */
 public final class OldSession implements Directed {
 
   @Override

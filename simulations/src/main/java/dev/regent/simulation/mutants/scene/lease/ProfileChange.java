@@ -11,8 +11,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * V8: the profile changes under a live lease, and the primary is cut off at the worst moment. No
- * voter may grant the next token while the old holder can still count on it.
+ * V8: the timing profile changes while a lease is valid, and the primary is cut off right
+ * afterward. No voter may grant the next token while the old holder still relies on that voter's
+ * lease grant.
  */
 public final class ProfileChange implements Directed {
 

@@ -8,7 +8,7 @@ import dev.regent.simulation.script.Cluster;
 
 /**
  * V3: a voter restarts just after a renewal, misses the release, and is then asked for a lease
- * grant by the next holder (trace 14).
+ * grant by the next holder (trace T14).
  */
 public final class RestartedVoter implements Directed {
   @Override

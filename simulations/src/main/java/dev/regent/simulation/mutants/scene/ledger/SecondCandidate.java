@@ -7,8 +7,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L1: a voter gets late requests from a second candidate of its promised term, and for a lower
- * term.
+ * L1: a voter gets two late Prepare messages: one from a second candidate for the term that it has
+ * already promised, and one for a lower term.
  */
 public final class SecondCandidate implements Directed {
 

@@ -11,7 +11,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L9: the survivor's data directory is missing when its daemon starts after the recovery. */
+/**
+ * L9: the cluster is recovered on its only surviving node, whose data directory is missing when its
+ * daemon starts.
+ */
 public final class SurvivorWithoutData implements Directed {
   @Override
   public void play() {

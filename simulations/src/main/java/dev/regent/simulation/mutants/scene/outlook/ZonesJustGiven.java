@@ -21,7 +21,8 @@ public final class ZonesJustGiven implements Directed {
     Cluster cluster = Cluster.settled(zoned.inZones(new TreeMap<>()));
     NodeId primary = cluster.primary();
     Zone home = zoned.zones().getOrDefault(primary, ZoneLayout.EAST);
-    // While its partner seems to be elsewhere, the zone of the primary needs no more than k = 1.
+    // The other node of the primary's zone is first put into a zone of its own, so that k = 1 is
+    // enough to keep each commit in two zones.
     NodeId partner =
         zoned.nodesIn(home).stream()
             .filter(node -> !node.equals(primary))

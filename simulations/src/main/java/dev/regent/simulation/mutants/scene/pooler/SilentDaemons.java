@@ -11,7 +11,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Set;
 
-/** E4: a pooler that still reaches the primary stays open, and one that cannot closes. */
+/**
+ * E4: a standby's daemon loses contact with the primary's daemon. Its pooler stays open while it
+ * still reaches the primary's server, and otherwise closes if no failover follows.
+ */
 public final class SilentDaemons implements Directed {
   @Override
   public void play() {

@@ -16,7 +16,10 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The transaction port of one simulated node. */
+/**
+ * The pooler's transaction port on one simulated node. It runs the real {@link PortOutage}, which
+ * decides whether the port is open.
+ */
 final class WatchedPort {
   private static final Duration STEP = millis(50);
 
@@ -24,7 +27,10 @@ final class WatchedPort {
   private final NodeId node;
   private PortOutage outage = PortOutage.NONE;
 
-  /** Whether the port reaches a primary whose daemon it does not hear. */
+  /**
+   * Whether the pooler can connect to the primary's server even if this node gets no reports from
+   * the primary's daemon.
+   */
   boolean reachesSilentPrimary;
 
   WatchedPort(Cluster cluster, NodeId node) {
@@ -33,7 +39,7 @@ final class WatchedPort {
     var _ = watch(seconds(1));
   }
 
-  /** Runs the cluster, and returns all verdicts of that time. */
+  /** Runs the cluster for the given time, and returns every verdict that the port had meanwhile. */
   Set<PoolerVerdict> watch(Duration time) {
     Set<PoolerVerdict> seen = EnumSet.noneOf(PoolerVerdict.class);
     for (long step = time.dividedBy(STEP); step > 0; step--) {

@@ -6,7 +6,7 @@ import dev.regent.simulation.script.Cluster;
 
 /**
  * H5, S2: the primary's machine freezes, and its connections stay open. A candidate must disconnect
- * its WAL receiver itself, long before the receiver would time out (trace 10).
+ * its WAL receiver itself, long before the receiver would time out (trace T10).
  */
 public final class ZombiePrimary implements Directed {
   @Override

@@ -13,7 +13,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
-/** B4: the restoring node dies with the copy in place, and is the only node that comes back. */
+/**
+ * B4: the restoring node dies after it has switched to the restored copy, so the restore is
+ * abandoned. It then returns as the only running data node, and must serve its original data.
+ */
 public final class AbandonedCopy implements Directed {
   @Override
   public void play() {

@@ -12,7 +12,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
-/** B4: the restoring node returns with the copy in place when another primary already serves. */
+/**
+ * B4: the restoring node dies after it has switched to the restored copy, and returns when another
+ * node has already been promoted.
+ */
 public final class AbandonedUnderAPrimary implements Directed {
   @Override
   public void play() {

@@ -11,7 +11,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 
-/** B2: the primary changes between the acceptance and the switch. */
+/**
+ * B2: the primary changes after an operator has accepted a restored copy, and before the switch to
+ * that copy.
+ */
 public final class FailoverWhileAccepted implements Directed {
   @Override
   public void play() {

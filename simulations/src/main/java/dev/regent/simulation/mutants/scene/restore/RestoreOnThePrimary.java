@@ -11,7 +11,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
-/** B5: the copy is on the old primary, which dies before its standby has followed the restore. */
+/**
+ * B5: the restore runs on the primary's own node, which then dies before its standby has followed
+ * the restored history.
+ */
 public final class RestoreOnThePrimary implements Directed {
   @Override
   public void play() {

@@ -6,8 +6,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: of two synchronous standbys, only b confirmed the last rows. It gets the grant and fails
- * before its promotion. Its earlier answer completes the quorum, but c still lacks those rows.
+ * S2: of two synchronous standbys, only b confirmed the last rows. It is granted the primary role,
+ * and fails before its promotion. Together with b's earlier answer, enough standbys have reported
+ * their positions, but c lacks those rows and must not be promoted.
  */
 public final class GranteeAlone implements Directed {
   @Override

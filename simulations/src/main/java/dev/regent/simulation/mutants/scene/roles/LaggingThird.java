@@ -6,8 +6,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S4, S2: the more advanced of two synchronous standbys is promoted. The other one lacks rows that
- * it confirmed.
+ * S4, S2: the more advanced of two synchronous standbys is promoted. The other standby lacks rows
+ * that the promoted one confirmed.
  */
 public final class LaggingThird implements Directed {
   @Override

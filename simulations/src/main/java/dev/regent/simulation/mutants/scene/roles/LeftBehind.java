@@ -5,8 +5,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: the primary commits alone, and is then powered off. The leader's daemon restarts too, so no
- * node remembers how far ahead of the standby the primary was.
+ * S2: the primary commits without its standby, and is then powered off. The leader restarts too, so
+ * no node remembers how far ahead the primary was. The standby must not be promoted.
  */
 public final class LeftBehind implements Directed {
   @Override

@@ -9,8 +9,9 @@ import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
 
 /**
- * R7, R1: the leader loses contact with the primary, which loses its standby. This leader cannot
- * tell the primary to commit alone (trace 15), and the lost contact is no reason to revoke it.
+ * R7, R1: the leader loses contact with the primary, and the primary loses its standby. The leader
+ * cannot tell the primary to commit without a standby, so it has to transfer the leadership (trace
+ * T15). The lost contact is no reason to revoke the primary.
  */
 public final class OutOfTouch implements Directed {
 

@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H6: the holder's guard dies while the cluster resumes from a pause (trace 30). */
+/** H6: the holder's guard dies while the cluster resumes from a pause (trace T30). */
 public final class ResumeAfterTheGuard implements Directed {
   @Override
   public void play() {

@@ -5,7 +5,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** H6: the primary is down during a pause, and its predecessor wakes up just before the resume. */
+/**
+ * H6: the primary is down during a pause, and the previous primary, which was frozen, wakes up just
+ * before the resume.
+ */
 public final class ResumeAfterWaking implements Directed {
   @Override
   public void play() {

@@ -6,7 +6,7 @@ import dev.regent.simulation.script.Cluster;
 
 /**
  * S5: two nodes are promoted from one position, and the first promotion is never committed (trace
- * 22).
+ * T22).
  */
 public final class UncommittedTwice implements Directed {
   @Override

@@ -16,8 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * X3, X4: the second site is forced while only the link is down, and the first site fails over
- * meanwhile. The first site gives way when the link is back.
+ * X3, X4: an operator forces a failover to the second site while only the link is down, and the
+ * first site has a failover of its own meanwhile. The first site becomes the standby site when the
+ * link is back.
  */
 public final class ForcedWhileServing implements Directed {
   @Override
@@ -26,7 +27,8 @@ public final class ForcedWhileServing implements Directed {
     Sites sites = Sites.around(first);
     Cluster second = sites.second();
     SortedSet<NodeId> setAside = new TreeSet<>();
-    // The model deletes only directories that it has set aside, and a rewind sets none aside.
+    // The model reports a deletion only for a data directory that it had set aside. A rewind sets
+    // none aside, so a deletion shows that the diverged directory was kept.
     first
         .world()
         .watch(

@@ -12,8 +12,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Sites;
 
 /**
- * X2: the target of a planned move dies right after the handover, and the other node at its site
- * lacks the last rows.
+ * X2: the target of a switchover between sites dies right after the first site has handed over, and
+ * the other node at the target's site lacks the last rows.
  */
 public final class LastWalMissing implements Directed {
   @Override

@@ -9,8 +9,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Sites;
 
 /**
- * X2: the link fails while the primary stops for a planned move. The shutdown is clean, but the
- * first site has to stay active, because the second one lacks the last WAL.
+ * X2: the link fails while the primary stops for a switchover between sites. The shutdown is clean,
+ * but the first site has to stay active, because the second one lacks the last WAL.
  */
 public final class LinkLostDuringMove implements Directed {
   @Override

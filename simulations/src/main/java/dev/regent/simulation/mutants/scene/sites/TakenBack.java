@@ -12,8 +12,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Sites;
 
 /**
- * X2, X3: the second site does not act on a move, and an operator takes it back while the only node
- * with all rows is down.
+ * X2, X3: the second site's daemons hang during a switchover to it. An operator forces the primary
+ * role back to the first site while the only node with all rows is down.
  */
 public final class TakenBack implements Directed {
   @Override

@@ -7,7 +7,10 @@ import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
-/** S8: a primary that cannot commit k = 0 releases nothing, and its successor does. */
+/**
+ * S8: a primary that is cut off cannot get k = 0 into the ledger, so it must not release its
+ * waiting commits. Its successor does release its own, although each checkpoint takes an hour.
+ */
 public final class CutOffDuringCheckpoint implements Directed {
   @Override
   public void play() {

@@ -18,7 +18,8 @@ import java.util.Optional;
 
 /**
  * S2, S3, N4: the witness confirms commits because the link between the data nodes is down, and an
- * operator orders a failover, with and without accepting a loss. The fetch takes long.
+ * operator orders a failover, with and without accepting a loss. The standby needs a minute to
+ * fetch the witness's WAL.
  */
 public final class FailoverBesideWitness implements Directed {
   @Override

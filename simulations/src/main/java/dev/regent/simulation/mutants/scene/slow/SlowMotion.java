@@ -17,9 +17,9 @@ import dev.regent.simulation.world.node.Node;
 import java.time.Duration;
 
 /**
- * One fault inside one long step, while clients write. No acknowledged row may be lost, and after
- * the repair the cluster must become writable and redundant by itself, although the step stays
- * slow.
+ * Injects one fault during one slow step, such as a base backup, while clients write. No
+ * acknowledged row may be lost. After the repair, the cluster must become writable and redundant by
+ * itself, although the step stays slow.
  *
  * @param seed chooses the duration of the step and the moment of the fault
  */

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The long steps, and how a cluster whose primary is a gets into each. */
+/**
+ * The steps that take long on a large database, each with the actions that trigger it in a cluster
+ * whose primary is node a.
+ */
 public enum SlowStep {
   BASE_BACKUP(LongStep.BASE_BACKUP, SlowStep::outrunStandby),
   REWIND(LongStep.REWIND, SlowStep::divergePrimary),
@@ -43,7 +46,9 @@ public enum SlowStep {
     this.cause = cause;
   }
 
-  /** Returns when the step is under way. It takes this long each time from now on. */
+  /**
+   * Makes this step take the given time from now on, triggers it, and returns when it is under way.
+   */
   void begin(Cluster cluster, Duration duration) {
     step.ifPresent(
         one -> perform(cluster, StepVerb.LET_STEP_TAKE, one.word(), duration.toSeconds() + "s"));

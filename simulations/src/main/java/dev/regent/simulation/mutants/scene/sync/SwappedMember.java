@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * S1: in protection mode, the only member of S is lost and another standby connects. A row that
- * only the new standby has confirmed is not acknowledged until the ledger counts on it (trace 1).
+ * only the new standby has confirmed must not be acknowledged until the ledger has that standby in
+ * S (trace T1).
  */
 public final class SwappedMember implements Directed {
   @Override

@@ -13,7 +13,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** K6: a voter is excluded while it has two keys. */
+/**
+ * K6: a voter is excluded in the middle of a key change, while it has two keys. Both must be
+ * revoked.
+ */
 public final class ExcludedWhileChangingKeys implements Directed {
   private static final NodeId A = new NodeId("a");
   private static final NodeId B = new NodeId("b");

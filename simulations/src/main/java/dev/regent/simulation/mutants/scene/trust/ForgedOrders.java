@@ -22,7 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** W3: a stolen witness leads, and writes orders of its own and old ones to the ledger. */
+/**
+ * W3: a compromised witness is the leader, and writes forged and replayed orders to the ledger. The
+ * data nodes must not accept them.
+ */
 public final class ForgedOrders implements Directed {
   private static final String GENUINE = "genuine";
   private static final NodeId W = new NodeId("w");

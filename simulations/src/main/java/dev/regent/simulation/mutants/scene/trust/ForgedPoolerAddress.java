@@ -16,7 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** E5: a stolen witness leads, and writes a node's host or a DNS name as the pooler's address. */
+/**
+ * E5: a compromised witness is the leader, and sets the pooler's address to another node's host or
+ * to a DNS name. Neither may get into a certificate.
+ */
 public final class ForgedPoolerAddress implements Directed {
   private static final String FILE =
       """

@@ -15,7 +15,10 @@ import dev.regent.protocol.message.Message;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;
 
-/** W4: a witness acknowledges for another voter, and a stranger with a valid key tries to lead. */
+/**
+ * W4: a witness acknowledges an entry in the name of another voter, and acts as the leader of a
+ * database cluster for which it is not a voter. Both messages must be refused.
+ */
 public final class ForgedSenders implements Directed {
   private static final NodeId A = new NodeId("a");
   private static final NodeId W = new NodeId("w");

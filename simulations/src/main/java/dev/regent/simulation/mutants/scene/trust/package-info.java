@@ -1,4 +1,7 @@
-/** Scenes for what the trust list lets into certificates (E5). */
+/**
+ * Scenes for the security rules: the names in certificates (E5), forged orders and senders (W3,
+ * W4), and the exclusion of a node (K6).
+ */
 @NullMarked
 package dev.regent.simulation.mutants.scene.trust;
 

@@ -16,7 +16,7 @@ import dev.regent.simulation.script.UpgradeSteps;
 
 /**
  * U9: an operator aborts an online upgrade in the middle of a switch, which then fails. Replication
- * has to outlast both.
+ * to the copies must continue despite the abort and the failure.
  */
 public final class AbortDuringSwitch implements Directed {
   @Override

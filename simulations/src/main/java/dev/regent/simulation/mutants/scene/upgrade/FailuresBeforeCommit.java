@@ -15,8 +15,8 @@ import dev.regent.simulation.script.UpgradeSteps;
 import java.util.Optional;
 
 /**
- * U3: the standby cannot fetch the new catalogs, and the source dies during a second attempt. The
- * old version has to serve again each time.
+ * U3: in a first attempt to upgrade, the standby cannot fetch the new catalogs. In a second
+ * attempt, the primary dies. The old version has to serve again each time.
  */
 public final class FailuresBeforeCommit implements Directed {
   @Override

@@ -13,8 +13,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U5: at the point of no return, the source dies and one of two standbys loses its volume. The
- * other one could not take over in an ordinary failover (S2).
+ * U5: at the point of no return, the primary dies and the volume of one of two standbys stalls. The
+ * other standby must take over, although it could not in an ordinary failover (S2).
  */
 public final class OneUpgradedNodeLeft implements Directed {
   @Override

@@ -23,7 +23,8 @@ public final class SlowStandbyAfterSwitch implements Directed {
     UpgradeSteps.switchVersions(cluster.settle().world());
     UpgradeSteps.stepUntil(cluster, Upgrade.Stage.SYNCHRONIZING);
     cluster.world().sim().network().link(A, B).cutStreams(true);
-    // With the suspect time, this must stay below the 10 s for which the standby is kept.
+    // These 6 s plus the suspect time must stay below the 10 s that a standby has to connect before
+    // it can leave S (U5).
     cluster.runFor(seconds(6)).powerOff(A).expectPrimary(B, seconds(30));
     cluster.heal().powerOn(A).settle();
   }

@@ -10,7 +10,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
-/** U7, U8: the primary dies as the switch back is committed, and the standby has to take over. */
+/**
+ * U7, U8: the primary dies just as the switch back to the old version is committed, and the standby
+ * has to take over.
+ */
 public final class SourceLostAtSwitch implements Directed {
   @Override
   public void play() {

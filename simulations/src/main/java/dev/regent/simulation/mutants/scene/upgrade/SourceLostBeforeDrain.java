@@ -11,8 +11,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U6: the source dies before the copies have its last changes. The standby's own server has to take
- * over, and not its copy.
+ * U6: in an online upgrade, the primary dies before the new version's copies have its last changes.
+ * The standby's own server has to take over, and not its copy.
  */
 public final class SourceLostBeforeDrain implements Directed {
   @Override

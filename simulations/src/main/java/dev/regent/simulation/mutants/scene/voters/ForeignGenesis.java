@@ -11,7 +11,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
-/** L6: the first genesis entry to arrive has another vector of voters than the confirmed one. */
+/**
+ * L6: the first genesis entry that reaches a voter lists other incarnations of the voters than that
+ * voter has confirmed.
+ */
 public final class ForeignGenesis implements Directed {
   @Override
   public void play() {

@@ -7,7 +7,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** R7: a voter that has just handed over the leadership is asked to take it back (trace 27). */
+/** R7: a voter that has just handed over the leadership is asked to take it back (trace T27). */
 public final class HandOverAgain implements Directed {
 
   @Override

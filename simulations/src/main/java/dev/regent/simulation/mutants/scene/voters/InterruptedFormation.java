@@ -6,8 +6,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * L6: a voter loses power and its journal at some point of the cluster's formation, while late
- * messages of the previous exchange are still in transit (traces 18, 23).
+ * L6: a voter loses its power and its journal at some point of the cluster's formation, while
+ * messages of the earlier attempt to form it are still in transit (traces T18, T23).
  */
 public final class InterruptedFormation implements Directed {
   @Override

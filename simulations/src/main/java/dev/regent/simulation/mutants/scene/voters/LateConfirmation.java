@@ -11,9 +11,9 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * L6: the first exchange dies with its coordinator, a journal is lost, and a late hello gives the
- * next exchange the same number. A confirmation from the first exchange then arrives during the
- * second (trace 23).
+ * L6: the first attempt to form the cluster ends when the node that runs it dies. Another node
+ * loses its journal, and a late Hello gives the next attempt the same number. A confirmation from
+ * the first attempt then arrives during the second (trace T23).
  */
 public final class LateConfirmation implements Directed {
   @Override

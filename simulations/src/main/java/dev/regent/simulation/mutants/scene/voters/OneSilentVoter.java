@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.base.Nanos;
 
-/** R1: one voter does not hear the primary, but the others do (trace 17). */
+/** R1: one voter does not hear the primary, but the others do (trace T17). */
 public final class OneSilentVoter implements Directed {
 
   @Override

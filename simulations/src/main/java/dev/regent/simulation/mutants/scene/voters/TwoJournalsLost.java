@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L7: a second journal is lost as soon as the first was replaced (trace 11). */
+/** L7: a second journal is lost as soon as the first was replaced (trace T11). */
 public final class TwoJournalsLost implements Directed {
 
   @Override

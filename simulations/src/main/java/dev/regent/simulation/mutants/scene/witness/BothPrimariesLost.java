@@ -12,8 +12,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
 /**
- * N5, N8: a is lost, and then its successor b. Node a takes over only if it has no WAL past the
- * fork.
+ * N5, N8: the primary a is lost, and then its successor b. Node a takes over again only if it has
+ * no WAL past the point at which b's timeline forked.
  */
 public final class BothPrimariesLost implements Directed {
   @Override

@@ -10,7 +10,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
-/** N10: at the size limit, availability mode continues alone, and protection mode waits. */
+/**
+ * N10: when the witness's WAL store reaches its size limit, the primary commits alone in
+ * availability mode, and commits wait in protection mode.
+ */
 public final class FullStore implements Directed {
   @Override
   public void play() {

@@ -12,7 +12,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * N1, N2: a witness that joins a lone primary counts only once it has flushed the earlier commits.
+ * N1, N2: a witness that connects to a primary without standbys enters S only once it has flushed
+ * the earlier commits.
  */
 public final class LateWitness implements Directed {
   @Override

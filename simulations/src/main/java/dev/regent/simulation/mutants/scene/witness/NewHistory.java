@@ -15,7 +15,8 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * N8, N11: after a resume, and after another node's promotion, the witness joins with a new store.
+ * N8, N11: after a resume, the witness joins S with a new WAL store. After another node's
+ * promotion, S is empty, so the witness has to join again.
  */
 public final class NewHistory implements Directed {
   @Override

@@ -16,8 +16,9 @@ import dev.regent.simulation.world.postgres.ByHand;
 import java.util.Optional;
 
 /**
- * N5, N10: the primary removes the WAL that a full store needs. More room leads to a new store,
- * from which the standby cannot take over.
+ * N5, N10: the witness's WAL store is full, and the primary removes the WAL that the store needs
+ * next. A higher size limit then leads to a new store. The standby cannot take over from that
+ * store, because it begins after the end of the standby's WAL.
  */
 public final class OvertakenStore implements Directed {
   @Override

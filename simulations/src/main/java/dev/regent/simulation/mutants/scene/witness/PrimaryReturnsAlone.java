@@ -8,7 +8,10 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
-/** R6: both data nodes lose power, and the primary serves again with the witness alone. */
+/**
+ * R6: both data nodes lose power. The primary returns and serves again, with only the witness
+ * confirming its commits.
+ */
 public final class PrimaryReturnsAlone implements Directed {
   @Override
   public void play() {

@@ -9,7 +9,10 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
-/** N6: the primary fills a new store after the counted one was lost, and S then names that one. */
+/**
+ * N6: the witness loses the WAL store that the ledger names. The primary fills a new store, which
+ * the ledger then names instead.
+ */
 public final class ReplacedStore implements Directed {
   @Override
   public void play() {

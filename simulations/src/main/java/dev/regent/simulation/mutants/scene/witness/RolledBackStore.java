@@ -9,7 +9,10 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
-/** N6: a store from before the standby was lost promotes no node. */
+/**
+ * N6: the witness's WAL store is rolled back to a state from before the standby was lost. No node
+ * may be promoted on the basis of that store.
+ */
 public final class RolledBackStore implements Directed {
   @Override
   public void play() {

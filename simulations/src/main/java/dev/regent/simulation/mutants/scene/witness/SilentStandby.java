@@ -13,7 +13,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
-/** N2: a silent standby stalls commits briefly, and the witness leaves S after it has returned. */
+/**
+ * N2: a frozen standby stalls commits only briefly, because the witness enters S. The witness
+ * leaves S after the standby has returned.
+ */
 public final class SilentStandby implements Directed {
   @Override
   public void play() {

@@ -12,7 +12,7 @@ import dev.regent.simulation.script.WitnessSteps;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
-/** The steps that these scenes share. */
+/** The steps that the scenes of this package share. */
 final class WitnessKit {
   private WitnessKit() {}
 

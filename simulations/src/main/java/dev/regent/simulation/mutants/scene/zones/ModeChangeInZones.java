@@ -8,7 +8,8 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * Z2: an operator changes the mode, which names one synchronous standby. Commits stay in two zones.
+ * Z2: an operator changes the replication mode while the configured number of synchronous standbys
+ * is one. Every commit must still be in two zones.
  */
 public final class ModeChangeInZones implements Directed {
   @Override

@@ -8,8 +8,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.ZoneSteps;
 
 /**
- * Z1: the zone of the primary's neighbor is removed. Commits stay in two zones, because that
- * standby may be anywhere.
+ * Z1: the standby in the primary's zone has its zone removed. Commits must stay in two zones,
+ * because a node without a zone may be in any zone.
  */
 public final class StandbyWithoutZone implements Directed {
   @Override

@@ -22,7 +22,8 @@ public final class StandbysComeAndGo implements Directed {
       pair.forEach(node -> cutStream(cluster, node));
       cluster.runFor(SceneKit.seconds(15));
       SceneKit.require(cluster.state().sync().members().size() == 1, "one standby is left");
-      // The coordinator hears nothing of the primary meanwhile, and learns of both at once.
+      // The coordinator gets no reports from the primary for a while, so that it learns of both
+      // returning standbys at once.
       cluster.heal().world().sim().network().link(SceneKit.A, cluster.leader()).cutMessages(true);
       cluster.runFor(SceneKit.seconds(2)).heal().settle();
     }

@@ -9,8 +9,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.WitnessSteps;
 
 /**
- * Z3, N2: the witness keeps WAL while the zones need k = 2. In protection mode, it stands in when
- * all standbys are cut off, and k rises again when they return.
+ * Z3, N2: the witness keeps WAL while the zones need k = 2. In protection mode, it confirms commits
+ * when all standbys are cut off, and k rises again when they return.
  */
 public final class WitnessBehindZones implements Directed {
   @Override

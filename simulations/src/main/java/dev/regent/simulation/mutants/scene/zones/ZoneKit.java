@@ -13,13 +13,15 @@ import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;
 
-/** What the scenes about zones share. */
+/** The steps that the scenes about zones share. */
 public final class ZoneKit {
   static final NodeId D = new NodeId("d");
 
   private ZoneKit() {}
 
-  /** Returns a settled cluster of 2+2+witness whose primary is a, in east. */
+  /**
+   * Returns a settled cluster with the layout 2+2+witness. Its primary is node a, in the zone east.
+   */
   static Cluster twoPairs(long seed, ProtectionMode mode) {
     Cluster cluster =
         Cluster.settled(ZoneLayout.TWO_PAIRS_AND_WITNESS.of(WorldSettings.usual(seed).in(mode)));
@@ -43,7 +45,10 @@ public final class ZoneKit {
     return Duration.ofNanos(longest);
   }
 
-  /** Requires that no entry after the first {@code skipped} lets a and b alone hold a commit. */
+  /**
+   * Requires that in every ledger entry after the first {@code skipped}, a commit needs a
+   * confirmation from outside the zone of a and b.
+   */
   static void requireTwoZonesSince(Cluster cluster, int skipped) {
     for (Entry entry : cluster.ledger().all().stream().skip(skipped).toList()) {
       SyncSet sync = entry.state().sync();

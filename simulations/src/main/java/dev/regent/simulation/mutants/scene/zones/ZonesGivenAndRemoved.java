@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.Collections;
 
 /**
- * Z1: a running cluster gets its zones one node at a time, and gives them up again. No commit
- * waits, and the ledger returns to its former format.
+ * Z1: the nodes of a running cluster get their zones one at a time, and then have them removed
+ * again. No commit waits, and the ledger returns to the format without zones.
  */
 public final class ZonesGivenAndRemoved implements Directed {
   @Override
