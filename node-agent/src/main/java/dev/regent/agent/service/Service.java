@@ -2,7 +2,10 @@ package dev.regent.agent.service;
 
 import dev.regent.protocol.report.NodeReport;
 
-/** A part of the daemon that works beside the actors, on threads that {@link Services} owns. */
+/**
+ * A background component of the daemon. It runs outside the actors, on threads that {@link
+ * Services} owns.
+ */
 public interface Service {
   /** Starts the work. It should return quickly, because a lease may be waiting for its renewal. */
   void start(Tasks tasks);

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a service may use of its daemon, for one database cluster. Any thread may call it. Its
- * methods do not block unless they say so, except that those which need the voter wait until the
- * daemon has created it.
+ * The parts of the daemon that a service of one database cluster may use. Any thread may call these
+ * methods. They do not block unless they say so, except that those which need the voter wait until
+ * the daemon has created it.
  */
 public interface ServiceContext {
   /** Returns the configuration with which the daemon has started. */
@@ -40,13 +40,22 @@ public interface ServiceContext {
   /** Returns the last report of the local agent, or nothing on a witness. */
   Optional<NodeReport> report();
 
-  /** Has the local agent send a report now, because other nodes are waiting for its news. */
+  /**
+   * Makes the local agent send a report at once, because other nodes are waiting for a change in
+   * it.
+   */
   void sendReport();
 
-  /** Returns the state with only those orders that this node has accepted (W3). */
+  /**
+   * Returns the given state with its orders (settings that need a signature, such as the webhooks)
+   * replaced by those that this node has accepted (W3).
+   */
   DatabaseState inForce(DatabaseState state);
 
-  /** Returns the commands that give the signed orders the current authority's signature. */
+  /**
+   * Returns the commands that sign the existing orders again with the current certificate
+   * authority.
+   */
   List<Command> ordersToSignAgain(String by);
 
   /**
@@ -56,12 +65,15 @@ public interface ServiceContext {
    */
   boolean ask(Command command);
 
-  /** Sends a command as it is. The result fails if there is no answer within the limit. */
+  /**
+   * Sends a command to the leader without signing it. The result fails if there is no answer within
+   * the limit.
+   */
   default CompletableFuture<CommandResult> send(Command command, Duration limit) {
     return cluster().ask(database(), command, limit).toCompletableFuture();
   }
 
-  /** Shows a problem in the status through this node's voter, or ends it. */
+  /** Sets a warning in the status through this node's voter. An empty problem clears it. */
   default void warn(WarningCode code, Optional<String> problem) {
     cluster().tell(database(), code, problem);
   }
@@ -79,7 +91,10 @@ public interface ServiceContext {
     return voter().state().flatMap(voter -> voter.replica().state());
   }
 
-  /** Returns the state in force, or nothing while the newest entry may be uncommitted (L5). */
+  /**
+   * Returns the committed state with this node's accepted orders applied (see {@link #inForce}), or
+   * nothing while the newest entry may be uncommitted (L5).
+   */
   default Optional<DatabaseState> committed() {
     return voter().state().flatMap(VoterState::committedState).map(this::inForce);
   }

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 public final class Services implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Services.class);
 
-  /** A task that hangs, as it may on a failed disk, must not keep the others from being closed. */
+  /**
+   * How long to wait for interrupted tasks. A task that hangs, as it may on a failed disk, must not
+   * keep the services from being closed.
+   */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(1);
 
   private final List<Started> started = new CopyOnWriteArrayList<>();

@@ -18,7 +18,10 @@ public final class Tasks {
 
   Tasks() {}
 
-  /** Runs a step now and after every interval. See {@link Periodic} for a step that fails. */
+  /**
+   * Runs a step now and then repeatedly at this interval. {@link Periodic} describes how a failing
+   * step is handled.
+   */
   public void every(String name, Duration interval, Runnable step) {
     run(
         name,

@@ -24,12 +24,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL's files, read and written with the IDs of PostgreSQL's user. Whatever a link or a path
- * in them names, Regent can do no more there than that user could. {@link FileAccess} has the one
+ * PostgreSQL's files, read and written with the IDs of PostgreSQL's user. Wherever a link or a path
+ * in them points, Regent has no more rights there than that user. {@link FileAccess} has the one
  * exception.
  *
  * <p>A change is on disk when the call returns, unless the method says otherwise. New files and
- * directories are closed to other users.
+ * directories are not accessible to other users.
  */
 public final class PostgresFiles extends FileReads {
   private static final Set<PosixFilePermission> PRIVATE_FILE = mode("rw-------");
@@ -49,7 +49,7 @@ public final class PostgresFiles extends FileReads {
   }
 
   /**
-   * For one server.
+   * Creates access to the files of one server.
    *
    * @param configured its paths from Regent's configuration, such as the data directory. A path
    *     that PostgreSQL or one of its files named must never be among them.
@@ -59,7 +59,7 @@ public final class PostgresFiles extends FileReads {
     this.configured = Arrays.stream(configured).map(Path::normalize).toList();
   }
 
-  /** For the files of the user with this name; a process that is not root acts as itself. */
+  /** Accesses files as the named user. A process that is not root keeps its own IDs. */
   public static PostgresFiles of(String osUser, Path... configured) {
     return new PostgresFiles(() -> Account.named(osUser), configured);
   }
@@ -83,7 +83,7 @@ public final class PostgresFiles extends FileReads {
     rename(draft(path, content, true), path);
   }
 
-  /** The same if the file has other content; returns whether it had. */
+  /** Replaces a file atomically if its content differs, and returns whether it did. */
   public boolean writeIfDifferent(Path path, String text) throws IOException {
     byte[] content = RawText.encode(text);
     boolean differs = differs(path, content);
@@ -93,7 +93,7 @@ public final class PostgresFiles extends FileReads {
     return differs;
   }
 
-  /** The same without waiting for the disk, for files that are written before every start. */
+  /** Like {@link #writeIfDifferent} without fsync, for files written before every start. */
   public boolean replaceIfDifferent(Path path, String text) throws IOException {
     byte[] content = RawText.encode(text);
     boolean differs = differs(path, content);
@@ -108,7 +108,7 @@ public final class PostgresFiles extends FileReads {
     return differs;
   }
 
-  /** Needs only one change of IDs, because role changes wait for such files. */
+  /** Replaces a file with a single switch of user IDs, because role changes wait for it. */
   private static Path replace(Path file, byte[] content) throws IOException {
     Path draft = file.resolveSibling(FileAccess.name(file) + ".tmp");
     Files.deleteIfExists(draft);
@@ -135,8 +135,8 @@ public final class PostgresFiles extends FileReads {
   }
 
   /**
-   * Changes a file of the operator's. Its mode stays, and a link stays a link. If the directory is
-   * closed to PostgreSQL's user, the file is overwritten in place.
+   * Changes a file that the operator maintains, preserving its mode and any link to it. If
+   * PostgreSQL's user cannot write to the directory, the file is overwritten in place.
    */
   public void edit(Path path, String text) throws IOException {
     Path real = realPath(path);
@@ -225,7 +225,7 @@ public final class PostgresFiles extends FileReads {
     syncDirectoryOf(to);
   }
 
-  /** The same without waiting for the disk. */
+  /** Like {@link #rename}, but does not sync the directory. */
   public void renameUnsynced(Path from, Path to) throws IOException {
     if (!FileAccess.parent(from).equals(FileAccess.parent(to))) {
       throw new IllegalArgumentException("%s and %s are not in one directory".formatted(from, to));
@@ -251,7 +251,7 @@ public final class PostgresFiles extends FileReads {
     }
   }
 
-  /** The same without waiting for the disk; returns whether it existed. */
+  /** Like {@link #delete}, but does not sync the directory. Returns whether the entry existed. */
   public boolean deleteUnsynced(Path path) throws IOException {
     return access().onEntry(path, Files::deleteIfExists, Files::deleteIfExists);
   }
@@ -314,13 +314,13 @@ public final class PostgresFiles extends FileReads {
     }
   }
 
-  /** Creates a log file if it is missing, and closes it to users outside its group. */
+  /** Creates a log file if it is missing, and removes the permissions for others from its mode. */
   public void keepFromOthers(Path path) throws IOException {
     createIfMissing(path);
     try {
       claim(path);
     } catch (AccessDeniedException foreign) {
-      // Root left it in a directory of PostgreSQL's user. That must not prevent a start.
+      // Root left the file in a directory of PostgreSQL's user. Move it aside to allow a start.
       rename(path, path.resolveSibling(FileAccess.name(path) + ".regent_foreign"));
       createIfMissing(path);
     }
@@ -330,7 +330,7 @@ public final class PostgresFiles extends FileReads {
     }
   }
 
-  /** Gives PostgreSQL's user a configured path that root made for it. */
+  /** Makes PostgreSQL's user the owner of a configured path that root created for that user. */
   private void claim(Path path) throws IOException {
     Account account = account();
     if (account.isSelf() || !configured.contains(path.normalize())) {
@@ -346,7 +346,10 @@ public final class PostgresFiles extends FileReads {
     access().onEntry(path, requireOwner, this::give);
   }
 
-  /** Only for an entry in a directory that {@link FileAccess} opened for root. */
+  /**
+   * Makes PostgreSQL's user the owner of an entry. Call this only for an entry in a directory that
+   * {@link FileAccess} opened as root.
+   */
   private Path give(Path entry) throws IOException {
     Files.setAttribute(entry, "unix:uid", account().uid(), LinkOption.NOFOLLOW_LINKS);
     return entry;
@@ -380,7 +383,7 @@ public final class PostgresFiles extends FileReads {
     file.force(true);
   }
 
-  /** Returns how often this process has waited for such a file to reach the disk. */
+  /** Returns the number of fsync calls that this process has made through this class. */
   public static long fsyncs() {
     return FSYNCS.sum();
   }

@@ -10,7 +10,8 @@ import java.util.Set;
  * The service manager that started this process, which is notified as sd_notify(3) describes.
  *
  * @param address the address of its socket
- * @param patience how long it waits for a sign of life before it ends this process, if it ever does
+ * @param patience its watchdog timeout: it ends this process after this long without a keepalive.
+ *     Empty if the watchdog is off.
  */
 public record Supervisor(String address, Optional<Duration> patience) {
   private static final String SOCKET = "NOTIFY_SOCKET";
@@ -38,7 +39,7 @@ public record Supervisor(String address, Optional<Duration> patience) {
     return say("READY=1");
   }
 
-  /** Sends a sign of life. If it is lost, the next one takes its place. */
+  /** Sends a watchdog keepalive. A failure is ignored, because another keepalive will follow. */
   public void alive() {
     boolean _ = say("WATCHDOG=1");
   }

@@ -9,8 +9,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Creates directories that PostgreSQL's user can traverse to reach its own, whatever the daemon's
- * umask is. The umask still determines the read and write permissions.
+ * Creates directories that PostgreSQL's user can traverse to reach its own directories below them,
+ * whatever the daemon's umask is. The umask still determines the read and write permissions.
  */
 public final class TraversableDirectories {
   private static final Set<PosixFilePermission> THROUGH =

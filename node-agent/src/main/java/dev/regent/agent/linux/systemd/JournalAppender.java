@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public final class JournalAppender extends ConsoleAppender<ILoggingEvent> {
   private final boolean toJournal;
 
-  /** For logback. */
+  /** Creates the appender. Logback calls this constructor. */
   public JournalAppender() {
     this(System.getenv(), Path.of("/proc/self/fd/1"));
   }
@@ -27,7 +27,8 @@ public final class JournalAppender extends ConsoleAppender<ILoggingEvent> {
   }
 
   /**
-   * The variable is inherited, so it counts only if it names the device and inode of the output.
+   * Returns whether the output goes to the journal. JOURNAL_STREAM may have been inherited from a
+   * parent with another output, so it must match the output's device and inode.
    */
   private static boolean isJournal(Map<String, String> environment, Path output) {
     try {

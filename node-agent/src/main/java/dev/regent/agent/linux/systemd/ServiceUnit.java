@@ -24,10 +24,16 @@ import org.slf4j.LoggerFactory;
 public record ServiceUnit(String name, String systemdRun) {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceUnit.class);
 
-  /** Below the unit's TimeoutStartSec, and above systemd's own limits for a device and a mount. */
+  /**
+   * How long to wait for the mounts. This is shorter than the unit's TimeoutStartSec, and longer
+   * than systemd's own timeouts for a device and a mount.
+   */
   private static final Duration MOUNT_LIMIT = Duration.ofMinutes(4);
 
-  /** A guard without a scope is better than no guard. Delegate keeps an OOM kill from ending it. */
+  /**
+   * A shell script that starts the guard in its own systemd scope, or without a scope if that
+   * fails. {@code Delegate=yes} keeps systemd from stopping the whole scope after an OOM kill.
+   */
   private static final String IN_SCOPE =
       """
       unit=$1 service=$2 mounts=$3; shift 3
@@ -37,7 +43,9 @@ public record ServiceUnit(String name, String systemdRun) {
       setsid --fork "$@" || exec setsid --fork "$@"
       """;
 
-  /** Empty unless the unit has named itself in REGENT_UNIT. */
+  /**
+   * Returns the service named in REGENT_UNIT, or empty if the unit file has not set that variable.
+   */
   public static Optional<ServiceUnit> of(Map<String, String> environment) {
     return Optional.ofNullable(environment.get("REGENT_UNIT"))
         .filter(name -> !name.isEmpty())
@@ -64,9 +72,10 @@ public record ServiceUnit(String name, String systemdRun) {
   }
 
   /**
-   * Makes a guard start in a scope of its own, which its PostgreSQL shares. Both then survive the
-   * service's restarts without being left-over processes. At shutdown systemd stops the service,
-   * then the scope, and only then unmounts the data volume.
+   * Returns settings that start the guard, and thus its PostgreSQL, in a separate systemd scope.
+   * Both then survive restarts of the service, and systemd does not treat them as left-over
+   * processes. At shutdown systemd stops the service, then the scope, and only then unmounts the
+   * data volume.
    */
   public GuardSettings inOwnScope(GuardSettings guard, DatabaseName database) {
     String scope = "regent-guard-%s-%d.scope".formatted(database, ProcessHandle.current().pid());

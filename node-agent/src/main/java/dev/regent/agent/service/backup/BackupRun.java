@@ -92,7 +92,10 @@ final class BackupRun {
     return obstacle;
   }
 
-  /** The pace is measured from the first copied file, which leaves out the checkpoint. */
+  /**
+   * Returns the progress and the estimated time left. The copy rate is measured from the first
+   * copied file, so that the initial checkpoint does not distort it.
+   */
   BackupListView.Progress progress() {
     Optional<Long> leftMs =
         first.flatMap(from ->
@@ -148,7 +151,7 @@ final class BackupRun {
     }
   }
 
-  /** Returns the backup's label. */
+  /** Takes the backup in each repository, and returns its label in the first one. */
   private String backUp(DatabaseState state) throws BackupFailed, JobFailed, IOException {
     Optional<Tenure> primary = Optional.of(task.primary());
     checkpointAfterPromotion();
@@ -167,7 +170,8 @@ final class BackupRun {
     }
     // This backup may have expired the backups of an earlier major version.
     catalogs.request();
-    // The end is rounded up to a second, and a restore to "now" must find the completed backup.
+    // The backup's end time is rounded up to a whole second. Wait until that time has passed, so
+    // that a restore to "now" finds this backup.
     long early = Duration.between(Instant.now(), added.finished()).toMillis();
     Waits.pause(Duration.ofMillis(Math.clamp(early, 0, 1000)));
     return added.label();
@@ -196,7 +200,10 @@ final class BackupRun {
     }
   }
 
-  /** pgBackRest refuses a server whose last checkpoint is still on the previous timeline. */
+  /**
+   * Forces a checkpoint if the last one is still on an earlier timeline, because pgBackRest refuses
+   * such a server.
+   */
   private void checkpointAfterPromotion() throws JobFailed {
     try (SqlSession session = server.sessions().fresh()) {
       if (session.isTrue(
@@ -207,7 +214,10 @@ final class BackupRun {
     }
   }
 
-  /** PostgreSQL does not archive the history files from before archiving was turned on. */
+  /**
+   * Archives the timeline history files that a repository lacks. PostgreSQL does not archive those
+   * from before archiving was turned on.
+   */
   private void archiveHistories(List<Catalog> repositories) throws BackupFailed, IOException {
     for (int number = 2; number <= task.primary().timeline().number(); number++) {
       TimelineId timeline = new TimelineId(number);

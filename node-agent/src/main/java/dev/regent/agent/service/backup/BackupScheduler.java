@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Decides when the primary orders a backup by itself. */
 final class BackupScheduler {
-  /** The pause before a failed backup is repeated, unless the schedule is faster. */
+  /** The pause before a failed backup is retried, unless the next scheduled one is due sooner. */
   private static final Duration RETRY = Duration.ofMinutes(10);
 
   private BackupScheduler() {}
@@ -29,7 +29,8 @@ final class BackupScheduler {
     if (recent.isPresent()) {
       return Optional.empty();
     }
-    // Without an open period, nothing that is written now could ever be restored.
+    // Take a full backup if no restorable period extends to the present, because nothing that is
+    // written now could otherwise be restored.
     Optional<BackupSummary> unbroken =
         backups.summary().filter(summary -> summary.openPeriod().isPresent());
     return unbroken.isPresent() ? schedule.due(unbroken.get(), now) : Optional.of(BackupType.FULL);

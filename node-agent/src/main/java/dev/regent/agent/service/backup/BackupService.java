@@ -34,10 +34,12 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /**
- * The backups of one data node. It compares the ledger with what this node does, twice a second.
+ * Runs the backups of one data node. Twice a second, it compares the ledger's backup plan with what
+ * this node is doing.
  *
  * <p>It shares no thread, session or lock with the agent's jobs, and the coordinator accepts its
- * entries only while no primary is changing. A backup therefore cannot delay a failover.
+ * ledger entries only while no change of primary is under way. A backup therefore cannot delay a
+ * failover.
  */
 public final class BackupService implements Service, BackupAccess {
   private static final Duration PACE = Duration.ofMillis(500);
@@ -56,9 +58,10 @@ public final class BackupService implements Service, BackupAccess {
   private Optional<Tenure> tenure = Optional.empty();
 
   /**
-   * Configures the repository that was last in force, so that PostgreSQL can be started.
+   * Configures the repository that this node last used, so that PostgreSQL can be started.
    *
-   * @param isShortOfSpace whether this node must give up the copy of a restore test (F4)
+   * @param isShortOfSpace whether low disk space requires this node to abandon a restore test and
+   *     delete its copy (F4)
    */
   public BackupService(
       ServiceContext context,
@@ -87,7 +90,7 @@ public final class BackupService implements Service, BackupAccess {
         });
   }
 
-  /** Returns the tool for the repository, or nothing until one is in force on this node. */
+  /** Returns pgBackRest for the repository, or nothing until one is configured on this node. */
   public Optional<PgBackRest> tool() {
     return keeper.tool();
   }
@@ -141,7 +144,10 @@ public final class BackupService implements Service, BackupAccess {
                     "the second repository cannot restore the present; run regent backup now"));
   }
 
-  /** In a pause the ledger names no primary, and the writable server takes the backups. */
+  /**
+   * Returns this node's current period as the primary, or empty if it is not the primary. While the
+   * cluster is paused, the ledger names no primary, so the writable server takes the backups.
+   */
   private Optional<Tenure> tenure(DatabaseState now, Optional<PostgresView> postgres) {
     boolean mayServe =
         now.phase() instanceof Phase.Paused
@@ -179,7 +185,11 @@ public final class BackupService implements Service, BackupAccess {
     run.ifPresent(BackupRun::start);
   }
 
-  /** The result is read first, so that the summary which includes the backup precedes it. */
+  /**
+   * Returns the next command for the ledger: a changed repository summary, a backup's result, or a
+   * backup that is due. The result is read before the summary, so that the summary which includes
+   * the backup is recorded first.
+   */
   private Optional<Command> nextCommand(Backups backups, Tenure primary) {
     Optional<BackupResult> result =
         run.flatMap(BackupRun::result).filter(ended -> backups.isOrdered(ended.order()));
@@ -195,7 +205,7 @@ public final class BackupService implements Service, BackupAccess {
 
   /**
    * Returns the repository's summary if it differs from the ledger's. A new primary does not report
-   * a loss at once.
+   * a new gap in the archive at once, because the missing WAL may be about to be archived.
    */
   private Optional<BackupSummary> news(Backups backups, Tenure primary) {
     List<String> knownGaps = backups.summary().map(BackupSummary::gaps).orElse(List.of());

@@ -22,22 +22,23 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the repository now and then, on a thread of its own. The primary lists the whole archive. A
- * standby does so only on request, and otherwise just checks that it could take over. Every node
- * lists a second repository.
+ * Reads the repository periodically, on a thread of its own. The primary lists the whole archive. A
+ * standby does so only on request, and otherwise just checks that it could use the repository after
+ * a promotion. If there is a second repository, every node lists it.
  */
 final class CatalogWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMinutes(5);
   private static final Duration RETRY = Duration.ofSeconds(30);
 
-  /** A new primary needs a moment to archive what the old one left behind. */
+  /** The time that a new primary gets to archive the WAL that the old primary had not archived. */
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
   /**
-   * What was in the repository.
+   * The contents of the repository at one time.
    *
-   * @param by the primary that read it, if this node was one
-   * @param isSettled whether a gap in it is certain, and not a segment that is on its way
+   * @param by this node's period as the primary, if it was the primary when it read the repository
+   * @param isSettled whether it had been the primary for {@link #SETTLING}, so that a gap is a real
+   *     loss and not a segment that is about to be archived
    */
   record Reading(
       String repository, Catalog catalog, Instant at, Optional<Tenure> by, boolean isSettled) {}
@@ -77,7 +78,8 @@ final class CatalogWatch implements AutoCloseable {
   }
 
   /**
-   * Has the primary upgrade a stanza that still belongs to the version that an upgrade replaced.
+   * Notes the current system identifier, and the one that a major upgrade has replaced. The primary
+   * upgrades a stanza that still has the replaced identifier.
    */
   void follow(DatabaseState state) {
     own = state.systemId();
@@ -88,7 +90,7 @@ final class CatalogWatch implements AutoCloseable {
     return requests.get() > answered;
   }
 
-  /** Returns what remains from before major upgrades, oldest first. */
+  /** Returns the catalogs of the major versions before an upgrade, oldest first. */
   List<Catalog> earlier() {
     return earlier;
   }
@@ -156,7 +158,10 @@ final class CatalogWatch implements AutoCloseable {
     return catalog;
   }
 
-  /** Reads one repository. A primary first moves its stanza to its own major version. */
+  /**
+   * Reads one repository. A primary first runs stanza-upgrade if the stanza belongs to another
+   * major version of this database cluster.
+   */
   private Catalog upgraded(PgBackRest tool, Optional<Tenure> primary) throws BackupFailed {
     Catalog catalog = tool.catalog();
     if (primary.isPresent()

@@ -28,7 +28,10 @@ import java.util.regex.Pattern;
 
 /** Checks a new repository from this node, before the cluster is told to use it. */
 record RepositoryChecker(ServerContext server, RepositoryStore store) {
-  /** An HTTP request must be answered within 20 s, and the first failure ends a check. */
+  /**
+   * The time limit of each pgBackRest call. The HTTP request must be answered within 20 s, and the
+   * first call that fails ends the check.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   /** Room for four WAL segments. Without it, archiving would fail at once. */
@@ -144,7 +147,10 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
     tool.requireFit(Versions.of(server.layout()));
   }
 
-  /** pgBackRest would create a missing directory, even where a volume is not mounted. */
+  /**
+   * Requires the repository's directory to exist, be outside the data directory, and have free
+   * space. pgBackRest would create a missing directory, even if its volume is not mounted.
+   */
   private void requireDirectory(Repository repository) throws BackupFailed, IOException {
     if (repository.directory().isEmpty() || server.settings().container().isPresent()) {
       return;
@@ -181,7 +187,10 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
             .formatted(tool.repository(), stanza.newestTimeline(), advice));
   }
 
-  /** Regent replaces only its own command, or one that archives into the same stanza. */
+  /**
+   * Fails if archive_command sends WAL elsewhere. Regent replaces only its own command, or one that
+   * archives into the same stanza.
+   */
   private void requireNoOtherArchive(Archiving archiving, Repository repository, StanzaInfo stanza)
       throws BackupFailed {
     String command = archiving.command();

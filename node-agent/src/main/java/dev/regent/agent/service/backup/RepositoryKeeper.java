@@ -19,17 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the repository that the ledger names into force on this node.
+ * Configures this node to use the backup repository that the ledger names.
  *
- * <p>The ledger has only its ID. The address and the secrets come from an administrator, or else
- * from another data node, over PostgreSQL's port. A witness can therefore neither read the secrets
- * nor send WAL to a place of its choice.
+ * <p>The ledger holds only the repository's ID and its displayed location. The full settings and
+ * the secrets come from an administrator, or else from another data node, over PostgreSQL's port. A
+ * witness can therefore neither read the secrets nor send WAL to a place of its choice.
  */
 final class RepositoryKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(RepositoryKeeper.class);
   private static final Duration RETRY = Duration.ofSeconds(5);
 
-  /** The other node's run directory is the one that holds its pg_hba.conf. */
+  /** Reads a file from another node's run directory, which is the directory of its pg_hba.conf. */
   private static final String READ =
       "SELECT pg_read_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?), 0, ?, true)";
 
@@ -45,7 +45,10 @@ final class RepositoryKeeper {
     this.store = store;
   }
 
-  /** A reboot empties the run directory, and PostgreSQL must find its archive when it starts. */
+  /**
+   * Writes the configuration of the last used repository again. A reboot empties the run directory,
+   * and PostgreSQL must find its archive when it starts.
+   */
   void resume() {
     try {
       Optional<Repository> current = store.current();
@@ -61,12 +64,15 @@ final class RepositoryKeeper {
     return tool;
   }
 
-  /** Returns why the ledger's repository is not in force on this node, if it is not. */
+  /** Returns why this node cannot use the ledger's repository, or empty if it can. */
   Optional<String> trouble() {
     return trouble;
   }
 
-  /** Returns the tool for the plan's repository, once that is in force. */
+  /**
+   * Switches to the plan's repository if necessary, and returns pgBackRest for it. The result is
+   * empty while that fails.
+   */
   Optional<PgBackRest> follow(BackupPlan plan) {
     if (trouble.isPresent() && !server.waits().passed(failedAt, RETRY)) {
       return Optional.empty();

@@ -28,10 +28,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One restore test. It restores to a restore point that it has just created, because only a target
- * proves that the archive has no gap: a recovery without one silently ends at the first.
+ * One restore test. It restores to a restore point that it has just created, because only reaching
+ * a recovery target proves that the archive has no gap. A recovery without a target silently ends
+ * at the first gap.
  *
- * @param tool empty while the repository is not in force on this node
+ * @param tool empty while the repository is not configured on this node
  */
 record RestoreTestRun(
     ServerContext server, RestoreTests.Order order, Promotion primary, Optional<PgBackRest> tool) {
@@ -41,7 +42,10 @@ record RestoreTestRun(
   private static final Duration CHECK_LIMIT = Duration.ofDays(7);
   private static final int FIRST_WITH_AMCHECK = 14;
 
-  /** Longer than a failover, which cancels the test instead of failing it. */
+  /**
+   * How long to retry while the primary is unreachable. This is longer than a failover takes, so
+   * that a failover cancels the test before the test is recorded as failed.
+   */
   private static final Duration PRIMARY_PATIENCE = Duration.ofSeconds(30);
 
   /** Blocks until the test has ended. The caller deletes the copy. */
@@ -105,7 +109,10 @@ record RestoreTestRun(
         .orElseThrow(() -> new IOException("this node does not know the primary's address"));
   }
 
-  /** The copy is promoted first, because pg_amcheck installs its extension in each database. */
+  /**
+   * Runs pg_amcheck on the restored copy, and describes the result. The copy is promoted first,
+   * because pg_amcheck installs its extension in each database.
+   */
   private String check(RestoredCopy copy) throws JobFailed, IOException {
     copy.promote(copy.highestArchivedTimeline().next());
     if (Versions.of(copy.server().layout()) < FIRST_WITH_AMCHECK) {
@@ -127,7 +134,7 @@ record RestoreTestRun(
     return "pg_amcheck found no corruption";
   }
 
-  /** After a major upgrade, the extension can be too old for pg_amcheck. */
+  /** Updates the amcheck extension, which can be too old for pg_amcheck after a major upgrade. */
   private static void updateAmcheck(Databases databases) throws JobFailed {
     for (String database : databases.names()) {
       try (SqlSession session = databases.open(database)) {

@@ -69,7 +69,10 @@ final class RestoreTester {
     return isPrimary ? nextOrder(backups) : result.map(BackupCommand.RecordRestoreTest::new);
   }
 
-  /** The first call also deletes a copy that an earlier daemon has left. */
+  /**
+   * Cancels a test that is no longer wanted, and starts the wanted one when that has ended. The
+   * first call also deletes a copy that an earlier daemon has left.
+   */
   private void follow(Optional<RestoreTestRun> wanted) {
     if (worker.isPresent() && wanted.equals(running)) {
       return;
@@ -106,7 +109,10 @@ final class RestoreTester {
     }
   }
 
-  /** An open order is repeated too, so that the coordinator replaces it if its standby is lost. */
+  /**
+   * Returns the command that orders a test, if one is due. It is also sent while a test is already
+   * ordered, so that the coordinator can choose another standby if the first is lost.
+   */
   private Optional<Command> nextOrder(Backups backups) {
     boolean isWanted =
         backups.tests().order().isPresent()

@@ -1,4 +1,4 @@
-/** Carries out the ledger's backup plan on a data node, apart from all work on roles. */
+/** Carries out the ledger's backup plan on a data node, independently of role changes. */
 @NullMarked
 package dev.regent.agent.service.backup;
 

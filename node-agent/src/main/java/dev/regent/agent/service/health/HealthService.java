@@ -43,8 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the watches of one data node, and asks for a switchover where that helps. It has threads of
- * its own, so no role change ever waits for it.
+ * Monitors disk space, damaged pages, wraparound and logins on one data node, and requests a
+ * switchover where that helps. It has its own threads, so no role change ever waits for it.
  */
 public final class HealthService implements Service, HealthAccess {
   private static final Logger LOG = LoggerFactory.getLogger(HealthService.class);
@@ -183,7 +183,7 @@ public final class HealthService implements Service, HealthAccess {
             .filter(other -> other.impairment().isEmpty())
             .map(this::probed)
             .toList();
-    // A mistake in the shared settings may have been corrected since the last probe.
+    // Probe again, because a faulty shared setting may have been corrected since the last probe.
     if (sessions.hasFault()) {
       sessions.probe();
     }

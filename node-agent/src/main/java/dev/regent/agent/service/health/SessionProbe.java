@@ -17,10 +17,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Opens a new session now and then, because open ones keep working after many faults (Q10, Q12).
+ * Opens a new session periodically, because many faults prevent logins while existing sessions keep
+ * working (Q10, Q12).
  */
 final class SessionProbe {
-  /** A login takes about 8 ms of CPU time, on both sides together. */
+  /**
+   * The interval between probes. A login takes about 8 ms of CPU time in client and server
+   * together.
+   */
   static final Duration PACE = Duration.ofSeconds(6);
 
   private static final Duration STANDBY_PACE = Duration.ofSeconds(30);
@@ -98,7 +102,10 @@ final class SessionProbe {
         : PostmasterRefusal.of(server.sessions().own()).orElse("the server closed the connection");
   }
 
-  /** Regent's role may use the reserved connections, so it works out what other roles would get. */
+  /**
+   * Logs in, and fails if an ordinary role would be refused for too many connections. That has to
+   * be calculated, because Regent's own role may use the reserved connections.
+   */
   private void logIn() throws JobFailed {
     try (SqlSession session = server.sessions().likeClient(server.sessions().own(), LOGIN_LIMIT)) {
       List<String> row =
@@ -118,7 +125,10 @@ final class SessionProbe {
     }
   }
 
-  /** The status shows a server that is down. A proven fault may outlast its restart. */
+  /**
+   * Clears the failures while the server is down or changing its role, which the status shows
+   * anyway. A proven fault is kept, because it may persist after a restart.
+   */
   private void forgetUnlessProven() {
     if (!hasFault()) {
       report(LoginFailures.NONE, "");

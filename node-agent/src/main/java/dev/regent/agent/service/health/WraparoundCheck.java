@@ -16,7 +16,10 @@ import java.util.Optional;
 final class WraparoundCheck implements PeriodicChecks.Check {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /** A file of members has 32 pages. PostgreSQL 19 has no limit on their number. */
+  /**
+   * Queries the ages and the size of pg_multixact/members, in which each file has 32 pages. The
+   * size is reported as 0 from PostgreSQL 19 on, which has no limit on the number of members.
+   */
   private static final String AGES =
       """
       SELECT max(age(datfrozenxid)), max(mxid_age(datminmxid)),
@@ -28,7 +31,10 @@ final class WraparoundCheck implements PeriodicChecks.Check {
       FROM pg_database WHERE datconnlimit <> -2
       """;
 
-  /** A snapshot inherits the age of the oldest open transaction, which is therefore named first. */
+  /**
+   * Finds what holds VACUUM back the most. At equal age, an open transaction is named before a
+   * snapshot, because snapshots inherit the age of the oldest open transaction.
+   */
   private static final String OBSTACLE =
       """
       SELECT text FROM (
@@ -86,8 +92,9 @@ final class WraparoundCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Autovacuum lets the ages grow to its two settings, which may be above half of the limit. It
-   * then gets another tenth to finish its work, but never more than three quarters of the limit.
+   * Returns whether autovacuum is overdue. It lets the ages grow to autovacuum_freeze_max_age and
+   * autovacuum_multixact_freeze_max_age, which may be above half of the wraparound limit. An age is
+   * overdue when it exceeds its setting by a tenth, and always at three quarters of the limit.
    */
   static boolean isOverdue(NodeHealth.Ages now, long freezeMaxAge, long multixactFreezeMaxAge) {
     NodeHealth.Ages beyondSettings =

@@ -1,4 +1,7 @@
-/** Watches a data node for the outages that a failover cannot cure. */
+/**
+ * Monitors a data node for problems that an ordinary failover does not handle: full disks, damaged
+ * pages, wraparound and failing logins.
+ */
 @NullMarked
 package dev.regent.agent.service.health;
 

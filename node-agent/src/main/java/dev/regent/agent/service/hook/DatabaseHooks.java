@@ -29,7 +29,10 @@ public final class DatabaseHooks implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHooks.class);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** A shorter limit, because the cluster has no primary while {@code pre-promote} runs. */
+  /**
+   * The limit for {@code pre-promote} and the notification program. It is shorter, because the
+   * cluster has no primary while {@code pre-promote} runs.
+   */
   private static final Duration GATE_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
@@ -100,7 +103,10 @@ public final class DatabaseHooks implements Service {
                     .map(HookResult::outcome));
   }
 
-  /** Puts results into the history as soon as the coordinator takes them. Never blocks. */
+  /**
+   * Returns a consumer that queues results until the coordinator can record them in the history. It
+   * never blocks.
+   */
   public Consumer<HookResult> history() {
     return history;
   }

@@ -54,8 +54,8 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
     if (answer.isEmpty() || !(answer.get() instanceof CommandResult.Refused refused)) {
       return false;
     }
-    // Waiting for the last node of an older release would close the way back at the end of an
-    // upgrade.
+    // Drop an event that a node of an older release cannot read. A retry would record it as soon as
+    // the last node is upgraded, and so prevent a downgrade.
     if (refused.kind() == CommandResult.Kind.UNFIT) {
       LOG.warn("the history lacks an event: {}: {}", result.outcome(), refused.message());
       return false;

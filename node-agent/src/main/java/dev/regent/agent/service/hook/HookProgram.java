@@ -83,7 +83,8 @@ record HookProgram(
   private HookResult await(Process process, String words) throws InterruptedException, IOException {
     try {
       process.getOutputStream().close();
-      // Reading a pipe would block a carrier thread, which jobs and probes need.
+      // Use a platform thread. Reading a pipe on a virtual thread would block a carrier thread,
+      // which jobs and probes need.
       Thread.ofPlatform().daemon().name("hook-output").start(() -> log(process));
       return process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)
           ? result(

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 final class Findings {
   private final AtomicReference<PlannedWork> work = new AtomicReference<>(PlannedWork.NONE);
 
-  /** Takes every state of the voter, because a switchover can be over within a second. */
+  /**
+   * Updates the planned work from a state of the voter. Call this for every state, because a
+   * switchover can be over within a second.
+   */
   void observe(VoterState voter, MonotonicTime now) {
     voter
         .replica()
@@ -42,7 +45,10 @@ final class Findings {
         });
   }
 
-  /** Planned work is over once the cluster is redundant, so a fault after it is news at once. */
+  /**
+   * Returns the current findings. Planned work counts as finished once the cluster is redundant, so
+   * that a later fault is announced without delay.
+   */
   List<Finding> of(VoterState voter, DatabaseState state, MonotonicTime now) {
     List<AlertView> alerts = StatusViews.alerts(voter, now);
     if (alerts.stream().noneMatch(Findings::isAboutRedundancy)) {
@@ -103,7 +109,10 @@ final class Findings {
     return new PlannedWork.Trouble(unfit, lost);
   }
 
-  /** A delayed standby does not stream all the time. */
+  /**
+   * Returns whether a data node works. A delayed standby counts even when it is not streaming,
+   * because it does not stream all the time.
+   */
   private static boolean isWorking(NodeView node) {
     return node.reportFresh()
         && (node.writable() || node.streaming() || node.delayMs().isPresent());

@@ -37,17 +37,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Sends the notifications of one database cluster. The coordinator speaks for the cluster, and a
- * node without a majority only for itself. No thread runs until there is a receiver.
+ * Sends the notifications of one database cluster. The coordinator reports the cluster's problems
+ * and promotions. Any other node reports only that it cannot reach a majority. No thread runs until
+ * there is a receiver.
  */
 public final class Notifier implements Service {
   private static final Duration PACE = Duration.ofSeconds(1);
   private static final Duration REPEAT = Duration.ofMinutes(1);
 
-  /** A starting daemon needs some time to find the other nodes. */
+  /** How long a starting daemon may look for the other nodes before it reports a lost majority. */
   private static final Duration STARTING = Duration.ofSeconds(30);
 
-  /** Most messages are delivered within this time, so that one record is enough. */
+  /**
+   * The delay before sent messages are recorded in the ledger. Most are delivered within this time,
+   * so no second entry is needed to record the delivery.
+   */
   private static final Duration BEFORE_RECORD = Duration.ofSeconds(2);
 
   private final ServiceContext context;
@@ -103,7 +107,10 @@ public final class Notifier implements Service {
     receivers.all().forEach(Outbox::close);
   }
 
-  /** A node without the certificate authority cannot check a webhook's signature. */
+  /**
+   * Returns whether a webhook has a valid signature. A node without the certificate authority
+   * cannot check that, and accepts every webhook.
+   */
   private boolean isGenuine(Webhook webhook) {
     return context
         .engine()
@@ -173,7 +180,7 @@ public final class Notifier implements Service {
     own = send(own.see(lost, now));
   }
 
-  /** Returns whether a primary serves. */
+  /** Announces the cluster's problems and promotions, and returns whether a primary is serving. */
   private boolean coordinate(VoterState voter, Entry committed, MonotonicTime now) {
     List<Announcer.Finding> found = findings.of(voter, committed.state(), now);
     Announcer announcer = coordinating.orElseGet(() -> takeOver(committed, now));

@@ -84,7 +84,7 @@ final class Outbox implements AutoCloseable {
     return error.filter(_ -> !isEmpty());
   }
 
-  /** Makes one attempt beside the queue. */
+  /** Tries once to deliver a message, bypassing the queue, and returns the error if that fails. */
   Optional<String> test(OutgoingMessage message) {
     try {
       return receiver.deliver(message).map(Undelivered::why);
@@ -107,7 +107,7 @@ final class Outbox implements AutoCloseable {
     }
   }
 
-  /** Returns how many messages have ever been added. */
+  /** Waits until a message is queued, and returns how many messages have ever been added. */
   private synchronized long awaitMessages() throws InterruptedException {
     while (waiting.isEmpty()) {
       wait();
@@ -115,7 +115,10 @@ final class Outbox implements AutoCloseable {
     return added;
   }
 
-  /** A new message ends the pause, so that it does not wait for one that was refused. */
+  /**
+   * Pauses before a retry. A new message ends the pause, so that a refused message does not delay
+   * it.
+   */
   private synchronized void pause(Duration length, long seen) throws InterruptedException {
     long end = System.nanoTime() + length.toNanos();
     for (long left = length.toNanos(); left > 0 && added == seen; left = end - System.nanoTime()) {
@@ -141,7 +144,10 @@ final class Outbox implements AutoCloseable {
     return last;
   }
 
-  /** Chat services refuse long texts, and each has its own limit. */
+  /**
+   * Delivers a message, and tries a shortened text if it is refused. Chat services refuse long
+   * texts, and each has its own limit.
+   */
   private Optional<Undelivered> deliver(OutgoingMessage message) throws InterruptedException {
     Optional<Undelivered> failure = receiver.deliver(message);
     Optional<OutgoingMessage> shorter =

@@ -23,7 +23,7 @@ record OutgoingMessage(Notification content, Origin origin, Instant at) {
 
   private static final int SHORT_TEXT = 500;
 
-  /** The node that sends, and what it speaks of. */
+  /** The cluster and database cluster that a message is about, and the node that sends it. */
   record Origin(String cluster, DatabaseName database, NodeId sender) {}
 
   /** Returns this message with only the beginning of its text, unless it is that short already. */
@@ -83,7 +83,10 @@ record OutgoingMessage(Notification content, Origin origin, Instant at) {
     return labels;
   }
 
-  /** A title may become a mail's header, so it has one line whatever another node has reported. */
+  /**
+   * Returns the title as one line of printable ASCII. It may become a mail header, and it includes
+   * text that another node has reported.
+   */
   private String title() {
     String state = content.kind() == Notice.Kind.ENDED ? "resolved" : content.problem().severity();
     return "[%s] %s/%s: %s"
@@ -91,7 +94,10 @@ record OutgoingMessage(Notification content, Origin origin, Instant at) {
         .replaceAll("[^ -~]", "?");
   }
 
-  /** Slack reads links and mentions between angle brackets even where formatting is off. */
+  /**
+   * Returns the body for Slack. Angle brackets are escaped, because Slack interprets links and
+   * mentions in them even when formatting is off.
+   */
   private String slack() {
     String text = "%s\n%s\nID: %s".formatted(title(), content.text(), content.id());
     return object(

@@ -38,7 +38,10 @@ final class Receivers {
     this.trust = trust;
   }
 
-  /** A program's exit code does not tell whether the message was the reason for a failure. */
+  /**
+   * Runs the notification program. Every failure counts as a refusal of this message, because the
+   * exit code does not tell whether the message was the cause.
+   */
   private static Optional<Outbox.Undelivered> run(
       DatabaseHooks.NotifyProgram hook, OutgoingMessage message) throws InterruptedException {
     return hook.run(message.environment()).map(why -> new Outbox.Undelivered(why, true));

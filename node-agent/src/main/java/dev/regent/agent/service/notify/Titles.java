@@ -122,7 +122,10 @@ final class Titles {
 
   private Titles() {}
 
-  /** A code without a sentence, such as that of a failed operation, appears in a general one. */
+  /**
+   * Returns a message's title. A code that has no sentence, such as that of a failed operation,
+   * gets a generic title.
+   */
   static String of(Notification message) {
     Problem problem = message.problem();
     String code = problem.code();

@@ -24,7 +24,10 @@ import javax.net.ssl.SSLException;
 /** Posts to a webhook. It follows no redirect, reads no body, and never reveals the address. */
 record WebhookClient(Webhook webhook, Duration limit, WebhookTrust trust)
     implements Outbox.Receiver {
-  /** These statuses concern the address or the service, whatever the message is. */
+  /**
+   * The HTTP statuses that indicate a problem with the address or the service, and not with the
+   * message.
+   */
   private static final Set<Integer> OF_THE_RECEIVER =
       Set.of(401, 404, 405, 407, 408, 410, 429, 502, 503, 504);
 
@@ -41,7 +44,10 @@ record WebhookClient(Webhook webhook, Duration limit, WebhookTrust trust)
     }
   }
 
-  /** An exception's own message may contain the address or the answer, so none is passed on. */
+  /**
+   * Posts a message. The text of an exception is never passed on, because it may contain the
+   * webhook's address or its response.
+   */
   private Optional<Undelivered> post(OutgoingMessage message, WebhookTrust.Loaded trusted)
       throws InterruptedException {
     HttpClient client =

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The orders that count on one data node, whatever the ledger says (W3).
+ * The orders that one data node obeys, even if the ledger has others (W3). An order is a setting
+ * that needs a data node's signature, such as the replication mode or the webhooks.
  *
  * @param orders one for each subject
  * @param protecting whether the accepted mode is protection, and has come into force
@@ -22,7 +23,9 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
   /** An order with the number of its signature, or with 0 if it dates from before signatures. */
   public record Numbered(Order order, long number) {}
 
-  /** Returns the orders with which a node begins. It takes the ledger's word this once. */
+  /**
+   * Returns a node's initial orders. They are taken from the ledger without checking signatures.
+   */
   public static AcceptedOrders first(DatabaseState state) {
     return new AcceptedOrders(
         Stream.of(Order.Subject.values())
@@ -43,7 +46,11 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
             && (wasReached || state.mode() == ProtectionMode.PROTECTION));
   }
 
-  /** A witness's WAL may end without a signature, as when that witness leaves the cluster. */
+  /**
+   * Returns the ledger's order if it has a valid and newer signature, and otherwise the node's own.
+   * Turning off WAL on the witness needs no signature, since that also happens when the witness
+   * leaves the cluster.
+   */
   private static Numbered newer(
       Numbered own, DatabaseState state, Predicate<SignedOrder> isGenuine) {
     Order told = OrderChange.current(state, own.order().subject());
@@ -70,7 +77,7 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
     return orders.stream().anyMatch(one -> one.number() > 0);
   }
 
-  /** Returns the subjects on which the ledger says something else. */
+  /** Returns the subjects for which the ledger's order differs from the accepted one. */
   public List<Order.Subject> refused(DatabaseState state) {
     return orders.stream()
         .map(Numbered::order)
@@ -96,9 +103,10 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
 
   /**
    * Returns whether the primary may run this synchronous rule. In {@code availability} mode, the
-   * coordinator may let it commit alone, unless that comes from an order which was refused.
+   * coordinator may let it commit without a standby, unless that results from an order that this
+   * node has refused.
    *
-   * @param configured the confirmations of the configuration file
+   * @param configured the number of synchronous standbys in the configuration file
    */
   public boolean allows(SyncRule rule, Optional<DatabaseState> state, int configured) {
     int wanted = mode().confirmations().orElse(configured);

@@ -29,13 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds one data node to the orders that it has accepted (W3). In a cluster without a certificate
- * authority it changes nothing. This class is thread-safe.
+ * Makes one data node obey only the orders that it has accepted (W3). In a cluster without a
+ * certificate authority it changes nothing. This class is thread-safe.
  */
 public final class OrderGuard implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
 
-  /** A handshake does not wake the thread, so it looks at the nodes' releases at this interval. */
+  /**
+   * How often the other nodes' Regent releases are checked. They are learned from TLS handshakes,
+   * which do not wake this service's thread.
+   */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final DatabaseSettings database;
@@ -55,7 +58,7 @@ public final class OrderGuard implements Service {
             : Optional.empty();
   }
 
-  /** Must precede the start of the agent. */
+  /** Starts the service. Call this before the agent starts. */
   @Override
   public void start(Tasks tasks) {
     limitRelay();
@@ -105,7 +108,10 @@ public final class OrderGuard implements Service {
     engine.ifPresent(it -> it.warnings().set(WarningCode.UNSIGNED_ORDERS, warning));
   }
 
-  /** Which nodes are data nodes is taken from this node's own configuration. */
+  /**
+   * Classifies the members by their Regent releases. This node's own configuration determines which
+   * of them are data nodes.
+   */
   private SignedOrders.Releases releases(VoterState voter) {
     ClusterSystem system = context.cluster();
     List<NodeId> members = voter.setup().everybody();
@@ -142,8 +148,8 @@ public final class OrderGuard implements Service {
   }
 
   /**
-   * Returns whether the agent may obey a message. It never blocks. The coordinator repeats an
-   * Instruction, so one that has overtaken its signed order is obeyed a moment later.
+   * Returns whether the agent may obey a message. It never blocks. An Instruction that arrives
+   * before its signed order is refused, and obeyed a moment later when the coordinator repeats it.
    */
   public boolean allows(Message message) {
     return !(message instanceof Instruction instruction

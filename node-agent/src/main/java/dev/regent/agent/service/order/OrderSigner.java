@@ -18,10 +18,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Signs what a command makes of the accepted orders, and never of the ledger's word alone. */
+/**
+ * Signs the order that results from applying a command to this node's accepted orders. It never
+ * starts from the ledger's orders, which may be unsigned.
+ */
 record OrderSigner(
     DatabaseSettings database, Authority authority, AcceptedOrders accepted, DatabaseState ledger) {
-  /** A dry run gets no signature, because a witness could store it. */
+  /**
+   * The placeholder for a dry run, which gets no real signature because a witness could keep it and
+   * use it later.
+   */
   private static final ServerSettings.Signature DRY_RUN = new ServerSettings.Signature(0, "");
 
   Command signed(Command command, Instant now) {
@@ -30,13 +36,14 @@ record OrderSigner(
         : command;
   }
 
-  /** The time is absent for a dry run. */
+  /** Signs a command. {@code time} is empty for a dry run. */
   private Command signed(Command command, Optional<Instant> time) {
     return switch (command) {
       case Command.Once(var wanted, var key) -> new Command.Once(signed(wanted, time), key);
       case Command.Try(var wanted) -> new Command.Try(signed(wanted, Optional.empty()));
       case Command.Schedule(var wanted, var at) -> {
-        // It has the number of its due time, so that it outranks the orders given until then.
+        // The signature's number is the due time, so that the order outranks those given until
+        // then.
         Command change = completed(wanted);
         SignedOrder order = sign(result(change), time.map(_ -> at));
         yield new Command.Schedule(new OrderCommand.Signed(change, order, Optional.empty()), at);
@@ -45,7 +52,10 @@ record OrderSigner(
     };
   }
 
-  /** An administrator may confirm what the ledger has, although that changes nothing there. */
+  /**
+   * Signs a command that takes effect at once. If the result equals an order in the ledger that
+   * this node has refused, the command becomes a Restate, which only adds the signature.
+   */
   private Command immediate(Command change, Optional<Instant> time) {
     SignedOrder signed = sign(result(change), time);
     Order.Subject subject = signed.order().subject();
@@ -78,7 +88,10 @@ record OrderSigner(
             .orElse(DRY_RUN));
   }
 
-  /** The coordinator would take what a command leaves out from the ledger. */
+  /**
+   * Fills in the values that a SetMode command omits from the accepted order. The coordinator would
+   * otherwise take them from the ledger.
+   */
   private Command completed(Command command) {
     return command instanceof Command.SetMode(var mode, var confirmations, var by)
         ? new Command.SetMode(

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Signs orders, and keeps the accepted ones in a file, so that a witness cannot bring back older
- * ones (W3). Until that file exists, the ledger's word counts. This class is thread-safe, and only
- * the methods that declare {@link IOException} use the disk.
+ * ones (W3). Until that file exists, the ledger's orders apply unchecked. This class is
+ * thread-safe, and only the methods that declare {@link IOException} use the disk.
  */
 public final class SignedOrders {
   private static final String FILE = "accepted-orders";
@@ -59,12 +59,18 @@ public final class SignedOrders {
     }
   }
 
-  /** Without an authority, orders change unsigned, so the kept ones must not count again later. */
+  /**
+   * Deletes the stored orders. Without a certificate authority, orders change without signatures,
+   * so the stored ones would be outdated if they were used again later.
+   */
   public static void discard(Path state) throws IOException {
     Files.deleteIfExists(state.resolve(FILE));
   }
 
-  /** Returns the orders that count while the ledger has this state, or while it is unknown. */
+  /**
+   * Returns the accepted orders, updated from the ledger's state if that is known. The result is
+   * empty until this node has stored any orders.
+   */
   public Optional<AcceptedOrders> accepted(Optional<DatabaseState> state) {
     return kept.map(before -> state.map(known -> after(before, known)).orElse(before));
   }
@@ -83,9 +89,9 @@ public final class SignedOrders {
   }
 
   /**
-   * Stores what counts after a committed entry.
+   * Updates the accepted orders from a committed state, and stores them.
    *
-   * @param releases those of the database's nodes
+   * @param releases the Regent releases that the database cluster's nodes run
    */
   public synchronized void keep(DatabaseState committed, Releases releases) throws IOException {
     boolean isUnsigned =
@@ -109,12 +115,18 @@ public final class SignedOrders {
     }
   }
 
-  /** What the nodes' own TLS handshakes have shown. A release up to 0.4.0 signs no orders. */
+  /**
+   * Which Regent releases the nodes run, as their own TLS handshakes have shown. Releases up to
+   * 0.4.0 sign no orders.
+   */
   public enum Releases {
     ALL_CURRENT,
     /** A witness runs an older release, or a node has not connected yet. */
     UNCERTAIN,
-    /** A data node is trusted, so its unsigned orders count, also during a downgrade. */
+    /**
+     * A data node runs an older release. Data nodes are trusted, so its unsigned orders count, also
+     * during a downgrade.
+     */
     OLDER_DATA_NODE
   }
 

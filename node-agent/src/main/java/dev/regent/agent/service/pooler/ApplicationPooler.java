@@ -87,7 +87,10 @@ public final class ApplicationPooler {
     }
   }
 
-  /** Returns the database in which the primary has given this notice. */
+  /**
+   * Returns the database to which the session was connected that received this notice from the
+   * primary.
+   */
   private String lookupDatabase(RouteNotice notice) {
     return watches.values().stream()
         .filter(
@@ -144,7 +147,7 @@ public final class ApplicationPooler {
       return settings.orElseThrow();
     }
 
-    /** The watches send the state with their next question. */
+    /** Does nothing, because each {@link ServerWatch} sends the state with its next query. */
     @Override
     public void reportChanged() {}
   }

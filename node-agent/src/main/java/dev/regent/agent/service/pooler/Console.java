@@ -35,10 +35,16 @@ final class Console implements AutoCloseable {
   private static final int PROTOCOL_3 = 3 << 16;
   private static final int MOST_MESSAGE_BYTES = 1 << 16;
 
-  /** A port has at most 5,000 clients, which bounds the pools and servers that are in use. */
+  /**
+   * The maximum number of rows kept from one answer. It is enough, because a port has at most 5,000
+   * clients, which bounds the pools and server connections that are in use.
+   */
   private static final int MOST_KEPT_ROWS = 20_000;
 
-  /** PgBouncer does not look up a role that it knows, such as its own. */
+  /**
+   * The role for {@link #provokeLookup}. It must be unknown to PgBouncer, which does not look up a
+   * role that it knows.
+   */
   private static final String UNKNOWN_ROLE = "regent_pooler-probe";
 
   private final SocketChannel channel;
@@ -74,7 +80,8 @@ final class Console implements AutoCloseable {
 
   /**
    * Attempts a login that makes PgBouncer look up a role, and that it then refuses. After a failed
-   * lookup, PgBouncer refuses the next client before it tries again; this is that client.
+   * lookup, PgBouncer refuses the next client before it tries again. This login takes that refusal,
+   * so that a real client does not.
    *
    * @return PgBouncer's reason for the refusal, or nothing if it gave none in time
    */
@@ -113,8 +120,9 @@ final class Console implements AutoCloseable {
   }
 
   /**
-   * Runs a command, and keeps only a part of each wanted row. A client without a password can make
-   * PgBouncer's lists of databases and pools as long as it likes, so no list is held in memory.
+   * Runs a command, and keeps only a part of each wanted row. The whole answer is never held in
+   * memory, because a client without a password can make PgBouncer's lists of databases and pools
+   * arbitrarily long.
    */
   <T> List<T> select(String command, Predicate<Row> wanted, Function<Row, T> part)
       throws IOException {
@@ -129,7 +137,10 @@ final class Console implements AutoCloseable {
     write(ByteBuffer.allocate(1 + length).put((byte) 'Q').putInt(length).put(text));
   }
 
-  /** Commands are far shorter than the socket's buffer. */
+  /**
+   * Writes a message in one call. That suffices, because commands are far shorter than the socket's
+   * buffer.
+   */
   private void write(ByteBuffer message) throws IOException {
     channel.write(message.flip());
     if (message.hasRemaining()) {

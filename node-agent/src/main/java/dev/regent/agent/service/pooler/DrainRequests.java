@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all poolers to leave this node's server, and waits for their answers. The request and the
- * answers travel in the nodes' reports. A pooler that is dead or cut off delays it only to its
- * limit.
+ * Asks all poolers to pause and finish their transactions on this node's server, and waits for
+ * their answers. The request and the answers travel in the nodes' reports. A pooler that is dead or
+ * cut off delays the caller only until the time limit.
  */
 final class DrainRequests implements ManagedPoolers {
   private static final Logger LOG = LoggerFactory.getLogger(DrainRequests.class);
@@ -29,7 +29,7 @@ final class DrainRequests implements ManagedPoolers {
   private final Runnable reportChanged;
   private final Machines machines;
 
-  /** The monotonic time of the request serves as its number. */
+  /** The ID of the current request, which is the monotonic time at which it was made. */
   private volatile Optional<Long> request = Optional.empty();
 
   /** The application machines, which answer through their sessions with this node's server. */
@@ -49,7 +49,10 @@ final class DrainRequests implements ManagedPoolers {
     return request;
   }
 
-  /** Ends the request once the server has closed, which holds the poolers by itself. */
+  /**
+   * Ends the request when it has expired, or when the server has closed to clients or stopped
+   * answering. The poolers then keep their clients waiting without a request.
+   */
   synchronized void observe(NodeReport own) {
     boolean expired =
         request.filter(id -> System.nanoTime() - id > PgBouncers.DEADLINE.toNanos()).isPresent();
@@ -106,7 +109,10 @@ final class DrainRequests implements ManagedPoolers {
     return "%s through the pooler on %s".formatted(transaction, machine);
   }
 
-  /** A machine with no running PgBouncer has no transaction to finish. */
+  /**
+   * Returns the application machines that must answer a request. One with no running PgBouncer is
+   * left out, because it has no transaction to finish.
+   */
   private Stream<MachineSessions.Machine> reportingMachines() {
     return machines.now().stream()
         .filter(one -> one.state().isPresent())

@@ -120,7 +120,10 @@ public record MachineKey(DatabaseName database, String name, String password, Li
     own.write(file, text());
   }
 
-  /** Channel binding proves that the server knows this key, so no certificate has to be trusted. */
+  /**
+   * Logs in to a data node's server. Channel binding proves that the server knows this key, so no
+   * certificate has to be trusted.
+   */
   SqlSession connect(Endpoint server) throws JobFailed {
     try {
       return connect(server, MaintenanceDatabase.USUAL);

@@ -4,7 +4,10 @@ package dev.regent.agent.service.health.core;
 public enum Autonomy {
   ON,
 
-  /** The cluster is paused, or the setting is not known yet. What is in force stays in force. */
+  /**
+   * The cluster is paused, or the setting is not known yet. No new protective action begins, but
+   * those in effect continue.
+   */
   SUSPENDED,
 
   /** The operator has turned protective actions off, which also allows writes again. */

@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The test logins that have failed in a row. Any lasting failure is reported (Q12), but only one
- * that another server would be free of may lead to a switchover (Q10).
+ * The test logins that have failed in a row. Any lasting failure is reported (Q12), but only a
+ * fault that is specific to this server may lead to a switchover (Q10).
  *
- * @param since when the first of them began
- * @param proofs how many of the latest ones pointed to a fault of this server
- * @param hasOthers whether any of them did not
+ * @param since when the first of these logins began
+ * @param proofs how many of the latest failures in a row pointed to a fault of this server
+ * @param hasOthers whether any failure did not point to such a fault
  */
 public record LoginFailures(Optional<MonotonicTime> since, int proofs, boolean hasOthers) {
   public static final LoginFailures NONE = new LoginFailures(Optional.empty(), 0, false);
@@ -20,9 +20,9 @@ public record LoginFailures(Optional<MonotonicTime> since, int proofs, boolean h
   private static final Duration TOLERATED = Duration.ofSeconds(4);
 
   /**
-   * The SQLSTATEs that prove no fault, because the load may be the cause and would follow a
-   * switchover: timeouts, a lack of memory, processes or connections, and a lock. Nor does a server
-   * that is starting or stopping.
+   * The SQLSTATEs that do not prove a fault of this server. Timeouts, lock waits and a lack of
+   * memory, processes or connections may be caused by the load, which would move to the new
+   * primary. The errors of a server that is starting or stopping are included too.
    */
   private static final Pattern NO_PROOF = Pattern.compile("(08|25|40|57).*|53[234]00|55P03");
 
@@ -43,7 +43,10 @@ public record LoginFailures(Optional<MonotonicTime> since, int proofs, boolean h
     return since.map(now::since).orElse(Duration.ZERO);
   }
 
-  /** Returns whether they last without proving a fault, and are not just about to prove one. */
+  /**
+   * Returns whether logins have been failing for too long without proving a fault. Failures that
+   * all point to a fault do not count, because they will soon prove it.
+   */
   public boolean areLasting(MonotonicTime now) {
     return hasOthers && !proveFault() && duration(now).compareTo(TOLERATED) >= 0;
   }

@@ -29,7 +29,10 @@ public record PageRecord(
         directory, now.plus(FIRST_SCAN), Instant.EPOCH, Optional.empty(), Optional.empty());
   }
 
-  /** A crash resets PostgreSQL's statistics, so an earlier time never clears the mark. */
+  /**
+   * Records a checksum failure, which marks the directory as damaged and makes a scan due. A time
+   * no later than the known one is ignored, because a crash resets PostgreSQL's statistics.
+   */
   public PageRecord withFailureAt(Instant failure) {
     if (!failure.isAfter(lastFailure)) {
       return this;
@@ -42,7 +45,10 @@ public record PageRecord(
         clean);
   }
 
-  /** A failure that PostgreSQL reported during a clean scan calls for another scan. */
+  /**
+   * Returns the record after a scan. If the scan was clean but PostgreSQL reported a failure after
+   * it began, the damage mark stays and another scan is due.
+   */
   public PageRecord scanned(Instant started, Optional<String> found) {
     if (found.isEmpty() && damage.isPresent() && lastFailure.isAfter(started)) {
       return dueAt(lastFailure);
@@ -64,7 +70,10 @@ public record PageRecord(
     return !now.isBefore(dueAt) && othersScanning.isEmpty();
   }
 
-  /** If two nodes have begun at the same time, the one with the later name waits. */
+  /**
+   * Returns whether this node must pause its scan. If two nodes have begun at the same time, the
+   * one whose name sorts later waits.
+   */
   public static boolean yields(NodeId self, List<NodeId> othersScanning) {
     return othersScanning.stream().anyMatch(other -> other.compareTo(self) < 0);
   }

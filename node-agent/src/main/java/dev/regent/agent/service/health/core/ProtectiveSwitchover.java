@@ -15,15 +15,15 @@ import java.util.Optional;
 
 /**
  * Decides whether a primary with a fault of its own machine asks to be replaced (F5, Q3, Q10). The
- * coordinator judges the request like an operator's, so it can never lose a commit.
+ * coordinator checks the request like an operator's, so it can never lose a commit.
  *
  * @param acceptedAt when the coordinator last accepted such a request from this node
- * @param forced whether that was a failover
+ * @param forced whether that request was a failover
  */
 public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean forced) {
   public static final ProtectiveSwitchover NONE = new ProtectiveSwitchover(Optional.empty(), false);
 
-  /** Each attempt interrupts the clients, so one that has not helped is not repeated soon. */
+  /** The minimum time between switchovers, because each attempt interrupts the clients. */
   private static final Duration REST = Duration.ofMinutes(10);
 
   private static final Duration BEFORE_FAILOVER = Duration.ofSeconds(10);
@@ -99,7 +99,8 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
   }
 
   /**
-   * A server that opens no sessions may be unable to switch over. It serves no new client anyway.
+   * Returns whether a failover may follow an accepted switchover. A server that cannot open
+   * sessions may be unable to complete a switchover, and it serves no new clients anyway.
    */
   private boolean mayForce(Situation found, MonotonicTime now) {
     return found.cause() == Cause.SESSIONS

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The steps that replace the damaged copies from a sound one (Q4).
+ * The steps that replace damaged data directories with copies of an undamaged one (Q4).
  *
  * @param switchover whether the primary must first give up its role
  * @param reinitialize the nodes to copy from the primary, one after another
  */
 public record RepairPlan(boolean switchover, List<NodeId> reinitialize) {
-  /** Returns no plan unless a scan has just proven some copy sound (Q5). */
+  /** Returns the plan, or nothing unless a scan has just found some node undamaged (Q5). */
   public static Optional<RepairPlan> of(NodeId primary, List<NodeId> sound, List<NodeId> damaged) {
     boolean hasSource = sound.contains(primary) || (damaged.contains(primary) && !sound.isEmpty());
     return hasSource

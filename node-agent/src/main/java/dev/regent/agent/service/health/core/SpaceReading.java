@@ -14,13 +14,16 @@ public record SpaceReading(
   public enum Reserve {
     /** The volume holds no WAL. */
     NOT_NEEDED,
-    /** The volume has never had room for one. */
+    /** There is no reserve file: it has not been allocated yet, or its allocation failed. */
     MISSING,
     ALLOCATED,
     RELEASED
   }
 
-  /** The room of a released reserve is only borrowed, so it does not count as free. */
+  /**
+   * Returns the free bytes that the rules count. The space of a released reserve file is left out,
+   * so that ordinary writes do not use it up (F3).
+   */
   long room() {
     return reserve == Reserve.RELEASED ? free - reserveBytes : free;
   }

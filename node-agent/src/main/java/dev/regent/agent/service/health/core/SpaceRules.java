@@ -10,20 +10,23 @@ import java.util.Optional;
 /**
  * Decides what a node does about one volume that is filling up (F2 to F7). Every data node applies
  * the rules to itself, without the ledger, whose disk may be full too. A standby that is short of
- * room is therefore read-only from the moment of its promotion.
+ * space is therefore read-only from the moment of its promotion.
+ *
+ * <p>{@code room} is the free space, and {@code threshold} is the free space below which Regent
+ * stops writes by making new transactions read-only.
  */
 public final class SpaceRules {
   private static final long MEGABYTE = 1 << 20;
   private static final long FOUR_SEGMENTS = 64 * MEGABYTE;
   private static final Duration WARNING_TIME = Duration.ofHours(6);
 
-  /** Writes stop when the room would last no longer than this at the rate of a burst. */
+  /** Writes are stopped when the free space would last less than this at the current burst rate. */
   private static final Duration BRAKING_TIME = Duration.ofSeconds(15);
 
-  /** A slot is named in a warning for this long before it is lost. */
+  /** A warning names a replication slot for this long before Regent limits the slot's WAL. */
   private static final Duration SLOT_NOTICE = Duration.ofSeconds(30);
 
-  /** A stop is judged again after the free space has been steady for this long. */
+  /** Stopped writes are reconsidered after the free space has been steady for this long. */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
   private final SpaceState before;
@@ -42,9 +45,9 @@ public final class SpaceRules {
     GIVE_UP_COPIES,
     END_WRITERS,
     CHECKPOINT,
-    /** Avoid a stop, on a standby with ample room. */
+    /** Switch over to a standby with ample free space, before writes have to be stopped. */
     SWITCH_OVER,
-    /** End a lasting stop, on any standby that is not short of room. */
+    /** Writes have stayed stopped, so switch over to any standby that is not short of space. */
     MOVE_WRITES
   }
 
@@ -94,13 +97,19 @@ public final class SpaceRules {
     return new Step(next, Arrays.stream(Action.values()).filter(this::isDue).toList());
   }
 
-  /** A warning ends later than it begins, so that it does not come and go at the limit. */
+  /**
+   * Returns whether the volume needs a warning. The limit for ending a warning is higher than that
+   * for starting one, so that the warning does not flap.
+   */
   private boolean isLow() {
     long limit = Math.clamp(4 * brakingRoom(), tenth(), 3 * tenth());
     return room < limit + (before.low() ? tenth() / 10 : 0) || isSaving() || isFullSoon();
   }
 
-  /** Half an hour says too little about a volume that is mostly empty, such as a new one. */
+  /**
+   * Returns whether the trend of the last half hour will soon fill the volume. The trend is ignored
+   * on a mostly empty volume, such as a new one, where it predicts too little.
+   */
   private boolean isFullSoon() {
     Duration time = before.low() ? WARNING_TIME.multipliedBy(2) : WARNING_TIME;
     return room < (before.low() ? 5 : 4) * tenth()
@@ -129,7 +138,10 @@ public final class SpaceRules {
     return stop.isRoomy() == isRoomy() ? stop : new SpaceState.Stop(stop.room(), isRoomy(), now);
   }
 
-  /** The margin keeps a few freed blocks from allowing writes that would stop again at once. */
+  /**
+   * Returns whether the free space exceeds the lowest threshold by a margin. Without the margin, a
+   * few freed blocks would allow writes that would be stopped again at once.
+   */
   private boolean isRoomy() {
     return room >= lowestThreshold(reading) * 9 / 8;
   }
@@ -147,7 +159,10 @@ public final class SpaceRules {
     return before.stop().filter(stop -> room < stop.room() - threshold / 4).isPresent();
   }
 
-  /** A slot is given up only if that makes enough room, which unarchived WAL would prevent. */
+  /**
+   * Returns whether giving up the slot that retains the most WAL would free enough space.
+   * Unarchived WAL does not count, because PostgreSQL would keep it anyway.
+   */
   private boolean isSlotToBlame(SpaceUsage usage) {
     return usage.slotBytes() - Math.max(usage.unarchived(), FOUR_SEGMENTS) >= missing();
   }
@@ -196,13 +211,19 @@ public final class SpaceRules {
     return usage.temporary() >= threshold / 2;
   }
 
-  /** A checkpoint makes the following writes larger, so it must free a good deal. */
+  /**
+   * Returns whether a checkpoint would free enough WAL to be worthwhile. A checkpoint has a cost,
+   * because the full-page writes after it increase the WAL.
+   */
   private boolean hasWalToRemove(SpaceUsage usage) {
     return usage.spareWal() > threshold / 4
         || before.slotLimit().filter(limit -> usage.slotBytes() > limit).isPresent();
   }
 
-  /** PostgreSQL needs two segments to start, and a burst must not overrun the next reading. */
+  /**
+   * Returns the free space below which the reserve file is released. PostgreSQL needs two WAL
+   * segments to start, and a burst must not fill the volume before the next measurement.
+   */
   private long reserveIsNeededBelow() {
     return Math.max(FOUR_SEGMENTS / 2, Math.min(threshold, 2 * trend.burstRate()));
   }
@@ -216,12 +237,18 @@ public final class SpaceRules {
     };
   }
 
-  /** F5: tables grow on the standby too, so they are no reason to leave a primary that writes. */
+  /**
+   * Returns whether files that exist only on this machine are filling the volume (F5). Tables do
+   * not count, because they grow on the standby too.
+   */
   private boolean isLocalCause(SpaceUsage usage) {
     return usage.other() + usage.kept() >= tenth() && staysBehind(usage);
   }
 
-  /** Queries, slots and a failing archive would all follow to the new primary. */
+  /**
+   * Returns whether a switchover would leave the cause behind. Temporary files, WAL for slots and
+   * unarchived WAL would build up on the new primary too, so there must be little of them.
+   */
   private boolean staysBehind(SpaceUsage usage) {
     long following = Math.max(usage.unarchived(), usage.slotBytes()) + usage.temporary();
     return following < Math.max(FOUR_SEGMENTS, threshold);

@@ -8,7 +8,7 @@ import java.util.Optional;
  * What {@link SpaceRules} remembers of one volume.
  *
  * @param low whether the volume has a warning (F2)
- * @param saving whether Regent gives up what can be made again (F4)
+ * @param saving whether Regent frees space by giving up data that can be recreated (F4)
  * @param slotNamedAt since when the warning names a slot that is about to be lost
  * @param slotLimit the lowered {@code max_slot_wal_keep_size}, in bytes
  * @param stop present while writes are stopped (F6)
@@ -25,11 +25,11 @@ public record SpaceState(
           SpaceTrend.NONE, false, false, Optional.empty(), Optional.empty(), Optional.empty());
 
   /**
-   * Writes are stopped.
+   * The state while writes are stopped.
    *
-   * @param room what was left then, or when sessions were last ended
-   * @param isRoomy whether the room would be enough without a burst
-   * @param since when either of these last changed
+   * @param room the free bytes when writes were stopped, or when writing sessions were last ended
+   * @param isRoomy whether the free space would be enough if there were no burst of writes
+   * @param since when {@code room} or {@code isRoomy} last changed
    */
   public record Stop(long room, boolean isRoomy, MonotonicTime since) {}
 
@@ -44,7 +44,10 @@ public record SpaceState(
     return trend.timeLeft(reading.free(), low);
   }
 
-  /** Returns how many bytes should be freed, or nothing if the stop ends without that (F7). */
+  /**
+   * Returns how many bytes must be freed for writes to resume. The result is empty if writes are
+   * not stopped, or will resume anyway (F7).
+   */
   public Optional<Long> shortfall(SpaceReading reading) {
     return stop.filter(one -> !one.isRoomy())
         .map(_ -> 2 * SpaceRules.lowestThreshold(reading) - reading.room());

@@ -70,7 +70,10 @@ public record SpaceTrend(
     return new SpaceTrend(seconds, minutes, 0, burstAt);
   }
 
-  /** Only a volume that is low already is judged by a trend of less than half an hour. */
+  /**
+   * Estimates the time until the volume is full. Rates measured over less than half an hour count
+   * only if the volume is already low on space.
+   */
   Optional<Duration> timeLeft(long free, boolean isLow) {
     long brief = isLow ? Math.max(burstRate(), RECENT.rate(minutes)) : 0;
     long rate = Math.max(brief, SUSTAINED.rate(minutes));

@@ -6,7 +6,10 @@ import java.util.Arrays;
 
 /** Verifies a page by the algorithm that PostgreSQL's on-disk format prescribes. */
 final class PageChecksum {
-  /** The page is read as rows of this many words, with one sum for each column. */
+  /**
+   * The initial values of the 32 partial sums. The page is read as rows of 32 words, with one sum
+   * for each column.
+   */
   private static final int[] SEEDS = {
     0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A, 0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C,
     0xF8D4474F, 0xE39EB970, 0x42C6AE16, 0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A, 0x0B1C9CDB,
@@ -27,7 +30,10 @@ final class PageChecksum {
     this.words = new int[pageBytes / Integer.BYTES + 2 * SEEDS.length];
   }
 
-  /** A page that was never initialized has no checksum, and must consist of zeros. */
+  /**
+   * Returns whether a page's checksum is correct. A page that was never initialized has no
+   * checksum, and must consist of zeros.
+   */
   boolean isValid(ByteBuffer page, long block) {
     short stored = page.order(ByteOrder.nativeOrder()).getShort(CHECKSUM_AT);
     page.putShort(CHECKSUM_AT, (short) 0).asIntBuffer().get(words, 0, page.limit() / Integer.BYTES);

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link PageRecord} beside the data directory, where no copy or rewind carries it away.
+ * Stores a {@link PageRecord} in a file next to the data directory, so that a base backup or a
+ * rewind does not copy it to another node.
  */
 record PageRecordFile(Layout layout) {
   private static final Logger LOG = LoggerFactory.getLogger(PageRecordFile.class);
@@ -23,7 +24,10 @@ record PageRecordFile(Layout layout) {
     return Layout.beside(layout.data(), "pages");
   }
 
-  /** A replaced directory is kept, so its successor cannot get the same inode. */
+  /**
+   * Returns the data directory's inode number as its identity. A new directory cannot reuse the
+   * number, because Regent retains the directory that it replaces.
+   */
   String currentDirectory() throws IOException {
     return Long.toString(layout.files().inode(layout.data()));
   }

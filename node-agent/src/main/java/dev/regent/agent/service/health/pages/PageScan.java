@@ -31,7 +31,10 @@ import java.util.stream.LongStream;
  * until the next checkpoint. A page therefore counts only if it still fails after a checkpoint.
  */
 final class PageScan {
-  /** PostgreSQL rebuilds a damaged free space map or visibility map by itself. */
+  /**
+   * Matches the files of a relation's main fork. Other forks are not scanned, because PostgreSQL
+   * rebuilds a damaged free space map or visibility map by itself.
+   */
   private static final Pattern MAIN_FORK = Pattern.compile("\\d{1,10}(?:\\.(\\d{1,9}))?");
 
   private static final int CHUNK_BYTES = 256 << 10;
@@ -116,7 +119,10 @@ final class PageScan {
     }
   }
 
-  /** A page that the disk cannot read is as bad as one with a wrong checksum. */
+  /**
+   * Reads pages from {@code first} on, and returns those that have a wrong checksum or that the
+   * disk cannot read.
+   */
   private List<Page> invalid(FileChannel channel, Page first, int bytes) throws IOException {
     List<Page> found = new ArrayList<>();
     long start = first.block() % pagesPerFile * pageBytes;

@@ -54,7 +54,10 @@ public final class PageWatch {
     warn();
   }
 
-  /** Never blocks. The end of a scan is read first, so that it comes with that scan's result. */
+  /**
+   * Returns the state of the pages for the node's report, without blocking. The time of the last
+   * finished scan is read first, so that it is never reported with an older scan's result.
+   */
   public Optional<NodeHealth.Pages> report() {
     Optional<Instant> ended = scanned;
     return facts.flatMap(now ->
@@ -67,7 +70,10 @@ public final class PageWatch {
                 pages.clean().filter(_ -> now.checksums()))));
   }
 
-  /** Asks for a scan at full speed. It will be dated no earlier than the returned time. */
+  /**
+   * Requests a scan at full speed. The scan that fulfills the request begins no earlier than the
+   * returned time.
+   */
   public synchronized Instant request() {
     Instant now = Instant.now();
     requested = Optional.of(now);
@@ -94,7 +100,7 @@ public final class PageWatch {
             .withFailureAt(now.lastFailure()));
   }
 
-  /** Call this while the server answers. */
+  /** Starts a scan if one is requested or due. Call this only while the server answers. */
   public synchronized void scanIfDue() {
     if (facts.filter(Facts::checksums).isPresent()
         && known.isPresent()
@@ -132,7 +138,10 @@ public final class PageWatch {
     }
   }
 
-  /** A scan says nothing if the directory was replaced or is being rewound. */
+  /**
+   * Records the end of a scan. The result is discarded if the data directory was replaced or is
+   * being rewound.
+   */
   private synchronized void end(String directory, Instant started, UnaryOperator<PageRecord> result)
       throws IOException {
     if (!directory.equals(file.currentDirectory()) || !DataDirectory.of(server).isIntact()) {

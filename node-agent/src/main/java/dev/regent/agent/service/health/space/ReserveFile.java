@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file that keeps room for WAL (F3). It is empty while its room has been released. */
+/**
+ * A preallocated file that reserves disk space for WAL (F3). It is truncated to release that space.
+ */
 final class ReserveFile {
   private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
 
@@ -25,7 +27,10 @@ final class ReserveFile {
   private SpaceReading.Reserve state = SpaceReading.Reserve.MISSING;
   private boolean hasFailed;
 
-  /** A volume in memory gets the smallest reserve, because the reserve takes memory too. */
+  /**
+   * Finds the reserve file's size and state. On tmpfs it has the smallest size, because it takes up
+   * memory there.
+   */
   ReserveFile(Layout layout) throws IOException {
     this.files = layout.files();
     this.path = layout.reserve();
@@ -56,7 +61,10 @@ final class ReserveFile {
     state = SpaceReading.Reserve.RELEASED;
   }
 
-  /** Some file systems cannot allocate. The other rules work without a reserve. */
+  /**
+   * Allocates the file. Some file systems do not support that; it is then not tried again, and the
+   * other rules work without a reserve.
+   */
   void allocate() throws IOException {
     if (hasFailed) {
       return;

@@ -53,7 +53,10 @@ final class SpaceSettings {
                 READ_ONLY);
   }
 
-  /** The file stays when it has become empty, because PostgreSQL may be about to include it. */
+  /**
+   * Writes the settings that the volumes need, and reloads PostgreSQL if they have changed. An
+   * empty file is not deleted, because PostgreSQL may be about to include it.
+   */
   void apply(List<WatchedVolume.Result> volumes) throws IOException {
     SortedMap<String, String> wanted = wanted(volumes);
     if (wanted.equals(written)) {

@@ -22,13 +22,19 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The statements that make room. They run beside the measurements, which must never wait. */
+/**
+ * The SQL statements that free disk space. They run in the background, so that they never delay the
+ * measurements.
+ */
 final class SpaceStatements {
   private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(10);
   private static final Duration CANCEL_PAUSE = Duration.ofSeconds(2);
   private static final Pattern TEMPORARY = Pattern.compile("pgsql_tmp(\\d{1,9})\\..*");
 
-  /** Ending the wait for a standby would make an unconfirmed commit visible (S6). */
+  /**
+   * Selects the client sessions that may be canceled. Those waiting for a synchronous standby are
+   * excluded, because ending that wait would make an unconfirmed commit visible (S6).
+   */
   private static final String CLIENTS =
       " FROM pg_stat_activity WHERE wait_event IS DISTINCT FROM 'SyncRep' AND usename <> ?"
           + " AND backend_type IN ('client backend', 'parallel worker')";
@@ -73,8 +79,8 @@ final class SpaceStatements {
   /**
    * Cancels the query with the largest temporary files on a volume.
    *
-   * @param surveyed the size of all such files when it was decided. If most of them have gone since
-   *     then, the remaining queries are not to blame.
+   * @param surveyed the size of all temporary files when the cancellation was decided. If half of
+   *     that is gone by now, no query is canceled.
    */
   void cancelLargestQuery(Path volume, long surveyed) {
     canceling.startUnlessRunning(() -> {
@@ -108,7 +114,10 @@ final class SpaceStatements {
     }
   }
 
-  /** Unlike pg_ls_tmpdir, this includes the directories that parallel queries share. */
+  /**
+   * Returns the size of each process's temporary files on a volume. Unlike pg_ls_tmpdir, this
+   * includes the directories that parallel queries share.
+   */
   private Map<Long, Long> temporaryBytesByProcess(Path volume) throws IOException {
     PostgresFiles files = server.files();
     Map<Long, Long> sizes = new HashMap<>();

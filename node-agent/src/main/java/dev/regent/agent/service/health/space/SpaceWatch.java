@@ -64,12 +64,12 @@ public final class SpaceWatch {
         .toList();
   }
 
-  /** Returns whether this node should give up what can be made again (F4). */
+  /** Returns whether this node should free space by giving up data that can be recreated (F4). */
   public boolean isSaving() {
     return latest.stream().anyMatch(one -> one.state().saving());
   }
 
-  /** Returns what another machine would be free of (F5). */
+  /** Returns the disk problem that a switchover to another machine would solve, if any (F5). */
   public Optional<Cause> localFault() {
     boolean lacksFiles = latest.stream().anyMatch(WatchedVolume.Result::cannotCreateFiles);
     return Cause.of(due()).or(() -> Optional.of(Cause.SPACE).filter(_ -> lacksFiles));
@@ -145,7 +145,7 @@ public final class SpaceWatch {
       case END_WRITERS -> statements.endWriters();
       case CHECKPOINT -> statements.checkpoint();
       case GIVE_UP_COPIES, SWITCH_OVER, MOVE_WRITES -> {
-        // The services that own the copies, and the one that knows the standbys, ask for these.
+        // Other services poll for these actions: those that own the copies, and HealthService.
       }
     }
   }
@@ -176,7 +176,10 @@ public final class SpaceWatch {
     }
   }
 
-  /** A measure that fails must not prevent the others. The next step repeats it. */
+  /**
+   * Runs one protective action, and logs a failure so that the other actions still run. The next
+   * step tries again.
+   */
   private void attempt(BackgroundTask.Work work) {
     try {
       work.run();

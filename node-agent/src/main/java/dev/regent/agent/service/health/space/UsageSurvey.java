@@ -23,14 +23,17 @@ record UsageSurvey(ServerContext server, KeptFiles kept, Path volume) {
   private static final String END =
       "CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END";
 
-  /** What only a running server can tell. */
+  /**
+   * The WAL usage that only a running server can report: the slot that retains the most, and the
+   * size of the segments before the current position.
+   */
   private record Retained(Optional<SpaceUsage.Slot> slot, long pastBytes) {
     static final Retained NOTHING = new Retained(Optional.empty(), 0);
   }
 
   SpaceUsage run() throws IOException {
     Layout layout = server.layout();
-    // Files that grow during the survey must not be taken for foreign ones.
+    // Measure before and after the survey, so that growth in between is not counted as "other".
     long usedBefore = used();
     long tables = 0;
     long temporary = 0;

@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
 final class WatchedVolume {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedVolume.class);
 
-  /** A promotion or a few new sessions need this many files. */
+  /** The minimum number of free inodes. A promotion or a few new sessions need this many files. */
   private static final long FEWEST_INODES = 100;
 
   private static final Duration STEADY_SURVEYS = Duration.ofMinutes(5);
   private static final Duration URGENT_SURVEYS = Duration.ofSeconds(3);
 
-  /** Surveys take at most one part in this many of the time. */
+  /** The pause after a survey is at least this many times as long as the survey took. */
   private static final int SURVEY_SHARE = 10;
 
   private final UsageSurvey survey;

@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which problems and promotions are news to the receivers (Q11). It starts from the
- * ledger's record, so it repeats whatever an earlier coordinator may have failed to deliver.
+ * Decides which problems and promotions must be announced to the receivers (Q11). It starts from
+ * the ledger's record, so it repeats whatever an earlier coordinator may have failed to deliver.
  */
 public final class Announcer {
   private static final int MOST_PROBLEMS = 1000;
@@ -37,7 +37,7 @@ public final class Announcer {
     }
   }
 
-  /** The announcer after some messages. */
+  /** The messages to send, and the announcer's state after them. */
   public record Step(Announcer next, List<Notification> messages) {}
 
   private Announcer(
@@ -48,7 +48,11 @@ public final class Announcer {
     this.tracks = tracks;
   }
 
-  /** The source distinguishes the IDs of this cluster from those of others. */
+  /**
+   * Creates an announcer from the ledger's record.
+   *
+   * @param source a prefix that distinguishes the message IDs of this cluster from those of others
+   */
   public static Announcer from(String source, Announced known, MonotonicTime now) {
     SortedMap<String, ProblemTrack> tracks = new TreeMap<>();
     for (Notice open : known.open()) {
@@ -86,8 +90,9 @@ public final class Announcer {
   }
 
   /**
-   * A problem has not ended when only its severity has changed. Nor is the cluster redundant again
-   * when a fault has followed planned work, or planned work a fault.
+   * Returns whether a finding continues a tracked problem, so that no end is announced. That is the
+   * case if only the severity has changed, or if the cause of an announced lack of redundancy has
+   * changed between planned work and a fault.
    */
   private static boolean continues(ProblemTrack track, Finding finding) {
     Problem problem = track.problem();
@@ -101,7 +106,10 @@ public final class Announcer {
     return !promotion.timeline().equals(timeline);
   }
 
-  /** Every promotion has a timeline of its own (S5), which therefore identifies its message. */
+  /**
+   * Announces a promotion. The message's ID contains the timeline, which is unique to each
+   * promotion (S5).
+   */
   public Step promoted(Promotion promotion, Finding what) {
     var message =
         new Notification(
@@ -150,7 +158,10 @@ public final class Announcer {
         .toList();
   }
 
-  /** Returns whether a successor would reuse some IDs unless there is another record. */
+  /**
+   * Returns whether message IDs have been used since the last ledger record. The next coordinator
+   * would reuse them unless another record is written.
+   */
   public boolean hasUsedIds() {
     return tracks.values().stream().anyMatch(track -> track.unrecorded() > 0);
   }

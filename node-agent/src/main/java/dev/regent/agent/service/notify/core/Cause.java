@@ -3,10 +3,11 @@ package dev.regent.agent.service.notify.core;
 import java.time.Duration;
 
 /**
- * What is behind a problem.
+ * The cause of a problem.
  *
- * @param name tells unplanned causes apart, because only the same cause counts as flapping
- * @param planned whether an operator caused it, in which case it never counts as flapping
+ * @param name tells unplanned causes apart, because only repetitions of the same cause count as
+ *     flapping
+ * @param planned whether an operator caused the problem, in which case it never counts as flapping
  * @param patience how long the problem must last before it is announced
  */
 public record Cause(String name, boolean planned, Duration patience) {

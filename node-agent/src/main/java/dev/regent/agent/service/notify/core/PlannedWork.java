@@ -39,7 +39,7 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
    * What keeps the cluster from being redundant.
    *
    * @param unfit the nodes that could not serve or vote as they should
-   * @param lost those of them whose daemon is silent although nobody has said that it would be
+   * @param lost those of them whose daemon has stopped reporting without a planned reason
    */
   public record Trouble(Set<NodeId> unfit, Set<NodeId> lost) {}
 
@@ -85,8 +85,9 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
   }
 
   /**
-   * Returns the lack of redundancy, with its cause. If the work explains all of it, the problem
-   * names a node. That makes it a problem of its own, so a later fault still gets a message.
+   * Returns the finding for a lack of redundancy, with its cause. If planned work explains it
+   * fully, the problem names the node that is being worked on. It is then tracked separately, so a
+   * later fault still gets its own message.
    */
   public Finding explain(Trouble trouble, String text) {
     Optional<NodeId> node =

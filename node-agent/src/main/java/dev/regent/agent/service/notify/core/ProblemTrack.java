@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The course of one problem.
+ * The state and recent history of one problem.
  *
  * @param since when it last appeared or disappeared
- * @param subject present from the message about its beginning to that about its end
+ * @param subject the ID of its messages; present from the message about its beginning until that
+ *     about its end
  * @param beginnings its recent announced beginnings
  * @param unrecorded how many beginnings were announced since the ledger's last record
  */
@@ -76,7 +77,10 @@ record ProblemTrack(
     return problem.severity() + " " + problem.title();
   }
 
-  /** Only repetitions of the same fault count, so that neither work nor other faults mute one. */
+  /**
+   * Returns whether the problem is flapping. Only repetitions of the same fault count, so that
+   * planned work or other faults cannot suppress its messages.
+   */
   private boolean isFlapping() {
     return beginnings.stream()
             .map(Beginning::cause)
@@ -85,7 +89,10 @@ record ProblemTrack(
         >= FLAPS;
   }
 
-  /** Returns the message about the problem's beginning, while that is the last one. */
+  /**
+   * Returns the message about the problem's beginning, or empty unless it has been announced and
+   * its end has not.
+   */
   Optional<Notification> beginning() {
     String flapping =
         "This problem keeps coming back, and its end will be reported when it has been gone for"
