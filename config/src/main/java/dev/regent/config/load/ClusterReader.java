@@ -84,7 +84,10 @@ final class ClusterReader {
         section.optional("postgres-tls", Forms.POSTGRES_TLS).orElse(PostgresTls.OFF));
   }
 
-  /** Reads a section of named values. The names of users have the same form as those of nodes. */
+  /**
+   * Reads a section of named values: node keys, tokens or client certificates. Every name must have
+   * the form of a node name.
+   */
   private <T> void named(Section section, String key, Form<T> form, BiConsumer<NodeId, T> taker) {
     section
         .free(key, form)

@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
 /**
  * Reads a node's configuration file. Every key is described in reference.conf.
  *
- * <p>It never throws because of what is in the file, or because the file is missing. All problems
- * are returned together, except that a file that is not valid HOCON has only one. The loader reads
+ * <p>The loader never throws because of what is in the file, or because the file is missing. It
+ * returns all problems together, but only the first one if the file is not valid HOCON. It reads
  * only the files, the environment variables that they name, and the trust list. It does not check
  * whether directories exist.
  */

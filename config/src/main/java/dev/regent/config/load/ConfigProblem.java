@@ -25,7 +25,8 @@ public record ConfigProblem(
           .thenComparing(ConfigProblem::wrong);
 
   /**
-   * The readers name keys {@code regent.cell}; this returns the problem with the documented name.
+   * Returns the problem with {@code regent.cell}, which the readers use internally, replaced by the
+   * documented name {@code regent.cluster}.
    */
   ConfigProblem withClusterKeys() {
     UnaryOperator<String> rename = text -> text.replace("regent.cell", "regent.cluster");

@@ -39,7 +39,9 @@ final class DatabaseReader {
         site(database));
   }
 
-  /** Reads a data node. Its server has the node's host unless it names another. */
+  /**
+   * Reads a data node. If the entry sets no host, its PostgreSQL server uses the host of the node.
+   */
   private DataNodeSettings dataNode(Section copy) {
     NodeId node = copy.value("node", Forms.NODE);
     String host =

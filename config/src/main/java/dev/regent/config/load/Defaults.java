@@ -6,7 +6,10 @@ import dev.regent.protocol.ProfileName;
 
 /** The defaults from reference.conf, for settings that no file sets. */
 final class Defaults {
-  /** The file is not at the class path's root, where it would be merged with those of libraries. */
+  /**
+   * The resource with the defaults. It is not at the root of the class path, where it would be
+   * merged with the reference.conf files of libraries.
+   */
   static final String FILE = "dev/regent/config/reference.conf";
 
   /** Parsed once, because a secured daemon rereads its configuration every few seconds. */

@@ -31,7 +31,7 @@ final class Findings {
     this.start = start;
   }
 
-  /** Records where a setting is written, and how it may be shown. */
+  /** Records where a setting is written, and the value that messages may show for it. */
   void wrote(String key, SourceLine place, Optional<String> shown) {
     places.put(key, place);
     values.put(key, shown);
@@ -50,7 +50,10 @@ final class Findings {
     return withSections(key).anyMatch(unusable::contains);
   }
 
-  /** Records that some names in a list are unknown. Rules that need them all are not reported. */
+  /**
+   * Records that some elements of a list could not be read. Violations of rules that involve this
+   * list are then not reported.
+   */
   void incomplete(String list) {
     incomplete.add(list);
   }

@@ -176,7 +176,10 @@ final class Forms {
                 .filter(number -> number >= least && number <= most));
   }
 
-  /** The unit is required, because HOCON would read {@code ttl = 4} as milliseconds. */
+  /**
+   * Parses a positive duration. The unit is required, because HOCON would read {@code ttl = 4} as
+   * milliseconds.
+   */
   private static Optional<Duration> duration(String text) {
     return wait(text).filter(Duration::isPositive);
   }
@@ -201,7 +204,10 @@ final class Forms {
     return !text.isBlank() && text.chars().noneMatch(Forms::isControl);
   }
 
-  /** A tab is allowed. Other control characters and lone surrogates do not survive in a file. */
+  /**
+   * Rejects control characters other than the tab, and lone surrogates, because they cannot be
+   * written to a file and read back unchanged.
+   */
   private static boolean isSettingValue(String text) {
     return text.codePoints()
         .noneMatch(point ->

@@ -33,7 +33,10 @@ public final class HoconFile {
     record Unreadable(ConfigProblem problem) implements Content {}
   }
 
-  /** Never throws because of what is in the file, or because the file is missing. */
+  /**
+   * Reads the file and its includes. It never throws because of what is in the file, or because the
+   * file is missing.
+   */
   public static Content read(Path file) {
     SourceLine start = new SourceLine(file.toAbsolutePath().toString(), 1);
     try {
@@ -52,7 +55,10 @@ public final class HoconFile {
     }
   }
 
-  /** The scanner cannot rename the section in a file that is included inside {@code regent}. */
+  /**
+   * Merges {@code regent.cluster} into {@code regent.cell}. {@link HoconScanner} normally renames
+   * that section, but cannot do so in a file that is included inside {@code regent}.
+   */
   private static Config withOneName(Config config) {
     return config.root().get("regent") instanceof ConfigObject regent
             && regent.get("cluster") instanceof ConfigObject cluster

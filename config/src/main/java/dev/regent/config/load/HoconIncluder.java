@@ -75,7 +75,10 @@ final class HoconIncluder implements ConfigIncluder, ConfigIncluderFile {
     return includeFrom(Path.of("").toAbsolutePath(), file.getPath(), context);
   }
 
-  /** As in HOCON, a name without a known extension stands for a file with each of them. */
+  /**
+   * Parses an included file. As in HOCON, a name without a known extension includes every existing
+   * file with that name and one of the {@link #EXTENSIONS}.
+   */
   private ConfigObject includeFrom(Path directory, String name, ConfigIncludeContext context) {
     Stream<String> names =
         EXTENSIONS.stream().anyMatch(name::endsWith)

@@ -18,7 +18,10 @@ final class HoconLimits {
   private static final int MAX_SUBSTITUTIONS = 500;
   private static final double MAX_EXPANDED_LENGTH = 16 << 20;
 
-  /** Values that each use the previous one three times grow fastest: by this per substitution. */
+  /**
+   * The largest factor by which one substitution can lengthen the text, on average. The worst case
+   * is a chain of values that each use the previous value three times.
+   */
   private static final double GROWTH = Math.cbrt(3);
 
   private final Set<String> keyNames = new HashSet<>();
@@ -52,7 +55,10 @@ final class HoconLimits {
     require(++keys <= MAX_KEYS, place, "there are more than %d keys", MAX_KEYS);
   }
 
-  /** The parser's time grows with the cube of the number of appends to one list. */
+  /**
+   * Counts one {@code +=}. The parser's time grows with the cube of the number of appends to one
+   * list.
+   */
   void append(SourceLine place) {
     require(++appends <= MAX_APPENDS, place, "+= is used more than %d times", MAX_APPENDS);
   }
@@ -66,7 +72,11 @@ final class HoconLimits {
         MAX_SUBSTITUTIONS);
   }
 
-  /** Substitutions of keys can multiply each other. Those of environment variables cannot. */
+  /**
+   * Limits the substitutions that refer to the configuration's own keys, because they can make the
+   * text grow exponentially. Substitutions of environment variables cannot, and are not counted
+   * here.
+   */
   void beforeResolving(SourceLine place) {
     int most = (int) (Math.log(MAX_EXPANDED_LENGTH / Math.max(1, length)) / Math.log(GROWTH));
     require(

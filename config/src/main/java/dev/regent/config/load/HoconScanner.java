@@ -90,7 +90,7 @@ final class HoconScanner {
     return new Prepared(scanner.output.toString(), scanner.usesFormerSection, scanner.saysCluster);
   }
 
-  /** Returns the position of the next token. */
+  /** Processes one token, and returns the position of the next. */
   private int take(Matcher match) {
     String token = match.group();
     if (match.group("comment") != null) {

@@ -3,7 +3,10 @@ package dev.regent.config.load;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigOriginFactory;
 
-/** A file is refused as a whole. It is unchecked because it passes through the HOCON parser. */
+/**
+ * Thrown when a file is refused as a whole. The exception is unchecked because it passes through
+ * the HOCON parser.
+ */
 final class Refusal extends ConfigException {
   private static final long serialVersionUID = 1L;
 

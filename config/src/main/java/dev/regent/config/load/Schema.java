@@ -143,7 +143,10 @@ record Schema(String where, String nameKey, List<String> keys) {
     return new Schema(where, keys.getFirst(), keys);
   }
 
-  /** Whether the key is one of {@link #keys}, or the name that it had before "cluster". */
+  /**
+   * Returns whether the key is one of {@link #keys}, or an accepted alias: {@code cell} for {@code
+   * cluster}, or {@code other-cells} for {@code other-clusters}.
+   */
   boolean accepts(String key) {
     return keys.contains(key)
         || (List.of("cell", "other-cells").contains(key)

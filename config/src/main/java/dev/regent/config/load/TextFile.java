@@ -16,7 +16,10 @@ public final class TextFile {
   /** The size of the largest file that is read. */
   public static final int MAX_BYTES = 1 << 20;
 
-  /** Stands for bytes that are not valid text. Readers allow it in comments only. */
+  /**
+   * The character that replaces bytes that are not valid text. The parsers allow it in comments
+   * only.
+   */
   public static final char UNDECODABLE = '\uFFFD';
 
   private TextFile() {}

@@ -112,7 +112,10 @@ public final class PatroniValues {
     return new BigDecimal(new BigInteger(integer.group(), integer.group(3) != null ? 8 : 10));
   }
 
-  /** Like PostgreSQL, Patroni first rounds a fraction to a multiple of the next smaller unit. */
+  /**
+   * Applies the unit in {@code suffix}. Like PostgreSQL, Patroni first rounds a fraction to a
+   * multiple of the next smaller unit.
+   */
   private static Optional<Long> scale(BigDecimal number, String suffix, List<Unit> units) {
     if (suffix.isBlank()) {
       return round(number);

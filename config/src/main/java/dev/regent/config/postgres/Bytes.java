@@ -8,7 +8,10 @@ import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.Optional;
 
-/** PostgreSQL's files are bytes. The readers hold them in strings with one character per byte. */
+/**
+ * Converts between text and the raw bytes of PostgreSQL's files, which may mix encodings. The
+ * parsers hold those bytes in strings with one character per byte.
+ */
 final class Bytes {
   private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
 
@@ -36,7 +39,10 @@ final class Bytes {
     }
   }
 
-  /** Decodes the part of a line that has a meaning, which must not be altered. */
+  /**
+   * Decodes text outside a comment. Such text must not be altered, so invalid UTF-8 or a NUL byte
+   * is an error.
+   */
   static String require(String bytes, int line) throws FileSyntaxException {
     return decode(bytes)
         .orElseThrow(() ->

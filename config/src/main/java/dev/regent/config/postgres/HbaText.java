@@ -49,7 +49,10 @@ public final class HbaText {
     return rule;
   }
 
-  /** Control characters are replaced, so that no reader takes one for the end of the comment. */
+  /**
+   * Decodes a comment. Control characters other than the tab are replaced, so that no parser
+   * mistakes one for the end of the comment.
+   */
   private static String comment(String bytes) {
     return Bytes.decode(bytes).orElse(bytes).replaceAll("[\\p{Cc}&&[^\\t]]", "?");
   }

@@ -67,7 +67,10 @@ public final class PostgresConf {
         + "'";
   }
 
-  /** PostgreSQL takes two identifiers joined by one dot for a name, and refuses them as a value. */
+  /**
+   * Returns whether a value is valid without quotes. Two identifiers joined by one dot are not,
+   * because PostgreSQL reads them as the name of a setting.
+   */
   private static boolean isBare(String bytes) {
     return NUMBER.matcher(bytes).matches()
         || (WORD.matcher(bytes).matches() && !QUALIFIED_NAME.matcher(bytes).matches());

@@ -67,7 +67,10 @@ final class AddressRules {
     return found;
   }
 
-  /** A node connects from its own address, so it cannot reach one of the other IP version. */
+  /**
+   * Reports nodes that mix IPv4 and IPv6. A node connects from its own address, so it cannot reach
+   * a node with the other IP version.
+   */
   private static List<Violation> mixedVersions(List<NodeSettings> nodes) {
     for (NodeSettings first : nodes) {
       for (NodeSettings node : nodes) {
@@ -143,7 +146,7 @@ final class AddressRules {
             Keys.node(copy.node(), "host")));
   }
 
-  /** Host names are not case-sensitive. */
+  /** Returns the endpoint in lowercase, because host names are not case-sensitive. */
   private static String text(Endpoint endpoint) {
     return endpoint.toString().toLowerCase(Locale.ROOT);
   }

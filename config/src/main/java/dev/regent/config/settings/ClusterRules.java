@@ -61,7 +61,11 @@ public final class ClusterRules {
         : List.of();
   }
 
-  /** Checks what a new cluster needs. A running one can shrink below that, as after a recovery. */
+  /**
+   * Checks the number of voters and of standbys that a new cluster needs. This is separate from
+   * {@link #violations}, because a running cluster can shrink below those numbers, as after a
+   * recovery.
+   */
   public static List<Violation> ofSize(List<DatabaseSettings> databases) {
     return databases.stream().flatMap(DatabaseRules::ofSize).toList();
   }

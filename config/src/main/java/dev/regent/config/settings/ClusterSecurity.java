@@ -23,7 +23,10 @@ public record ClusterSecurity(
     SortedMap<String, AccessToken> clients,
     PostgresTls postgresTls,
     SortedMap<NodeId, KeyDigest> nextKeys) {
-  /** No key can be found whose digest begins like this. */
+  /**
+   * The prefix of placeholder digests. It is infeasible to find a real key whose digest begins with
+   * it.
+   */
   private static final String NO_KEY = "0".repeat(32);
 
   public ClusterSecurity {
@@ -47,7 +50,10 @@ public record ClusterSecurity(
     this(keys, tokens, new TreeMap<>(), PostgresTls.OFF);
   }
 
-  /** Whether data nodes have an authority, which signs certificates and PostgreSQL's settings. */
+  /**
+   * Returns whether the data nodes have a certificate authority, which signs certificates and
+   * PostgreSQL's settings.
+   */
   public boolean hasAuthority() {
     return postgresTls != PostgresTls.OFF;
   }
@@ -68,8 +74,8 @@ public record ClusterSecurity(
   }
 
   /**
-   * Returns the digest that takes the place of an excluded node's key (K6). It belongs to no key,
-   * so every release refuses the machine, but still counts the node as one of the cluster.
+   * Returns the placeholder digest that replaces an excluded node's key (K6). It matches no key, so
+   * every release of Regent refuses the machine, but still counts the node as part of the cluster.
    */
   public static KeyDigest inPlaceOf(KeyDigest revoked) {
     return new KeyDigest(NO_KEY + revoked.hex().substring(0, NO_KEY.length()));

@@ -72,8 +72,8 @@ public record ClusterSettings(
   }
 
   /**
-   * Returns where a node answers lease renewals by UDP. The first database has the number of the
-   * cluster port, and each further database has the next number.
+   * Returns the UDP endpoint at which a node answers lease renewals. The first database uses the
+   * same port number as the node's cluster port, and each further database uses the next number.
    */
   public Endpoint keeperEndpoint(NodeSettings node, DatabaseName database) {
     int index = databases.stream().map(DatabaseSettings::name).toList().indexOf(database);

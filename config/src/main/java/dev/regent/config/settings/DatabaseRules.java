@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *       is allowed because voters change one at a time (L7).
  *   <li>The data nodes are distinct nodes of the cluster with the role {@code data}, and there is
  *       at least one. They need not vote.
- *   <li>In the synchronous modes, k is at most the number of standbys.
+ *   <li>In the synchronous modes, {@code confirmations} is at most the number of standbys.
  * </ol>
  */
 final class DatabaseRules {
@@ -46,7 +46,8 @@ final class DatabaseRules {
   }
 
   /**
-   * A standby with the name of a local node would confirm commits, and use a slot, in its place.
+   * Reports nodes of the other site whose names are already taken. A standby with the name of a
+   * local node would confirm commits, and use a replication slot, in place of that node.
    */
   private static List<Violation> otherSiteHasOtherNames(
       DatabaseSettings database, List<NodeSettings> nodes) {

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  * ClusterRules} does that.
  *
  * @param voters the nodes that hold the ledger and vote
- * @param confirmations the wanted k: the number of standbys that confirm each commit in the
- *     synchronous modes
- * @param maxLagBytes how many bytes a failover may lose in {@code performance}
+ * @param confirmations the desired number of standbys that confirm each commit in the synchronous
+ *     modes, which the rules call k
+ * @param maxLagBytes how many bytes of WAL a failover may lose in the mode {@code performance}
  */
 public record DatabaseSettings(
     DatabaseName name,

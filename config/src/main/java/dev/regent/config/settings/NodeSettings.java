@@ -16,7 +16,8 @@ import java.util.Optional;
  *     operators
  * @param httpsPort the port for operators in a secured cluster; an open cluster does not use it
  * @param zone the node's zone until the ledger lists the members (Z1). The {@link SettingsHash}
- *     leaves it out, so that the files of a running cluster can get it one at a time.
+ *     leaves it out, so that zones can be added to the files of a running cluster one node at a
+ *     time.
  */
 public record NodeSettings(
     NodeId id,

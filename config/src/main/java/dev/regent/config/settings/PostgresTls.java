@@ -1,6 +1,9 @@
 package dev.regent.config.settings;
 
-/** How data nodes use TLS to each other's PostgreSQL. Nodes in adjacent modes work together. */
+/**
+ * How data nodes use TLS when they connect to each other's PostgreSQL. Nodes in adjacent modes work
+ * together.
+ */
 public enum PostgresTls {
   /** The cluster has no certificate authority, and each server's own settings decide about TLS. */
   OFF,
@@ -9,8 +12,8 @@ public enum PostgresTls {
    */
   OFFER,
   /**
-   * TLS is required. Any certificate is accepted, and channel binding ties it to the password that
-   * only data nodes know.
+   * TLS is required, and any server certificate is accepted. Channel binding authenticates the
+   * server instead, through the password that only data nodes know.
    */
   REQUIRE,
   /** As {@link #REQUIRE}, and the cluster's authority must have issued the host's certificate. */

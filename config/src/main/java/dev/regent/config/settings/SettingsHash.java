@@ -16,7 +16,10 @@ import java.util.stream.Collectors;
  * files do not matter, and neither does whether a value was written or is a default.
  */
 public final class SettingsHash {
-  /** Changes with the text's format. Nodes of two releases then differ until all are upgraded. */
+  /**
+   * The version of the hashed text's format. If it changes, the nodes of two releases have
+   * different hashes until all are upgraded.
+   */
   private static final String FORM = "regent cell 1";
 
   private SettingsHash() {}
@@ -83,7 +86,10 @@ public final class SettingsHash {
     return String.join(" ", vip.addresses()) + "," + vip.device() + readers;
   }
 
-  /** Only a secured cluster has this part. Tokens are left out, because they change over time. */
+  /**
+   * Returns the part that only a secured cluster has: each node's key and HTTPS port. Tokens are
+   * left out, because they change over time.
+   */
   private static String text(ClusterSettings cluster, ClusterSecurity security) {
     return cluster.nodes().stream()
         .map(node ->
@@ -96,8 +102,8 @@ public final class SettingsHash {
   }
 
   /**
-   * A setting that was added later is left out while it has its former value, so that the hash
-   * stays the same during a rolling upgrade.
+   * Leaves out {@code restartFirst} while it is zero. Older releases do not have that setting, and
+   * the hash must stay the same during a rolling upgrade.
    */
   private static String text(RoleTimings timings) {
     String first = timings.restartFirst().isZero() ? "" : "," + timings.restartFirst();

@@ -17,18 +17,19 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>{@code electionTimeout < suspectTime}: a leader that is lost together with the primary is
  *       replaced before the primary is suspected, so the election does not delay the failover.
- *   <li>{@code switchoverStopTimeout <= patience + fenceAfter - renewInterval}: a holder keeps
- *       renewing for at least {@link LeaseTimings#patience} after PostgreSQL stops being writable
- *       (R5). Its last renewal is at worst one interval earlier, and it then has {@link
- *       LeaseTimings#fenceAfter} left. A longer orderly stop would end in fencing, and so in a
+ *   <li>{@code switchoverStopTimeout <= patience + fenceAfter - renewInterval}: the lease holder
+ *       keeps renewing for at least {@link LeaseTimings#patience} after PostgreSQL stops being
+ *       writable (R5). Its last renewal is at worst one interval earlier, and it then has {@link
+ *       LeaseTimings#fenceAfter} left. A longer clean shutdown would end in fencing, and so in a
  *       rewind.
  *   <li>{@code beatInterval <= standbyGrace < suspectTime}: a standby is not dropped before it
  *       could report, and writes do not stall for as long as a failover would take.
  *   <li>{@code restartDeadline >= suspectTime}: a restart in place is not abandoned before
  *       PostgreSQL counts as down (R5).
- *   <li>{@code restartFirst <= restartDeadline}: after the deadline, the holder gives up anyway.
+ *   <li>{@code restartFirst <= restartDeadline}: after the deadline, the lease holder abandons the
+ *       restart anyway.
  *   <li>{@code candidateWait < suspectTime}.
- *   <li>The profile lan requires a synchronous mode (H5).
+ *   <li>The profile {@code lan} requires a synchronous mode (H5).
  * </ol>
  */
 final class TimingRules {

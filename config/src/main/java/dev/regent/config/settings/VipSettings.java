@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * @param addresses the primary's addresses (P1), at least one. Each has its prefix length, as in
  *     {@code 10.0.0.100/24} or {@code 2001:db8::100/64}.
  * @param device the network device that carries them, which is the same on every data node
- * @param readers the addresses of a standby that serves readers, or of the primary if no standby
- *     does
+ * @param readers the addresses for read-only clients. A standby that serves readers holds them, or
+ *     the primary if no standby does.
  */
 public record VipSettings(List<String> addresses, String device, List<String> readers) {
   public VipSettings {

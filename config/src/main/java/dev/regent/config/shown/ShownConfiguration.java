@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param node everything else below {@code regent}
  */
 public record ShownConfiguration(String cluster, String node) {
-  /** Reads a file with the files that it includes. An error does not quote them. */
+  /** Reads a file and the files that it includes. Error messages do not quote their content. */
   public static ShownConfiguration of(Path file) throws IOException {
     return switch (HoconFile.read(file)) {
       case HoconFile.Content.Unreadable(var problem) -> throw new IOException(problem.toString());

@@ -20,10 +20,13 @@ import java.util.stream.Stream;
  * @param cluster the settings in force
  */
 public record ClientNames(ClusterSettings cluster, TrustList list, DatabaseName database) {
-  /** Every TLS handshake carries all names. */
+  /** The number of names is limited, because every TLS handshake carries all of them. */
   public static final int MAX_NAMES = 32;
 
-  /** Some programs read 010.0.0.1 as 10.0.0.1, and others as 8.0.0.1. */
+  /**
+   * Matches a DNS label of more than 63 characters, or an IPv4 address with a leading zero. Such an
+   * address is ambiguous: some programs read 010.0.0.1 as 10.0.0.1, and others as 8.0.0.1.
+   */
   private static final String LONG_LABEL_OR_LEADING_ZERO = ".*[^.:]{64}.*|([0-9.]*\\.)?0\\d[0-9.]*";
 
   /** Returns the spelling in which names are stored and compared. */
@@ -50,9 +53,11 @@ public record ClientNames(ClusterSettings cluster, TrustList list, DatabaseName 
   }
 
   /**
-   * Returns what a certificate has besides its node's host and the VIPs.
+   * Returns the names that a certificate contains besides its node's host and the VIPs: the client
+   * names and the pooler's address, except those that have an {@link #owner}.
    *
-   * @param poolerAddress from the ledger, where a stolen witness could have written anything
+   * @param poolerAddress the address from the ledger. It is validated here, because a compromised
+   *     witness could have written anything there.
    */
   public List<String> forCertificates(Optional<String> poolerAddress) {
     Optional<String> address =
@@ -64,8 +69,9 @@ public record ClientNames(ClusterSettings cluster, TrustList list, DatabaseName 
   }
 
   /**
-   * Says whom else a normalized name stands for. One authority signs for the whole cluster, so a
-   * certificate with such a name would pass as that node's or that database cluster's.
+   * Describes the node or other database cluster that already uses a normalized name, if any. One
+   * certificate authority signs for the whole cluster, so a certificate with such a name could
+   * impersonate that owner.
    */
   public Optional<String> owner(String name) {
     Stream<String> nodes =

@@ -1,7 +1,8 @@
 package dev.regent.config.trust;
 
 /**
- * The stages of a rotation. Nodes that are in neighbouring stages can log in to each other (A4).
+ * The stages in which the cluster's secrets are replaced. Nodes that are in adjacent stages can log
+ * in to each other (A4).
  */
 public enum RotationStage {
   /** Each node replaces its key. */

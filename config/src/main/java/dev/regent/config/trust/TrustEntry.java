@@ -66,7 +66,8 @@ public sealed interface TrustEntry {
    * The key of a node.
    *
    * @param next a second valid key, which takes over when the first is revoked
-   * @param rotation the last rotation that had been ordered when the newest of the keys was made
+   * @param rotation the number of the latest {@link Rotation} at the time when the newer of the
+   *     keys was created
    */
   record Keys(NodeId node, KeyDigest current, Optional<KeyDigest> next, long rotation)
       implements TrustEntry {
@@ -159,7 +160,10 @@ public sealed interface TrustEntry {
     }
   }
 
-  /** An entry of a later release. It is kept and passed on, and has no effect. */
+  /**
+   * An entry of a kind that only a newer release of Regent knows. It is kept and passed on, and has
+   * no effect.
+   */
   record Unknown(List<String> words) implements TrustEntry {}
 
   private static List<String> text(Object... values) {

@@ -22,7 +22,10 @@ public final class TrustFile {
     return Path.of(local.stateDirectory(), NAME);
   }
 
-  /** An administrator's machine has a copy of the list beside its copy of the configuration. */
+  /**
+   * Returns the trust list in the state directory, or else the one beside the configuration file,
+   * which is where an administrator's machine keeps its copy.
+   */
   public static Optional<Path> find(LocalSettings local, Path configuration) {
     return Stream.of(
             new File(local.stateDirectory(), NAME), configuration.resolveSibling(NAME).toFile())

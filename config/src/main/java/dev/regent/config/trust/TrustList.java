@@ -36,7 +36,11 @@ public record TrustList(SortedMap<String, Line> lines) {
   private static final Comparator<Line> BY_NUMBER =
       Comparator.comparingLong(Line::number).thenComparing(Line::text);
 
-  /** A rotation never goes back, even if a node that was cut off has written to it later. */
+  /**
+   * Decides which of two lines with the same ID wins. Rotations are compared by their number and
+   * stage first, so that a rotation never goes back, even if a node that was cut off has written
+   * its entry later.
+   */
   private static final Comparator<Line> PRECEDENCE =
       Comparator.comparingLong(
               (Line line) -> line.entry() instanceof TrustEntry.Rotation one ? one.number() : 0)
@@ -44,7 +48,10 @@ public record TrustList(SortedMap<String, Line> lines) {
               line.entry() instanceof TrustEntry.Rotation one ? one.stage() : RotationStage.KEYS)
           .thenComparing(BY_NUMBER);
 
-  /** An entry, with a number above all those that its author had seen. */
+  /**
+   * An entry with its sequence number, which is higher than every number that the writing node had
+   * seen.
+   */
   public record Line(long number, TrustEntry entry) {
     String text() {
       return number + " " + String.join(" ", entry.words()) + "\n";
@@ -55,7 +62,10 @@ public record TrustList(SortedMap<String, Line> lines) {
     lines = Collections.unmodifiableSortedMap(new TreeMap<>(lines));
   }
 
-  /** Returns the number of the next change. The time only orders changes that were concurrent. */
+  /**
+   * Returns the number of the next change, which is above all numbers in this list and at least the
+   * time in milliseconds. The clock therefore decides only the order of concurrent changes.
+   */
   public long nextNumber(Instant now) {
     return lines.values().stream()
         .mapToLong(line -> line.number() + 1)

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * Applies a trust list to the settings of the configuration files (K4).
  *
- * @param self stays in the result even if it has been removed, so that its daemon can say so
+ * @param self this node, which stays in the result even if it has been removed, so that its daemon
+ *     can report the removal
  */
 public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
   private static final int FEWEST_VOTERS = 3;
@@ -88,7 +89,10 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
         .toList();
   }
 
-  /** A key in the file that the list has never had was put there on purpose, so it counts. */
+  /**
+   * Returns a node's current key. The key in the file takes precedence unless it has been revoked,
+   * because a key that the list has never had was put into the file on purpose.
+   */
   private KeyDigest key(NodeId node) {
     Optional<KeyDigest> inFile = file.security().flatMap(security -> security.key(node));
     return inFile
@@ -118,8 +122,9 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
     }
     voters.retainAll(nodes);
     servers.keySet().retainAll(nodes);
-    // Only the ledger knows who has received a vote since. A node without a journal must not take
-    // itself for the only voter, because it would form a cluster of its own.
+    // If too few voters remain, count all data nodes as voters. Only the ledger knows which nodes
+    // have become voters since the file was written, and a node without a journal must not consider
+    // itself the only voter, because it would form a cluster of its own.
     if (voters.size() < FEWEST_VOTERS) {
       voters.addAll(servers.keySet());
     }

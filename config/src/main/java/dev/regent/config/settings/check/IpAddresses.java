@@ -5,13 +5,16 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Writes each IP address in one way, so that addresses can be compared as text. */
+/** Converts IP addresses to one canonical spelling, so that they can be compared as text. */
 public final class IpAddresses {
   private static final int GROUPS = 8;
 
   private IpAddresses() {}
 
-  /** Returns the usual text of an address, without a zone. IPv6 is shortened as in RFC 5952. */
+  /**
+   * Returns the canonical text of an address, without an IPv6 zone ID. IPv6 is shortened as in RFC
+   * 5952.
+   */
   public static String text(InetAddress address) {
     String full = address.getHostAddress().replaceFirst("%.*", "");
     if (address instanceof Inet6Address) {
@@ -25,12 +28,15 @@ public final class IpAddresses {
     return full;
   }
 
-  /** Returns the usual text of an IPv6 address, and any other host unchanged. */
+  /** Returns the canonical text of an IPv6 address, and any other host unchanged. */
   public static String normalize(String host) {
     return ipv6(host).map(IpAddresses::text).orElse(host);
   }
 
-  /** Returns the usual text of an address with its prefix length, if the text is one. */
+  /**
+   * Returns the canonical form of {@code ADDRESS/PREFIX}, or nothing if the text is not a valid
+   * unicast address with a prefix length.
+   */
   public static Optional<String> withPrefix(String text) {
     return Optional.of(text)
         .filter(ValueFormats::isVip)
@@ -55,7 +61,7 @@ public final class IpAddresses {
     return (isIpv4(one) && ipv6(other).isPresent()) || (ipv6(one).isPresent() && isIpv4(other));
   }
 
-  /** Parses an IPv6 address that has neither brackets nor a zone. */
+  /** Parses an IPv6 address that has neither brackets nor a zone ID. */
   public static Optional<InetAddress> ipv6(String host) {
     if (!host.contains(":") || !host.matches("[0-9A-Fa-f:.]+")) {
       return Optional.empty();

@@ -86,7 +86,10 @@ public final class ValueFormats {
     return length >= 1 && length <= most;
   }
 
-  /** A link-local address is refused, because it means another machine on each network device. */
+  /**
+   * Accepts a unicast IPv6 address. A link-local address is refused, because it can mean a
+   * different machine on each network device.
+   */
   private static boolean isIpv6OfOneMachine(String text) {
     return IpAddresses.ipv6(text)
         .filter(address ->

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * How another node sends a base backup to this one.
  *
- * @param maxMegabytes the most megabytes that the source may read in a second
+ * @param maxMegabytes the maximum rate at which the source may read, in megabytes per second
  */
 public record CopyTransfer(Compression compression, Optional<Integer> maxMegabytes) {
   /** Neither compressed nor limited. */

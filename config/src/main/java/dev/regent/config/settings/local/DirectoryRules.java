@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  * </ol>
  */
 final class DirectoryRules {
-  /** Linux allows 107 bytes for a socket's whole path. */
+  /**
+   * The longest path of the run directory. It leaves room for the sockets' names, because Linux
+   * allows 107 bytes for a socket's whole path.
+   */
   static final int LONGEST_RUN_DIRECTORY = 80;
 
   private DirectoryRules() {}
@@ -70,7 +73,10 @@ final class DirectoryRules {
     };
   }
 
-  /** Most paths default to the state directory, so it is enough to report that directory. */
+  /**
+   * Returns whether {@code other} is in the data directory only because the state directory is.
+   * Most paths default to the state directory, so it is enough to report that directory.
+   */
   private static boolean comesFromState(Place other, LocalSettings local, Place data) {
     return isInside(local.stateDirectory(), data.path)
         && other.path.startsWith(local.stateDirectory() + "/");

@@ -5,9 +5,10 @@ import java.util.Optional;
 /**
  * The absolute paths of the operator's programs that a node runs.
  *
- * @param onRoleChange is told the role of this node's PostgreSQL server
- * @param prePromote can refuse to let this node take over from another
- * @param fence powers off the machine of a silent primary
+ * @param onRoleChange runs after each role change, with the role of this node's PostgreSQL server
+ * @param prePromote runs before this node takes over from another primary, and can refuse the
+ *     promotion
+ * @param fence powers off the machine of an unreachable primary
  * @param user the operating system user that runs the programs; if empty, each file's owner
  */
 public record Hooks(

@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PgBouncer in front of a server. It holds its clients while the primary changes.
+ * A PgBouncer in front of a server. Regent pauses it while the primary changes, so that its clients
+ * wait.
  *
  * @param database PgBouncer's own name for the database; if empty, all databases that it serves
  */

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Refuses the PostgreSQL settings in a node's file on which Regent's guarantees depend.
+ * Refuses a node's file if it sets a PostgreSQL setting on which Regent's guarantees depend.
  *
- * <p>The file may set any other, including those that Regent would otherwise set itself.
+ * <p>The file may set any other setting, including those that Regent would otherwise set itself.
  */
 final class ServerSettingRules {
   private static final Set<String> OWNED =

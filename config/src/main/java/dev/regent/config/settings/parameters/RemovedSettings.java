@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings that PostgreSQL 13 to 19 have removed or renamed. A server refuses to start with
- * one.
+ * The settings that PostgreSQL 13 to 19 have removed or renamed. A server of such a version refuses
+ * to start if its configuration contains one.
  */
 public final class RemovedSettings {
   private static final String SEGMENTS = "wal_keep_segments";
@@ -53,7 +53,10 @@ public final class RemovedSettings {
     };
   }
 
-  /** Returns the settings as this major version needs them. */
+  /**
+   * Returns the settings without those that this major version has removed. A removed setting that
+   * has a successor is converted to it.
+   */
   public static SortedMap<String, String> translated(Map<String, String> settings, int major) {
     SortedMap<String, String> known = new TreeMap<>(settings);
     settings.forEach((name, value) -> {
@@ -65,7 +68,7 @@ public final class RemovedSettings {
     return known;
   }
 
-  /** Says what becomes of a setting that is gone. */
+  /** Describes, for the operator, whether a removed setting is converted or dropped. */
   public static String describe(String name, String value) {
     return successor(name, value)
         .map(next -> "%s becomes %s = %s".formatted(name, next.getKey(), next.getValue()))

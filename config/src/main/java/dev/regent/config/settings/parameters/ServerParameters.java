@@ -20,13 +20,19 @@ import java.util.function.Predicate;
  * the machine, such as {@code shared_buffers} and {@code ssl_cert_file}.
  */
 public final class ServerParameters {
-  /** Turns the commit library on or off. */
+  /** The setting that turns the commit library on or off. */
   public static final String PROTECT_COMMITS = "regent.protect_commits";
 
-  /** Whether Regent may cancel queries, stop writes and switch over to avert an outage. */
+  /**
+   * The setting that decides whether Regent may cancel queries, stop writes and switch over to
+   * avert an outage.
+   */
   public static final String PROTECTIVE_ACTIONS = "regent.protective_actions";
 
-  /** The megabytes that the weekly scan reads per second. 0 turns that scan off. */
+  /**
+   * The setting for the rate at which the weekly scan for damaged data reads, in megabytes per
+   * second. 0 turns the scan off.
+   */
   public static final String SCAN_RATE = "regent.scan_rate";
 
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);
@@ -47,7 +53,9 @@ public final class ServerParameters {
 
   private ServerParameters() {}
 
-  /** Returns whether only Regent sets it, to a value that depends on the cluster's state. */
+  /**
+   * Returns whether only Regent sets this setting, to a value that depends on the cluster's state.
+   */
   public static boolean isOwned(String name) {
     return find(name)
         .map(ServerParameter::treatment)
@@ -67,7 +75,7 @@ public final class ServerParameters {
     return values;
   }
 
-  /** Settings that may not be lower than this, for a number of data nodes. */
+  /** Returns the minimum value of each setting that has one, for this number of data nodes. */
   public static Map<String, Integer> least(int dataNodes) {
     Map<String, Integer> values = new TreeMap<>();
     for (ServerParameter parameter : ALL.values()) {
@@ -82,7 +90,7 @@ public final class ServerParameters {
    * Explains what is wrong with a setting's value, and which value is used or recommended instead.
    * Returns nothing if the value is acceptable.
    *
-   * @param place where it is written
+   * @param place where the setting is written, for the message
    */
   public static Optional<String> finding(String name, String value, String place, int dataNodes) {
     return find(name)

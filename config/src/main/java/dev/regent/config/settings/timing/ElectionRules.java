@@ -12,8 +12,8 @@ import java.util.List;
  * <ol>
  *   <li>Every duration is positive.
  *   <li>{@code 3 x beatInterval <= electionTimeout}: one lost heartbeat does not start an election.
- *   <li>{@code stagger < electionTimeout}: waiting for one place in the order of the voters takes
- *       less time than a whole election.
+ *   <li>{@code stagger < electionTimeout}: the delay between two voters' turns to stand for
+ *       election is shorter than a whole election.
  * </ol>
  */
 public final class ElectionRules {

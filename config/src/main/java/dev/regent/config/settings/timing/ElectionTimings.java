@@ -8,11 +8,11 @@ import java.time.Duration;
  *
  * <p>The constructor enforces {@link ElectionRules}.
  *
- * @param beatInterval how often a leader sends a heartbeat, and an agent a report
+ * @param beatInterval how often a leader sends a heartbeat, and how often an agent sends a report
  * @param electionTimeout how long the leader must be silent before a voter may stand for election.
  *     A leader also stops leading after this time without acknowledgments.
- * @param stagger the extra wait for each place in the order of the voters (witnesses first), so
- *     that candidates rarely compete
+ * @param stagger how much longer each voter waits than the one before it in the election order
+ *     (witnesses first), so that candidates rarely compete
  */
 public record ElectionTimings(Duration beatInterval, Duration electionTimeout, Duration stagger) {
   public ElectionTimings {

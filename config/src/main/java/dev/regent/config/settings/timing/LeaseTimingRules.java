@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Checks the timings that keep a lease safe and prevent needless failovers.
+ * Checks the timings that keep a lease safe and prevent needless failovers. Below, rho is {@code
+ * clockRateBound}, and a round is one attempt to renew the lease.
  *
  * <ol>
  *   <li>Every duration is positive, {@code ttl} is at most {@link #LONGEST_TTL}, and rho is from 0
@@ -17,7 +18,7 @@ import java.util.stream.Stream;
  *   <li>{@code 2 x renewInterval + fenceBudget < suspectTime}: one lost round does not make a voter
  *       suspect the primary.
  *   <li>{@code suspectTime < ttl x (100 - rho) / 100}: the primary is suspected before the lease
- *       slots expire, so the suspicion adds no time to a failover.
+ *       grants expire, so the suspicion adds no time to a failover.
  *   <li>{@code 3 x renewInterval + fenceBudget <= ttl x (100 - rho) / 100}: one lost round never
  *       causes fencing, and the next round still has a whole interval for its acknowledgments.
  *   <li>{@code guardBudget < fenceBudget}: the guard kills the server only if the daemon has failed
@@ -31,7 +32,10 @@ public final class LeaseTimingRules {
    */
   public static final Duration LONGEST_TTL = Duration.ofSeconds(60);
 
-  /** Real clocks differ by less than one percent. */
+  /**
+   * The highest allowed {@code clockRateBound}, in percent. The rates of real clocks differ by less
+   * than one percent.
+   */
   public static final int HIGHEST_CLOCK_RATE_BOUND = 20;
 
   private static final String PREFIX = "regent.cell.lease.";

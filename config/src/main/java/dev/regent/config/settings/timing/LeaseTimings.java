@@ -6,12 +6,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The timings of the lease (V1 to V7, H2, H3, R1). All nodes of a formation share them.
+ * The timings of the lease (V1 to V7, H2, H3, R1). All nodes that share a ledger use the same ones.
+ * The holder is the node that holds the lease.
  *
  * <p>The constructor enforces {@link LeaseTimingRules}.
  *
- * @param ttl how long one renewal occupies a voter's lease slot; also the maximum TTL at the
- *     formation
+ * @param ttl how long a voter's lease grant lasts after a renewal; also the maximum TTL at the time
+ *     when the ledger is formed
  * @param renewInterval how often the holder asks for a renewal
  * @param suspectTime how long the holder must be silent before a voter suspects it (R1)
  * @param clockRateBound rho, the largest difference between the rates of two clocks, in percent
@@ -19,7 +20,8 @@ import java.util.List;
  * @param fenceBudget the time that the daemon reserves for fencing before the lease ends (H2)
  * @param guardBudget the time that the guard reserves for killing the server before the lease ends
  *     (H3)
- * @param leastPatience a lower bound for {@link #patience}, which is zero except in the profile lan
+ * @param leastPatience a lower bound for {@link #patience}, which is zero except in the profile
+ *     {@code lan}
  */
 public record LeaseTimings(
     Duration ttl,
@@ -38,43 +40,53 @@ public record LeaseTimings(
   }
 
   /**
-   * Returns how long a query, a flush, a standby or a daemon's report may take. A very short
-   * suspect time suits only the guard's datagrams.
+   * Returns how long Regent waits for a query, a flush, a standby or a daemon's report. This is the
+   * suspect time, but at least {@code leastPatience}, because a very short timeout suits only the
+   * guard's UDP renewals.
    */
   public Duration patience() {
     return isShorterThanPatience() ? leastPatience : suspectTime;
   }
 
-  /** Returns whether this is the lease of the profile lan, which needs a synchronous mode. */
+  /**
+   * Returns whether the suspect time is shorter than {@link #patience}. That is so only in the
+   * profile {@code lan}, which needs a synchronous mode.
+   */
   public boolean isShorterThanPatience() {
     return suspectTime.compareTo(leastPatience) < 0;
   }
 
-  /** Returns these timings with a lower bound for their patience. */
+  /** Returns these timings with a lower bound for {@link #patience}. */
   public LeaseTimings withPatience(Duration least) {
     return new LeaseTimings(
         ttl, renewInterval, suspectTime, clockRateBound, fenceBudget, guardBudget, least);
   }
 
   /**
-   * Returns how long the holder may rely on the lease, counted from when it sent the round (V5).
+   * Returns how long the holder may rely on the lease, counted from when it sent the renewal
+   * request (V5).
    */
   public Duration holderValidity() {
     return validity(ttl, clockRateBound);
   }
 
-  /** Returns how long after its last acknowledged round was sent the holder fences itself (H2). */
+  /**
+   * Returns the time from sending the last acknowledged renewal until the holder fences itself
+   * (H2).
+   */
   public Duration fenceAfter() {
     return holderValidity().minus(fenceBudget);
   }
 
-  /** Returns how long after the last acknowledged round was sent the guard kills the server. */
+  /**
+   * Returns the time from sending the last acknowledged renewal until the guard kills the server.
+   */
   public Duration guardAfter() {
     return guardAfter(ttl);
   }
 
   /**
-   * Like {@link #guardAfter()}, if the voters keep their slots for at most {@code maximumTtl} (V5).
+   * Like {@link #guardAfter()}, for voters whose lease grants last at most {@code maximumTtl} (V5).
    */
   public Duration guardAfter(Duration maximumTtl) {
     Duration least = maximumTtl.compareTo(ttl) < 0 ? maximumTtl : ttl;
@@ -91,7 +103,10 @@ public record LeaseTimings(
     return oneRenewalLost(renewInterval, fenceBudget);
   }
 
-  /** Returns these timings with at least the given rho, which may shorten the suspect time. */
+  /**
+   * Returns these timings with a {@code clockRateBound} of at least {@code rho}, which may shorten
+   * the suspect time.
+   */
   LeaseTimings allowingFor(int rho) {
     int bound = Math.max(rho, clockRateBound);
     Duration suspect = Collections.min(List.of(suspectTime, validity(ttl, bound).minusMillis(1)));

@@ -50,7 +50,7 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
           new RoleTimings(
               millis(10_000), millis(1000), millis(30_000), Duration.ZERO, millis(500)));
 
-  /** Returns the profile that a word of the configuration names. */
+  /** Returns the profile with this name, as the configuration spells it. */
   public static Optional<Profile> named(String word) {
     return Stream.of(ProfileName.values())
         .filter(name -> word(name).equals(word))
@@ -58,7 +58,7 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
         .map(Profile::of);
   }
 
-  /** Returns the word for these timings in the configuration, or "default" if they are custom. */
+  /** Returns the name of the profile with these timings, or "default" if they are custom. */
   public String word() {
     return word(
         Stream.of(ProfileName.values())
@@ -81,9 +81,9 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
   }
 
   /**
-   * Returns the timings of a node that has these in its file, once an operator has set the profile
-   * {@code name} (V8). The node keeps what does not differ between the profiles: its restart
-   * timings, and a higher bound on the clock rates.
+   * Returns the timings that apply instead of these, which come from a node's file, once an
+   * operator has set the profile {@code name} (V8). The node keeps what does not differ between the
+   * profiles: its restart timings, and its clock rate bound if that is higher than the profile's.
    */
   public Profile overriddenBy(ProfileName name) {
     Profile next = of(name);

@@ -10,12 +10,13 @@ import java.time.Duration;
  * <p>Each is positive, except that {@code restartFirst} may be zero. {@link ClusterRules} checks
  * them against the lease.
  *
- * @param switchoverStopTimeout how long the orderly stop of a switchover may take before it is
+ * @param switchoverStopTimeout how long the clean shutdown in a switchover may take before it is
  *     aborted or made immediate (R3). It ends before the stopping primary's lease would.
- * @param standbyGrace how long a lost standby may stall writes before k = 0 is committed
- * @param restartDeadline how long the holder keeps renewing the lease while the recovery before a
- *     promotion makes no progress (R5). It also bounds the replay for which a failover is preferred
- *     to a restart, and the start of a restored copy.
+ * @param standbyGrace how long a lost standby may stall writes before the ledger stops requiring a
+ *     synchronous standby
+ * @param restartDeadline how long the primary's node keeps renewing the lease while the recovery
+ *     before a promotion makes no progress (R5). It also bounds the replay for which a failover is
+ *     preferred to a restart, and the start of a restored copy.
  * @param restartFirst how long a restart in place is preferred to a failover if PostgreSQL has died
  *     while its daemon lives (R5). With zero, an eligible standby takes over immediately.
  * @param candidateWait how long the leader waits for the remaining candidates once enough have
