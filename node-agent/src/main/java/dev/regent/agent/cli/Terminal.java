@@ -45,7 +45,9 @@ public record Terminal(
   }
 
   /**
-   * In the C locale, which cron uses, Java would print a question mark for each non-ASCII letter.
+   * Returns a stream that prints UTF-8, unless the output is a terminal with a character set other
+   * than ASCII. In the C locale, which cron uses, Java would print a question mark for each
+   * non-ASCII letter.
    */
   private static PrintStream lossless(PrintStream stream, boolean interactive) {
     return interactive && !stream.charset().equals(StandardCharsets.US_ASCII)
@@ -53,7 +55,7 @@ public record Terminal(
         : new PrintStream(stream, true, UTF_8);
   }
 
-  /** Returns the same terminal with output that no name or message can take control of. */
+  /** Returns the same terminal with control characters escaped in its output. */
   public Terminal escaping() {
     return new Terminal(
         EscapingStream.around(out),
@@ -69,7 +71,10 @@ public record Terminal(
     EscapingStream.behind(out).print(text.render(colour()));
   }
 
-  /** Prints a valid JSON document on one line. Outside its strings, line breaks mean nothing. */
+  /**
+   * Prints a valid JSON document on one line. Replacing its line breaks is safe, because valid JSON
+   * has them only as whitespace between tokens.
+   */
   public void printJson(String json) {
     out.println(json.strip().replace('\r', ' ').replace('\n', ' '));
   }

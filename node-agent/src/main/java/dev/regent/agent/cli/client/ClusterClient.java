@@ -34,7 +34,7 @@ public final class ClusterClient {
   private final List<String> failures = new ArrayList<>();
   private Optional<URI> preferred = Optional.empty();
 
-  /** The nodes that had not answered when the last read returned. */
+  /** The nodes that had not answered, or had failed, when the last read returned. */
   private List<URI> late = List.of();
 
   public ClusterClient(HttpTransport http, List<URI> named) {

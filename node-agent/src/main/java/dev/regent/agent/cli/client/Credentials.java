@@ -55,7 +55,10 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
     return Files.exists(usual) ? Optional.of(InputFile.token(usual)) : Optional.empty();
   }
 
-  /** Returns how to reach each node. A witness never receives a token, which a thief could use. */
+  /**
+   * Returns how to reach each node that is not excluded. If an API token is used, witnesses are
+   * left out, because an attacker who controls a witness could steal the token.
+   */
   Map<URI, HttpTransport.Way> ways(LoadResult.Loaded settings) {
     Map<URI, HttpTransport.Way> ways = new LinkedHashMap<>();
     for (NodeSettings node : settings.cluster().nodes()) {

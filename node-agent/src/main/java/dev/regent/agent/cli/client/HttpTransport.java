@@ -28,10 +28,10 @@ import javax.net.ssl.SSLSocketFactory;
 public final class HttpTransport implements AutoCloseable {
   private static final int CONNECT_MILLIS = 1_000;
 
-  /** The timeout is short, because another node can answer a read if this one is frozen. */
+  /** The timeout of a read. It is short, because another node can answer if this one is frozen. */
   private static final int READ_MILLIS = 2_000;
 
-  /** This is longer than a node waits for a command to be committed. */
+  /** The timeout of a command. It is longer than a node waits for a command to be committed. */
   private static final int COMMAND_MILLIS = 20_000;
 
   /** A node as the local configuration describes it, and sockets that accept only its key. */
@@ -90,7 +90,10 @@ public final class HttpTransport implements AutoCloseable {
     return idle.take(node).flatMap(old -> askAgain(old, request)).orElseGet(() -> ask(request));
   }
 
-  /** A command always gets a new connection, because it cannot be repeated if an old one fails. */
+  /**
+   * Sends a command. It always uses a new connection, because a command cannot safely be repeated
+   * if a reused connection turns out to be broken.
+   */
   NodeReply post(URI node, String path, String json) {
     String head =
         "POST %s HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: %d\r\n"
@@ -98,7 +101,10 @@ public final class HttpTransport implements AutoCloseable {
     return ask(new Request(node, head, json, COMMAND_MILLIS, false));
   }
 
-  /** Returns nothing if the connection is broken, as it is after a restart of the node. */
+  /**
+   * Sends a read over a reused connection. Returns nothing if that connection is broken, as it is
+   * after a restart of the node.
+   */
   private Optional<NodeReply> askAgain(Connection connection, Request request) {
     try {
       return Optional.of(exchange(connection, request));

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Keeps at most one unused connection to each node, until it is closed. */
+/** Keeps at most one unused connection to each node for reuse, until {@link #close} is called. */
 final class IdleConnections implements AutoCloseable {
   private final Map<URI, Connection> idle = new HashMap<>();
   private boolean isOpen;

@@ -48,7 +48,10 @@ public record NodeActions(ClusterClient nodes) {
     return NodeJson.read(send(NodeAction.SECURITY, "{}").body(), SecurityView.class);
   }
 
-  /** Returns the data nodes that a command's options select, with the keys that they have now. */
+  /**
+   * Returns a client for the data nodes that a command's options select, which uses their current
+   * keys.
+   */
   public static NodeActions onDataNodes(Arguments arguments, Terminal terminal) throws IOException {
     return switch (NodeAddresses.of(arguments, terminal)) {
       case NodeAddresses.Found.Bad bad -> throw new IOException(bad.message());

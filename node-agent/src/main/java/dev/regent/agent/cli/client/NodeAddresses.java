@@ -103,7 +103,10 @@ public final class NodeAddresses {
         .orElseGet(() -> parse("the default", List.of(DEFAULT)));
   }
 
-  /** Another user's file must not redirect a command that is run in that user's directory. */
+  /**
+   * Returns whether the file belongs to the current user or to root. Another user's file must not
+   * redirect a command that is run in that user's directory.
+   */
   private static boolean isOwnOrRoots(Path file) {
     try {
       String owner = Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName();

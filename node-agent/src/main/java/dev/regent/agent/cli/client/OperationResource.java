@@ -3,11 +3,11 @@ package dev.regent.agent.cli.client;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** The daemons' verdict on an accepted command. */
+/** The outcome of an accepted command, as the API's {@code operations} resource reports it. */
 public record OperationResource(JsonObject json) {
   /**
-   * Asks {@code first}. A node that was away lacks part of the history, so all nodes are asked if
-   * it has no record or shows a failure.
+   * Reads the operation from {@code first}. If that has no record of it or shows a failure, all
+   * nodes are asked, because a node that was offline lacks part of the history.
    */
   public static Optional<OperationResource> read(
       ClusterClient first, ClusterClient all, String databasePath, ApiRevision accepted) {

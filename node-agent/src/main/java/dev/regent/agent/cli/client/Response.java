@@ -51,7 +51,8 @@ record Response(int code, String body, boolean hasAnnouncedLength) {
       }
       all.write(buffer, 0, count);
       if (header.isEmpty() && all.size() - count < MAX_HEADER_BYTES) {
-        // This character set has one character for each byte, so positions stay the same.
+        // ISO-8859-1 has one character for each byte, so positions in the text are also byte
+        // offsets.
         header = header(all.toString(StandardCharsets.ISO_8859_1));
       }
       if (keepAlive

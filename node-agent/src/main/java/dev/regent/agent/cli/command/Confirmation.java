@@ -9,14 +9,18 @@ import java.util.function.Supplier;
 /**
  * Decides whether a user is asked to confirm a disruptive command.
  *
- * @param person empty unless the command was typed at a prompt, so that a script never waits
+ * @param person supplies the prompt for asking the user. It supplies nothing unless the command was
+ *     typed in an interactive shell, so that a script never waits.
  */
 public record Confirmation(Supplier<Optional<Prompt>> person) {
   public static final Confirmation GIVEN = new Confirmation(Optional::empty);
 
   public static final String DECLINED = "the command was not confirmed, so nothing was changed";
 
-  /** Returns the user who typed the command, unless an option says not to ask. */
+  /**
+   * Returns the prompt for asking the user who typed the command, unless {@code --yes} or {@code
+   * --json} was given.
+   */
   public Optional<Prompt> personToAsk(DatabaseCommand.Request request) {
     return request.json() || request.arguments().has(ChangeDefinition.YES.name())
         ? Optional.empty()

@@ -9,9 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A command that has gained subcommands, and keeps its earlier form.
+ * A command that has subcommands and can also be run without one, as {@code plain}.
  *
- * @param isEarlierForm recognizes arguments that only look like those of a subcommand
+ * @param isEarlierForm recognizes arguments of {@code plain} that only look like those of a
+ *     subcommand
  */
 public record WithSubcommands(
     ParsedCommand plain, List<? extends ParsedCommand> parts, Predicate<List<String>> isEarlierForm)

@@ -38,7 +38,10 @@ record BackupSetup(
     BackupSchedule schedule,
     Confirmation consent) {
 
-  /** Bounds the loss when all machines are lost, also on a server that writes little. */
+  /**
+   * The {@code archive_timeout} to set. It bounds the data loss when all machines are lost, even on
+   * a server that writes little.
+   */
   private static final String ARCHIVE_TIMEOUT = "60s";
 
   private static final Duration SETTINGS_LIMIT = Duration.ofMinutes(1);
@@ -58,7 +61,8 @@ record BackupSetup(
       return outcome.end(
           End.REFUSED, "backups can be set up only while a primary serves; see regent status");
     }
-    // The ledger's own refusal, as for a node of an older release, comes before any check.
+    // A dry run comes before the repository is checked, so that a refusal by the coordinator, as
+    // for a node of an older release, is reported first.
     CommandCall trial = configure(RepositoryChecks.name(repository), true);
     if (request().nodes().command(trial.path(), trial.body()) instanceof NodeReply.Answered answer
         && answer.isRefused()) {
@@ -86,7 +90,10 @@ record BackupSetup(
     }
   }
 
-  /** The first backup expires old ones, which must not happen by default. */
+  /**
+   * Requires {@code --retention} if the default would delete backups that the stanza already has.
+   * The first backup expires old ones, which must not happen unless the operator chose it.
+   */
   private void requireRetention(JsonObject stanza, JsonObject status) throws BackupFailed {
     Optional<Instant> oldest = stanza.text("oldestBackup").map(Instant::parse);
     if (oldest.isEmpty()) {
@@ -130,7 +137,10 @@ record BackupSetup(
     return new CommandCall(outcome, database.path() + "/backup-setup", body);
   }
 
-  /** These settings are the cluster's, so that a node which is added later starts with them. */
+  /**
+   * Turns WAL archiving on. The settings are stored for the whole cluster, so that a node which is
+   * added later starts with them.
+   */
   private int archive(Map<String, JsonObject> answers, ApiRevision configured) {
     outcome.step("schedule", ScheduleOptions.text(schedule));
     Map<String, String> settings = new TreeMap<>(Map.of("archive_mode", "on"));

@@ -84,7 +84,7 @@ final class BackupWaiter {
                   End.DONE,
                   "the backup %s is complete".formatted(ended.get().shown("label"))));
     }
-    // New keys for the same repository order no backup.
+    // No backup is ordered if only the keys of the same repository have changed.
     return backups.object("running").isPresent()
         ? Optional.empty()
         : Optional.of(waiter.confirm(ordered, "backups go to " + backups.shown("repository")));

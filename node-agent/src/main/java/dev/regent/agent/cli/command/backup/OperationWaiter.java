@@ -18,8 +18,9 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
 
   /**
-   * Returns the first exit code that {@code end} finds in a status from {@code ordered} on, or
-   * nothing if no majority answers any more. Meanwhile, {@code progress} gets one status a second.
+   * Polls the status, ignoring any that is older than {@code ordered}, until {@code end} returns an
+   * exit code for it. Returns nothing if no majority answers any more. Meanwhile, {@code progress}
+   * gets one status a second.
    */
   Optional<Integer> follow(
       ApiRevision ordered,
@@ -81,7 +82,10 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
         .orElseGet(() -> outcome.end(End.DONE, success));
   }
 
-  /** A node without a majority is ignored, because it may show an entry that is never committed. */
+  /**
+   * Reads the status. The answer of a node without a majority is ignored, because it may show an
+   * entry that is never committed.
+   */
   Optional<JsonObject> status() {
     return outcome
         .request()
@@ -92,7 +96,8 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Returns the last result of the backups or the restore tests, unless an earlier order led to it.
+   * Returns the last result of the backups or the restore tests, unless it belongs to an order from
+   * before {@code ordered}.
    */
   static Optional<JsonObject> result(JsonObject work, ApiRevision ordered) {
     return work.object("last")

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** Has every data node check a new repository, and so gives each of them its secrets. */
+/**
+ * Has every data node check a new repository. The check also gives each node the repository's
+ * secrets.
+ */
 final class RepositoryChecks {
   private final OutcomeReporter outcome;
   private final String path;
@@ -65,7 +68,10 @@ final class RepositoryChecks {
     ask(asked.keySet().iterator().next(), "create");
   }
 
-  /** Has the nodes forget the repository. One that cannot reach it has left nothing in it. */
+  /**
+   * Has the nodes forget the repository. Failures are ignored, because a node that cannot reach the
+   * repository has left nothing in it.
+   */
   void cancel() {
     asked.values().forEach(node -> node.command(path + "/backup-repository", body("cancel")));
   }

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The options that name a repository. Secrets come from a file, because ps shows arguments. */
+/**
+ * The options that name a repository. Secrets are read from a file, because {@code ps} would show
+ * them as arguments.
+ */
 public final class RepositoryOptions {
   public static final Option PLACE =
       Option.value(

@@ -105,7 +105,10 @@ public final class ChangeCommand extends DatabaseCommand {
         .toList();
   }
 
-  /** The coordinator knows what a drain leaves behind, and says so in its dry run. */
+  /**
+   * Returns the warnings about a drain. They are taken from a dry run, because the coordinator
+   * knows what the drain would leave behind.
+   */
   private Stream<String> warningsOfDrain(Request request, DatabaseSelection.Made.One database) {
     return change.goal() == CompletionCondition.DRAINED
         ? Stream.of(plan(request, database).split("; warning: ")).skip(1)

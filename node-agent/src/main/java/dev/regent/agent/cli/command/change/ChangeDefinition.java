@@ -163,7 +163,10 @@ public record ChangeDefinition(
                     arguments.value(name).orElseThrow()));
   }
 
-  /** Returns the goal for these arguments. A vote is given some time after the membership. */
+  /**
+   * Returns the completion condition for these arguments. With {@code --vote}, the command also
+   * waits for the vote, which a new node gets some time after it has become a member.
+   */
   CompletionCondition goalOf(Arguments arguments) {
     boolean votes = goal == CompletionCondition.MEMBER && arguments.has("--vote");
     return votes ? CompletionCondition.VOTER : goal;

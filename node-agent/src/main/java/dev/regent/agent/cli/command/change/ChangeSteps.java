@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
-/** Changes that are steps of another command. Each goes on only if it has succeeded. */
+/**
+ * Runs a switchover or a reinitialization as a step of another command. The rest of that command,
+ * {@code then}, runs only if the step has succeeded.
+ */
 public record ChangeSteps(OutcomeReporter outcome, String path) {
   private static final Duration TIMEOUT = Duration.ofDays(2);
 

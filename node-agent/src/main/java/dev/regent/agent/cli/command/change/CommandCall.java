@@ -41,7 +41,10 @@ public record CommandCall(OutcomeReporter outcome, String path, String body) {
     };
   }
 
-  /** Sends this dry run, and reports only what it changes about the zones that may fail. */
+  /**
+   * Sends the command, which must be a dry run, and reports only its effect on which zones may
+   * fail.
+   */
   void reportZoneEffect() {
     if (outcome.request().nodes().command(path, body) instanceof NodeReply.Answered answer) {
       json(answer).text("zoneEffect").ifPresent(text -> outcome.step("zones", text));

@@ -35,7 +35,10 @@ enum CompletionCondition {
   RELOADED,
   /** The node has got or lost its vote. */
   VOTE,
-  /** The node has its options, and commits no longer wait for it if they exclude that. */
+  /**
+   * The node's options are stored. If they exclude it from the synchronous set, commits no longer
+   * wait for it.
+   */
   OPTIONS,
   /** The drained nodes have no work left; see {@link DrainProgress}. */
   DRAINED,
@@ -50,11 +53,15 @@ enum CompletionCondition {
     /** The change has ended with the requested result. */
     record Reached(String text) implements Progress {}
 
-    /** The status shows nothing left to do, but only the operation can tell whether it was done. */
+    /**
+     * The status shows nothing left to do, but only the operation resource of the API can tell
+     * whether the change was carried out.
+     */
     record Unconfirmed(String text) implements Progress {}
 
     /**
-     * The status shows work that is left, but only the operation can tell whether it has failed.
+     * The status shows work that is left, but only the operation resource of the API can tell
+     * whether the change has failed.
      */
     record InDoubt() implements Progress {}
 
@@ -117,7 +124,10 @@ enum CompletionCondition {
         : new Progress.Going();
   }
 
-  /** The coordinator leaves out the nodes that are silent when the reload is ordered. */
+  /**
+   * Determines the progress of a reload. It is incomplete if a node was silent before the command,
+   * because the coordinator does not order a reload on such a node.
+   */
   private static Progress reloaded(DataNodes before, DataNodes now) {
     if (now.all().stream().anyMatch(node -> node.shown("task").equals("reload"))) {
       return new Progress.Going();
@@ -142,8 +152,7 @@ enum CompletionCondition {
                 ? votes
                 : node.is("reportFresh") && node.is("streaming") && (votes || this != VOTER))
         .map(node -> "%s has joined the cluster as a %s".formatted(name, node.shown("role")))
-        // A new voter is listed before its vote counts, and only the operation shows the
-        // difference.
+        // A new voter is listed before its vote counts, so the operation resource must confirm it.
         .<Progress>map(text -> votes ? new Progress.Unconfirmed(text) : new Progress.Reached(text))
         .orElseGet(Progress.Going::new);
   }

@@ -18,10 +18,16 @@ import java.util.stream.Stream;
 
 /** Polls the status of a database cluster until a change is complete. */
 final class CompletionWaiter {
-  /** Only a phase that lasts this long is explained. In an ordinary change, all are shorter. */
+  /**
+   * The reason for a phase is printed only once the phase has lasted this long. In an ordinary
+   * change, every phase is shorter.
+   */
   private static final Duration LONG = Duration.ofSeconds(2);
 
-  /** The pause between two lines about a step is this fraction of the time waited. */
+  /**
+   * The pause between two progress lines is the time waited so far divided by this number, and at
+   * least {@link #LONG}.
+   */
   private static final int LINES = 30;
 
   private final OutcomeReporter outcome;
@@ -42,13 +48,16 @@ final class CompletionWaiter {
     this.patience = patience;
   }
 
-  /** Reports the stages of a restore or an upgrade, which is this field of the status. */
+  /**
+   * Makes the waiter report the stages of a restore or an upgrade, which it reads from this field
+   * of the status.
+   */
   CompletionWaiter withStagesOf(String field) {
     staged = Optional.of(field);
     return this;
   }
 
-  /** Polls until the change has ended or the patience is over, and returns the exit code. */
+  /** Polls until the change has ended or the time limit is reached, and returns the exit code. */
   int until(ApiRevision accepted, Function<JsonObject, CompletionCondition.Progress> judgement) {
     return until(accepted, judgement, text -> outcome.end(OutcomeReporter.End.DONE, text));
   }
@@ -100,7 +109,10 @@ final class CompletionWaiter {
                 + String.join("; ", outcome.request().nodes().failures()));
   }
 
-  /** Asks the node that gave the status first, so that a silent node does not delay the answer. */
+  /**
+   * Resolves an {@code Unconfirmed} or {@code InDoubt} progress by reading the operation resource.
+   * The node that gave the status is asked first, so that a silent node does not delay the answer.
+   */
   private CompletionCondition.Progress confirmed(
       CompletionCondition.Progress progress, ApiRevision accepted, URI node) {
     if (!(progress instanceof CompletionCondition.Progress.Unconfirmed

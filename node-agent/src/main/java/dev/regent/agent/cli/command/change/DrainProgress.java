@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads from a status whether drained nodes still have work. The operation covers what the ledger
- * records, and the status adds the readers, the addresses and the coordinator.
+ * Reads from a status whether drained nodes still have work. The operation resource covers what the
+ * ledger records, and the status adds the readers, the addresses and the coordinator.
  */
 final class DrainProgress {
   private DrainProgress() {}

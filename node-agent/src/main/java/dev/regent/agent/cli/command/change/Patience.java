@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How long a command waits. A limit that the operator has given is fixed. A default one counts from
- * the last progress of a long step, such as a copy or a recovery. All times are the command's
- * elapsed time.
+ * How long a command waits. A limit that the operator has given is fixed. A default limit counts
+ * from the last progress of a long step, such as a copy or a recovery. All times are measured from
+ * the start of the command.
  */
 public final class Patience {
   /** A step advances if it has shown progress or work this recently. */
@@ -28,7 +28,7 @@ public final class Patience {
     this.isFixed = isFixed;
   }
 
-  /** Returns the patience of a command that has no {@code --timeout}. */
+  /** Returns a default limit, for a command that has no {@code --timeout}. */
   public static Patience of(Duration usual) {
     return new Patience(usual, false);
   }
@@ -81,7 +81,10 @@ public final class Patience {
         || node.equals(status.text("target"));
   }
 
-  /** Release 0.4.0 shows only a {@code copy}. */
+  /**
+   * Returns whether the node's long step is making progress. The status of release 0.4.0 has only
+   * the field {@code copy} instead of {@code progress}.
+   */
   private boolean advances(JsonObject node) {
     Optional<JsonObject> shown = node.object("progress").or(() -> node.object("copy"));
     if (shown.isEmpty() || Boolean.FALSE.equals(shown.get().fields().get("gaining"))) {
@@ -94,7 +97,11 @@ public final class Patience {
     return isFurther || (isLonger && step.number("stillMs").orElse(0L) < RECENT_MILLIS);
   }
 
-  /** An attempt must outdo the earlier ones, so that a step that keeps failing ends the wait. */
+  /**
+   * Returns whether the field is higher than ever before in this step. A repeated attempt thus
+   * counts as progress only once it gets further than the earlier ones, so that a step that keeps
+   * failing does not prolong the wait.
+   */
   private boolean exceeds(String name, JsonObject step, String field) {
     long value = step.number(field).orElse(0L);
     String key = name + " " + field;

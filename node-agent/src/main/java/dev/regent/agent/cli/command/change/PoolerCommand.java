@@ -130,7 +130,10 @@ public final class PoolerCommand extends DatabaseCommand {
     return body.end();
   }
 
-  /** Each node checks its own machine, so each one gets a dry run before anything is stored. */
+  /**
+   * Sends a dry run to every node, and returns the refusals of those that cannot run the pooler.
+   * Every node is asked before anything is stored, because each checks only its own machine.
+   */
   private static List<NodeReply.Answered> refusals(
       Request request, DatabaseSelection.Made.One database, String path) {
     List<NodeReply.Answered> refusals = new ArrayList<>();

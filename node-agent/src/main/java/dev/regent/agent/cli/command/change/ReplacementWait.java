@@ -29,12 +29,19 @@ public final class ReplacementWait {
     this.node = node.name();
   }
 
-  /** Returns whether a new machine of this name is running, and only lacks the confirmation. */
+  /**
+   * Returns whether a new machine of this name is running, and only waits for the confirmation that
+   * the old one is gone.
+   */
   public boolean isPending() {
     return confirm(true);
   }
 
-  /** Returns the exit code. {@code before} is any earlier status. */
+  /**
+   * Confirms that the old machine is gone, waits for its replacement, and returns the exit code.
+   *
+   * @param before any earlier status
+   */
   public int await(JsonObject before) {
     // Until the ledger lists the members, each daemon uses the addresses that it started with. A
     // reload is the most harmless command that makes the ledger list them.
@@ -63,7 +70,11 @@ public final class ReplacementWait {
         && answer.code() / 100 == 2;
   }
 
-  /** A standby without a vote needs the confirmation only if its address has changed. */
+  /**
+   * Determines the progress, and repeats the confirmation that the old machine is gone until it is
+   * accepted. The wait can end without that, because a standby without a vote needs the
+   * confirmation only if its address has changed.
+   */
   private CompletionCondition.Progress judge(JsonObject status) {
     if (status.is("redundant")) {
       return new CompletionCondition.Progress.Reached(

@@ -132,7 +132,8 @@ public final class RestartCommand extends DatabaseCommand {
     }
 
     /**
-     * Tries the steps, and reports the first that cannot be done. Returns the exit code for that.
+     * Sends a dry run of the steps. If the plan cannot be carried out, this reports why and returns
+     * the exit code.
      */
     private Optional<Integer> refusal(RestartPlan plan, JsonObject status) {
       for (Step step : plan.checkedSteps()) {
@@ -213,7 +214,10 @@ public final class RestartCommand extends DatabaseCommand {
       return outcome.request().nodes().read(path).map(ClusterClient.Read::json);
     }
 
-    /** Sends a dry run. A standby that has just come back is fit to take over a moment later. */
+    /**
+     * Sends a dry run of the step. A switchover without a fit target is tried again until {@code
+     * end}, because a standby that has just restarted can take over only a moment later.
+     */
     private NodeReply trial(Step step, Duration end) {
       String body = body(step).flag("dryRun", true).end();
       Waiter waiter = outcome.waiterUntil(end);
@@ -231,7 +235,7 @@ public final class RestartCommand extends DatabaseCommand {
       return Collections.min(List.of(READY_LIMIT, timeout()));
     }
 
-    /** Each step of the plan has the whole limit. */
+    /** Returns the time limit for the next step. Each step of the plan gets the whole limit. */
     private Patience patience() {
       return Patience.of(outcome.request().arguments(), TIMEOUT).from(outcome.elapsed());
     }
@@ -254,7 +258,10 @@ public final class RestartCommand extends DatabaseCommand {
               text -> rest.steps().isEmpty() ? finished(text) : next(rest));
     }
 
-    /** A node may report only now that a setting which was changed just before needs a restart. */
+    /**
+     * Ends the command after its last step. With {@code --pending}, the status is checked again
+     * first, because a node may report only now that a recently changed setting needs a restart.
+     */
     private int finished(String text) {
       Arguments arguments = outcome.request().arguments();
       if (!arguments.has(PENDING.name())) {
