@@ -35,14 +35,18 @@ final class AddressBook {
     cluster.nodes().forEach(node -> known.put(node.id(), node.clusterEndpoint()));
   }
 
-  /** An excluded node has no address, because each message would cost a failed handshake (K3). */
+  /**
+   * Returns a node's address, if it is known. An excluded node gets none, because each message to
+   * it would cost a failed TLS handshake (K3).
+   */
   Optional<Endpoint> of(NodeId node) {
     return latest.get().isExcluded(node) ? Optional.empty() : Optional.ofNullable(known.get(node));
   }
 
   /**
-   * Returns the node whose key an address must present. An address that only a ledger names keeps
-   * its first owner, so that an open connection never gets another node's proof (W4).
+   * Returns the node whose key the peer at this address must present. An address that only a ledger
+   * names stays assigned to its first owner, so that a sender proof meant for another node is never
+   * sent on an open connection (W4).
    */
   Optional<NodeId> owner(ClusterSettings cluster, Endpoint address) {
     return listed(cluster, node -> node.clusterEndpoint().equals(address))

@@ -49,8 +49,9 @@ final class Agents {
   }
 
   /**
-   * L9: an agent never obeys the cluster that a recovery replaced. That cannot be judged until the
-   * voter has read its journal, so Instructions are dropped until then; the leader repeats them.
+   * Returns whether the envelope may come from a formation of the ledger that a recovery has
+   * replaced, which an agent must never obey (L9). That cannot be judged until the voter has read
+   * its journal, so Instructions are dropped until then; the leader repeats them.
    */
   private boolean mayBeSuperseded(Envelope envelope) {
     if (envelope.formation().isEmpty()) {

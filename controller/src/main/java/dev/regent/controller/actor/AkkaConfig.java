@@ -36,7 +36,7 @@ final class AkkaConfig {
         .resolve();
   }
 
-  /** Returns the same configuration for a system that has the inbox but no voters or journal. */
+  /** Returns the configuration of an actor system that has the inbox, but no voters or journal. */
   static Config withoutVoters(ClusterSettings cluster, NodeSettings self) {
     return door(self)
         .withFallback(threads(cluster))
@@ -67,7 +67,8 @@ final class AkkaConfig {
     }
     Config tls = ConfigFactory.parseMap(Map.of("akka.remote.artery.transport", "tls-tcp"));
     try {
-      // Akka would look a name up for each connection, on a thread that renews leases.
+      // Resolve the name once here. Akka would resolve it for each connection, on a thread that
+      // renews leases.
       String address = InetAddress.getByName(self.host()).getHostAddress();
       return ConfigFactory.parseMap(
               Map.of("akka.remote.artery.advanced.tcp.outbound-client-hostname", address))

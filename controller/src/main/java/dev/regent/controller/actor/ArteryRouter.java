@@ -73,7 +73,7 @@ final class ArteryRouter implements Router {
     }
   }
 
-  /** Sends an empty bundle, which makes Artery shake hands with the node. */
+  /** Sends an empty bundle, which makes Artery perform its handshake with the node. */
   void greet(NodeId node) {
     addresses.of(node).ifPresent(at -> inbox(at).tell(new Bundle(List.of()), ActorRef.noSender()));
   }

@@ -22,16 +22,19 @@ import java.util.Optional;
 /**
  * This node's part in Akka Cluster. It joins, and reports the state of each member to the voters.
  *
- * <p>A node keeps trying to join the others. It forms a cluster of its own only if it finds none
- * and {@link Peers#mayBegin} allows that. A cluster that has had no majority for a while is
- * abandoned, so that two clusters merge again. A node that may form one waits longer before it
- * abandons it, because the other nodes may still be starting.
+ * <p>A node keeps trying to join the others. It forms an Akka cluster of its own only if it finds
+ * none and {@link Peers#mayBegin} allows that. A node leaves an Akka cluster that has had no
+ * majority for a while, so that two separate clusters become one again. A node that may form a
+ * cluster waits longer before it leaves, because the other nodes may still be starting.
  */
 final class ClusterHealth {
   private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SETTLING = Duration.ofMillis(30);
 
-  /** Longer than a running cluster takes to readmit a member, because Akka never merges two. */
+  /**
+   * The checks before this node forms an Akka cluster. They take longer than a running cluster
+   * needs to readmit a member, because Akka never merges two clusters.
+   */
   private static final int LOOKS_BEFORE_BEGINNING = 8;
 
   private static final int LOOKS_BEFORE_GIVING_UP = 20;
@@ -97,8 +100,8 @@ final class ClusterHealth {
   }
 
   /**
-   * Reports a downing at once, because this ActorSystem ends if the member is its own. Gossip can
-   * skip the status "down", and then only the removal shows it.
+   * Reports a downed member at once, because this actor system terminates if that member is this
+   * node. Gossip can skip the status "down", and then only the member's removal shows it.
    */
   private void noteDowning(ClusterEvent.ClusterDomainEvent event) {
     boolean isDowning =

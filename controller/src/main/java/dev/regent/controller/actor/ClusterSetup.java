@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
  * @param machine identifies this machine (L6)
  * @param clock CLOCK_BOOTTIME, which all timeouts and leases use
  * @param wall the wall clock, for display and for scheduled commands
- * @param random draws incarnations, and is not used for secrets
+ * @param random generates the IDs of new journals (incarnations), and is not used for secrets
  * @param latest supplies the current settings, which decide which nodes are admitted; must not
  *     block
  * @param tls present in a secured cluster

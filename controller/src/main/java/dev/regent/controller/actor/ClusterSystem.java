@@ -69,7 +69,8 @@ public final class ClusterSystem implements AutoCloseable {
       voters.close();
       throw e;
     }
-    // Without TLS, Akka does not tell when it connects, so every round counts as a connection.
+    // Without TLS, Akka does not report new connections. The counter then rises at every poll, so
+    // that the sockets are scanned each time.
     AtomicLong connections = parts.tlsConnections();
     this.sockets =
         PeerSockets.watch(
@@ -126,17 +127,26 @@ public final class ClusterSystem implements AutoCloseable {
     router.sendClientList(parts.self(), node, message);
   }
 
-  /** Returns what a node's own TLS handshake has shown of its release. */
+  /**
+   * Returns whether a node runs a release that sends sender proofs, as its latest TLS handshake has
+   * shown.
+   */
   public SenderProofs.Release release(NodeId node) {
     return parts.proofs().map(proofs -> proofs.release(node)).orElse(SenderProofs.Release.UNKNOWN);
   }
 
-  /** Registers a receiver of those messages. It runs on the voters' thread, and must not block. */
+  /**
+   * Registers a receiver of the client lists that other nodes send. It runs on the voters' thread,
+   * and must not block.
+   */
   public void onClientList(Consumer<byte[]> receiver) {
     parts.agents().onClientList(receiver);
   }
 
-  /** Returns the view of this node's voter. It never has a state if the node has no such voter. */
+  /**
+   * Returns the view of this node's voter. If the node has no voter for this database, the view
+   * never has a state.
+   */
   public VoterView view(DatabaseName database) {
     return parts.views().of(database);
   }
@@ -202,7 +212,10 @@ public final class ClusterSystem implements AutoCloseable {
     voters.close();
   }
 
-  /** Lets a start that is under way finish, because an interrupted one might keep its port. */
+  /**
+   * Waits a limited time for the membership system to finish starting, and only then interrupts it,
+   * because an interrupted start might leave its port bound.
+   */
   private void stopJoining() {
     try {
       joining.join(JOIN_LIMIT.toMillis());
@@ -266,7 +279,10 @@ public final class ClusterSystem implements AutoCloseable {
                     .toList()));
   }
 
-  /** Makes the start fail if the port is in use, although it is bound only later. */
+  /**
+   * Throws {@link StartRefused} if the port is in use. This detects the conflict at startup,
+   * although the port is bound only later.
+   */
   private static void requireFree(Endpoint at) {
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);

@@ -67,7 +67,8 @@ final class PeerTls implements SSLEngineProvider {
   public SSLEngine createClientSSLEngine(String host, int port) {
     connections.incrementAndGet();
     Endpoint called = new Endpoint(host, port);
-    // Akka keeps calling a removed node for a while, and an exception here would stop its stream.
+    // An unknown address gets an engine that trusts no key. Akka keeps connecting to a removed node
+    // for a while, and an exception here would stop its stream.
     return addresses
         .owner(latest.get(), called)
         .map(tls::calling)

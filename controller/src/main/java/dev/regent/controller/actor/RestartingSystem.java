@@ -99,7 +99,8 @@ final class RestartingSystem<T> implements AutoCloseable {
       Thread.currentThread().interrupt();
       return true;
     } catch (RuntimeException | Error e) {
-      // Retry even without threads or memory, or this node would have no voter and no HTTP.
+      // Retry even after running out of threads or memory, or this node would have no voter and no
+      // HTTP server.
       LOG.error("The network layer could not restart, and is tried again: {}", e.getMessage());
       return false;
     }

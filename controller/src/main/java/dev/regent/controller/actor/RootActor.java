@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The guardian of the voters' actor system. It starts the node's inbox and one voter for each
- * database.
+ * The guardian (root actor) of the voters' actor system. It starts the node's inboxes and one voter
+ * for each database.
  */
 final class RootActor {
   private final ActorContext<Told> context;
@@ -62,7 +62,7 @@ final class RootActor {
     /** A peer has quarantined this actor system, and will accept only a new one. */
     record Quarantined(ThisActorSystemQuarantinedEvent event) implements Told {}
 
-    /** It is time to greet the peers that have not been heard. */
+    /** It is time to send a greeting to the peers from which no message has arrived yet. */
     record Greet() implements Told {}
 
     /** Akka Cluster's view of the daemons, for every voter of this node. */
@@ -79,7 +79,10 @@ final class RootActor {
     });
   }
 
-  /** An open cluster has no keys, so it admits every sender. */
+  /**
+   * Starts the inboxes for envelopes and for client lists. In an open cluster they admit every
+   * sender, because there are no keys to check.
+   */
   private void spawnInboxes() {
     Optional<SenderFilter> filter =
         parts

@@ -27,7 +27,10 @@ public final class AuditLog {
     /** For callers that can change nothing. */
     public static final Limit LOW = new Limit(120, 20);
 
-    /** This stays far below the rate at which journald begins to drop a service's lines. */
+    /**
+     * The higher limit, which stays far below the rate at which journald begins to drop a service's
+     * lines.
+     */
     public static final Limit HIGH = new Limit(1200, 600);
   }
 
@@ -100,7 +103,8 @@ public final class AuditLog {
     StringBuilder quoted = new StringBuilder("\"");
     for (char letter :
         text.substring(0, Math.min(text.length(), MAX_VALUE_CHARACTERS)).toCharArray()) {
-      // Only printable ASCII reaches the operator's terminal.
+      // Escape everything but printable ASCII, because the record may be shown on the operator's
+      // terminal.
       boolean isPlain = letter >= ' ' && letter <= '~' && letter != '"' && letter != '\\';
       quoted.append(isPlain ? String.valueOf(letter) : "\\u%04x".formatted((int) letter));
     }

@@ -8,7 +8,8 @@ import java.util.Properties;
 /** The version of this build: the package's, or else the one that Maven writes into the jar. */
 public final class BuildVersion {
   /**
-   * A package sets this property, because its version distinguishes builds that Maven's does not.
+   * The system property in which an installed package gives its version, which distinguishes builds
+   * that have the same Maven version.
    */
   private static final String OF_PACKAGE = "regent.version";
 

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code GET /api/v1/cells}. It asks all configured nodes in parallel, and all viewers share
- * the result.
+ * Serves {@code GET /api/v1/cells}, the overview of the other clusters. It fetches the metrics of
+ * all their nodes in parallel, and reuses the result for all requests within {@link #KEPT}.
  */
 final class ClustersRoute {
   static final List<String> PATH = List.of("api", "v1", "cells");
@@ -36,7 +36,7 @@ final class ClustersRoute {
   private static final int PATIENCE_MILLIS = 1500;
   private static final int LINE_BYTES_MAX = 512;
 
-  /** All nodes share this, in equal parts. */
+  /** The limit on the metrics text that is kept, which is divided equally among all nodes. */
   private static final int BYTES_MAX = 1 << 20;
 
   private final List<OtherCluster> clusters;
@@ -101,7 +101,10 @@ final class ClustersRoute {
     }
   }
 
-  /** Any machine may be at that address, so only the few lines that count are kept. */
+  /**
+   * Reads a response, and keeps only the few metric lines that the view needs. Size and time are
+   * limited, because any machine may be at the configured address.
+   */
   static String flags(InputStream answer, int maxBytes, long deadline) throws IOException {
     StringBuilder kept = new StringBuilder();
     StringBuilder line = new StringBuilder();

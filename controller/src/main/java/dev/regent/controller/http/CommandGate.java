@@ -68,7 +68,10 @@ final class CommandGate {
                 .orElseGet(() -> admit(request, limit, command)));
   }
 
-  /** Large bodies stay in memory until their command is answered, so few are taken at once. */
+  /**
+   * Reads the body, unless it is large and too many large bodies are already in progress. Large
+   * bodies stay in memory until their command is answered.
+   */
   private CompletionStage<HttpResponse> admit(
       HttpRequest request, Limit limit, Function<byte[], CompletionStage<HttpResponse>> command) {
     long length = request.entity().getContentLengthOption().orElse(limit.bytes);
@@ -112,7 +115,10 @@ final class CommandGate {
         : command.apply(body);
   }
 
-  /** Each level of nesting takes stack, and each value takes far more memory than its text. */
+  /**
+   * Returns whether the JSON is nested too deeply or has too many tokens. Each level of nesting
+   * takes stack, and each value takes far more memory than its text.
+   */
   private static boolean isTooComplex(byte[] body) {
     int depth = 0;
     int tokens = 0;
@@ -124,12 +130,15 @@ final class CommandGate {
       }
       return depth > DEPTH_MAX || tokens > TOKENS_MAX;
     } catch (IOException malformed) {
-      // The command's own reader says what is wrong with it.
+      // The command's own parser reports the syntax error.
       return false;
     }
   }
 
-  /** A broken connection fails like an oversized body, but then no client receives the answer. */
+  /**
+   * Returns the error for a body that could not be read. A broken connection causes the same
+   * exception as an oversized body, but then no client receives the answer.
+   */
   private static HttpResponse unreadable(Throwable failure, Limit limit) {
     return failure instanceof EntityStreamException
         ? Reply.error(413, "invalid", limit.refusal)

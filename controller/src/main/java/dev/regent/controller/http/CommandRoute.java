@@ -76,7 +76,10 @@ final class CommandRoute {
     return posted(request, limit, body -> parsed(database, verb, body, request));
   }
 
-  /** Stops this node's own server. The pause that it requires is what the ledger records. */
+  /**
+   * Stops this node's own server. The database must be paused; the ledger records the pause, but
+   * not the stop.
+   */
   CompletionStage<HttpResponse> stopPostgres(HttpRequest request, DatabaseName database) {
     Caller caller = options.door().caller(request);
     return posted(request, CommandGate.Limit.COMMAND, body -> done(stop(database, body, caller)));

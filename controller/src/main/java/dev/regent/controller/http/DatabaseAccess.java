@@ -59,12 +59,15 @@ public interface DatabaseAccess {
     return Optional.empty();
   }
 
-  /** Empty on a witness, and for openGauss. */
+  /** This node's checks of the data's health; empty on a witness, and for openGauss. */
   default Optional<HealthAccess> health(DatabaseName database) {
     return Optional.empty();
   }
 
-  /** Sends a test message to each receiver, and returns the error of each. It blocks meanwhile. */
+  /**
+   * Sends a test notification to each receiver, and blocks until that is done. Returns the error,
+   * if any, for each receiver.
+   */
   default Map<String, Optional<String>> testNotifications(DatabaseName database, String by) {
     return Map.of();
   }
@@ -81,7 +84,10 @@ public interface DatabaseAccess {
    */
   Optional<String> stopPostgres(DatabaseName database);
 
-  /** Opens the entries that this node has stored. Only reading them blocks. */
+  /**
+   * Returns a reader of the ledger entries that this node has stored. This call does not block, but
+   * reading does.
+   */
   History history(DatabaseName database);
 
   /** Returns this node's steps in recent changes of the primary, oldest first. */

@@ -31,7 +31,10 @@ import java.util.function.BooleanSupplier;
 final class EventFeed {
   private static final Duration BEAT = Duration.ofMillis(100);
 
-  /** Ages and lag change constantly, but a person cannot read them faster than this. */
+  /**
+   * How often the status is sent while there is a quorum and a primary. Ages and lag change
+   * constantly, but a person cannot read them faster than this.
+   */
   private static final Duration STATUS_AT_REST = Duration.ofSeconds(1);
 
   private static final Duration STATUS_IN_CHANGE = Duration.ofMillis(250);
@@ -94,7 +97,8 @@ final class EventFeed {
       return CompletableFuture.completedFuture(status(voter, false));
     }
     Revision revision = newest.get().revision();
-    // A client that is up to date does not wait behind others that read the journal.
+    // If the client lacks only the newest entry, take it from memory, so that the client does not
+    // wait behind others that read the journal.
     CompletionStage<List<EntrySummary>> news =
         newest.get().previous().equals(told) && !told.equals(Revision.NONE)
             ? CompletableFuture.completedFuture(List.of(EntrySummary.of(newest.get())))

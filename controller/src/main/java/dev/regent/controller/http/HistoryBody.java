@@ -62,7 +62,10 @@ final class HistoryBody {
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
-  /** One page as JSON, and what remains after it. {@code first} precedes its first entry. */
+  /**
+   * Reads one page as JSON, and returns it with what remains to be read. {@code first} is the
+   * separator that precedes the page's first entry.
+   */
   private CompletionStage<Pair<Optional<Rest>, ByteString>> read(Rest wanted, ByteString first) {
     return history.query(
         database,

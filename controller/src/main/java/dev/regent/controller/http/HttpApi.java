@@ -72,7 +72,7 @@ final class HttpApi implements Function<HttpRequest, CompletionStage<HttpRespons
     }
     CompletionStage<HttpResponse> answer =
         CompletableFuture.completedFuture(request).thenCompose(this::route);
-    // An unread body would block its connection.
+    // Discard the request's body afterward, because an unread body would block the connection.
     return answer
         .exceptionally(failure -> failed(request, failure))
         .whenComplete((response, failure) -> discardBody(request));

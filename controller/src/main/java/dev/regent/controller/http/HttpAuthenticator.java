@@ -120,9 +120,9 @@ public sealed interface HttpAuthenticator {
   }
 
   /**
-   * The refusal for a caller that may not give all of these commands, or empty if it may.
+   * Returns the refusal for a caller that may not give all of these commands, or nothing if it may.
    *
-   * @param voter this node's replica, which knows the scheduled commands
+   * @param voter this node's voter, which knows the scheduled commands
    */
   default Optional<HttpResponse> refusal(
       Caller caller, List<Command> commands, Optional<VoterState> voter) {

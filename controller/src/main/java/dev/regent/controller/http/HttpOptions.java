@@ -30,7 +30,10 @@ public record HttpOptions(
     HttpAuthenticator door,
     ServedNames names,
     List<OtherCluster> clusters) {
-  /** Stays below the 20 s after which {@link HttpServer} answers only that time has run out. */
+  /**
+   * The longest command timeout. It stays below the 20 s after which {@link HttpServer} sends its
+   * generic timeout response.
+   */
   private static final Duration LONGEST = Duration.ofSeconds(15);
 
   public HttpOptions {

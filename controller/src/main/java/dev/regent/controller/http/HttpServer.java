@@ -62,7 +62,10 @@ public final class HttpServer {
 
   private static final Duration ANSWER = Duration.ofSeconds(20);
 
-  /** As in Akka HTTP's own server: the end of a connection does not overtake its last answer. */
+  /**
+   * Delays the cancellation of a connection's stream, as Akka HTTP's own server does, so that the
+   * last response is sent before the connection closes.
+   */
   private static final Attributes ANSWERS_FIRST =
       Attributes.apply(
           new Attributes.CancellationStrategy(
@@ -70,16 +73,20 @@ public final class HttpServer {
                   FiniteDuration.create(100, TimeUnit.MILLISECONDS),
                   Attributes.cancellationStrategyFailStage())));
 
-  /** If a burst of connections overflows this queue, a health check must retry a second later. */
+  /**
+   * The length of the listen queue. If a burst of connections overflows it, a health check must
+   * retry a second later.
+   */
   private static final int BACKLOG = 512;
 
   /** Bounds the kernel's memory for a client that does not read. */
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
   /**
-   * Akka would log a malformed request as it came, with its line breaks and any token in it. It
-   * would also parse headers that Regent reads as text, and cache them for each connection. Its
-   * timer for a request would keep a closed connection in memory, so {@link Port} has its own.
+   * Turns off three features of Akka HTTP. Its error log would quote a malformed request, with its
+   * line breaks and any token in it. It would parse headers that Regent reads as text, and cache
+   * them for each connection. Its request timeout would keep a closed connection in memory, so
+   * {@link Port} has its own timeout.
    */
   private static final Config SETTINGS =
       ConfigFactory.parseString(
@@ -118,7 +125,10 @@ public final class HttpServer {
   /** Whether another process of this user may listen on the same port, with SO_REUSEPORT. */
   public enum Sharing {
     NEVER,
-    /** The port must be free now, so that a conflict with another program is noticed. */
+    /**
+     * The port must be free when this server binds it, so that a conflict with another program is
+     * noticed. It may be shared afterward.
+     */
     LATER,
     ALREADY
   }
@@ -210,7 +220,11 @@ public final class HttpServer {
               .atop(transport(options.door()));
     }
 
-    /** Akka's own limit makes new clients wait, health checks too. This one closes old ones. */
+    /**
+     * Returns the flow of one connection, and counts it in {@link OpenConnections}, which closes
+     * old connections at the limit. Akka's own limit would make new clients wait, including health
+     * checks.
+     */
     Flow<ByteString, ByteString, ?> counted(InetAddress from) {
       SharedKillSwitch cut = KillSwitches.shared("connection");
       Runnable close = () -> cut.abort(new StreamTcpException("too many connections"));
@@ -256,7 +270,10 @@ public final class HttpServer {
     }
   }
 
-  /** The answer is not JSON, because it does not say whether a command was carried out. */
+  /**
+   * Answers 503 if there is no response within {@link #ANSWER}. Unlike Regent's JSON errors, that
+   * answer does not say whether a command was carried out, so it is plain text.
+   */
   private static CompletionStage<HttpResponse> inTime(CompletableFuture<HttpResponse> answer) {
     return answer.isDone()
         ? answer
@@ -266,7 +283,11 @@ public final class HttpServer {
             TimeUnit.MILLISECONDS);
   }
 
-  /** Akka's TLSPlacebo would load Java's default trust store, and fail if that is misconfigured. */
+  /**
+   * Returns the TLS layer for the HTTPS port, and a pass-through layer otherwise. Akka's TLSPlacebo
+   * is not used, because it would load Java's default trust store, and fail if that is
+   * misconfigured.
+   */
   private static BidiFlow<ByteString, ByteString, ByteString, TLSProtocol.SessionBytes, NotUsed>
       transport(HttpAuthenticator door) {
     if (door instanceof HttpAuthenticator.Keyed keyed) {

@@ -31,10 +31,16 @@ final class NodeActionRoutes {
   private final HttpAuthenticator door;
   private final CommandGate gate;
 
-  /** Callers with a lower role cannot crowd out those with a higher one. */
+  /**
+   * Limits the concurrent requests for each role separately, so that callers with a lower role
+   * cannot crowd out those with a higher one.
+   */
   private final Map<Optional<AccessRole>, Semaphore> working = new ConcurrentHashMap<>();
 
-  /** Anyone may ask for the keys, so all answers share one copy. */
+  /**
+   * The last rendered list of node keys. Unauthenticated clients may request it, so all responses
+   * share one copy in memory.
+   */
   private final LastResult<Object, ByteString> nodeKeys = new LastResult<>(Reply::bytes);
 
   private record Link(String role) {}

@@ -28,7 +28,7 @@ final class NodeRoutes {
   private final CommandRoute commands;
   private final Semaphore working = new Semaphore(MOST_AT_ONCE);
 
-  /** Something that Regent keeps. */
+  /** A replaced data directory or unarchived WAL that Regent retains, with its size. */
   record Item(String name, long bytes) {}
 
   /** The result of one test message. */

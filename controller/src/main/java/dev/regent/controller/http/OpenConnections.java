@@ -15,7 +15,10 @@ import java.util.Map;
  * has the most is closed instead.
  */
 final class OpenConnections {
-  /** The limit is low because each connection takes its buffers from a small heap. */
+  /**
+   * The most connections on one port. The limit is low because each connection takes its buffers
+   * from a small heap.
+   */
   static final int MOST = 128;
 
   static final int MOST_OF_AN_ADDRESS = 64;
@@ -23,7 +26,10 @@ final class OpenConnections {
   private final Map<InetAddress, Deque<Runnable>> open = new HashMap<>();
   private int count;
 
-  /** {@code close} ends this connection, and must not block. */
+  /**
+   * Registers a new connection, and closes an old one if a limit is exceeded. {@code close} ends
+   * the new connection, and must not block.
+   */
   synchronized void opened(InetAddress from, Runnable close) {
     Deque<Runnable> own = open.computeIfAbsent(from, _ -> new ArrayDeque<>());
     own.addLast(close);

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>A browser names the site that a command comes from in {@code Origin}. A command from
  *       another site is refused.
  *   <li>With DNS rebinding, a foreign page's name leads to this node, so the page appears to be of
- *       the same site. The host name must therefore be one that no stranger can own: an IP address,
- *       a name without a dot, or a name in the configuration.
+ *       the same site. The host name must therefore be one that an attacker cannot register: an IP
+ *       address, a name without a dot, or a name in the configuration.
  *   <li>A program other than a browser may also use any name that resolves to this machine.
  * </ol>
  */
@@ -39,7 +39,8 @@ final class OriginCheck {
     if (origin.isPresent() && !isOfThisSite(origin.get(), host)) {
       return done(Optional.of("commands are not accepted from web pages of " + origin.get()));
     }
-    // A program without credentials must not be able to start threads and name lookups.
+    // Skip the host check for a program's request that needs no credentials. Otherwise any client
+    // could make this node start threads and name lookups.
     boolean isPublic = origin.isEmpty() && RequiredRole.by(request).isEmpty();
     if (isPublic || host.isEmpty() || isSafe(host.get().host())) {
       return done(Optional.empty());
@@ -50,7 +51,10 @@ final class OriginCheck {
         : leadsHere(name).thenApply(own -> own ? Optional.empty() : Optional.of(foreign(name)));
   }
 
-  /** The origin may also be a configured name, because a proxy can replace the Host header. */
+  /**
+   * Returns whether the origin matches the Host header. It may also be an additional name from the
+   * configuration, because a proxy can replace the Host header.
+   */
   private boolean isOfThisSite(String origin, Optional<Host> host) {
     String site = origin.replaceFirst("^https?://", "").toLowerCase(Locale.ROOT);
     return host.map(HttpHeader::value).filter(own -> own.equalsIgnoreCase(site)).isPresent()

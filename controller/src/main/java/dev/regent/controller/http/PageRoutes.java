@@ -105,8 +105,9 @@ final class PageRoutes {
   }
 
   /**
-   * Returns the origins of the cluster's nodes. A secured cluster has none, because a browser does
-   * not know the nodes' keys, and reaches a node only after the user has accepted it.
+   * Returns the origins of the cluster's nodes, from which the page may read. The list is empty in
+   * a secured cluster, because a browser does not know the nodes' keys, and reaches a node only
+   * after the user has accepted its certificate.
    */
   private List<String> sites() {
     if (!(options.door() instanceof HttpAuthenticator.Open)) {

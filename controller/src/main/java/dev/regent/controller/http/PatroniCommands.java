@@ -37,7 +37,10 @@ import java.util.function.Function;
  * codes and messages. As in Patroni, a switchover, failover or restart is answered when it is done.
  */
 final class PatroniCommands {
-  /** Together with the preceding commit, this stays below Akka HTTP's request timeout of 20 s. */
+  /**
+   * How long a request waits for its operation to finish. Together with the wait for the commit,
+   * this stays below the 20 s request timeout of {@link HttpServer}.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
   private static final Duration BEAT = Duration.ofMillis(50);
@@ -56,7 +59,8 @@ final class PatroniCommands {
   }
 
   /**
-   * Accepts any content type, because Patroni's manual sends these commands with curl's default.
+   * Answers one command. Any content type is accepted, because Patroni's manual sends these
+   * commands with curl's default type.
    */
   CompletionStage<HttpResponse> answer(
       HttpRequest request, Verb verb, DatabaseName database, LocalNode node) {
@@ -108,8 +112,8 @@ final class PatroniCommands {
   }
 
   /**
-   * Gives the commands in turn. Several are tried first, so that a refusal changes nothing. A pause
-   * comes last, because a paused cluster would refuse the others.
+   * Gives the commands in turn. If there are several, all get a dry run first, so that a refusal
+   * changes nothing. A pause comes last, because a paused cluster would refuse the others.
    */
   private CompletionStage<CommandResult> give(DatabaseName database, List<Command> wanted) {
     List<Command> commands =
@@ -170,7 +174,10 @@ final class PatroniCommands {
     };
   }
 
-  /** Answers once a primary accepts writes again, which may be the old one. */
+  /**
+   * Returns the response once a primary accepts writes again, and nothing until then. If that is
+   * still the old primary, the response is a 503.
+   */
   private Optional<HttpResponse> changed(Order order, LocalNode before, VoterState voter) {
     return voter
         .replica()
@@ -264,7 +271,8 @@ final class PatroniCommands {
   }
 
   /**
-   * Returns Patroni's status code: 412 for a failed precondition, but 503 for a node's own task.
+   * Returns Patroni's status code for a refusal. A failed precondition is 412 for a switchover or
+   * failover, but 503 for a restart, reload or reinitialization.
    */
   private static int code(Verb verb, CommandResult.Refused refused) {
     return switch (refused.kind()) {

@@ -36,7 +36,10 @@ final class PatroniRoutes {
   private static final List<String> INFORMATION =
       List.of("cluster", "config", "history", "metrics");
 
-  /** Newer releases of Prometheus refuse a response whose format version they do not know. */
+  /**
+   * The content type of the metrics. It names the format's version, because newer releases of
+   * Prometheus refuse a response whose format version they do not know.
+   */
   private static final ContentType PROMETHEUS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=UTF-8");
 

@@ -83,7 +83,10 @@ final class Reply {
         .orElse(response);
   }
 
-  /** The node refuses a request for the moment in order to bound its memory. */
+  /**
+   * Returns a 503 with Retry-After, for a request that the node refuses for the moment in order to
+   * bound its memory.
+   */
   static HttpResponse busy(String why) {
     return error(503, "busy", why + "; try again in a second")
         .addHeader(RawHeader.create("Retry-After", "1"));

@@ -65,8 +65,9 @@ final class RequiredRole {
   }
 
   /**
-   * An operator keeps the database running; commands that can lose writes or grant access need an
-   * admin. Cancelling a scheduled command needs the same role as that command.
+   * Returns the role that a command requires. Commands that keep the database running need an
+   * operator; those that can lose writes or grant access need an admin. Cancelling a scheduled
+   * command needs the same role as that command.
    *
    * @param scheduled the scheduled commands that this node knows of
    */

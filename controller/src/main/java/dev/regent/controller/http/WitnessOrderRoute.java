@@ -26,8 +26,9 @@ final class WitnessOrderRoute {
   }
 
   /**
-   * Returns nothing if the commands take the usual way. That includes a caller with a node's key,
-   * which is the command line: it tries another node when this one refuses.
+   * Forwards or redirects the request to a data node, or returns nothing if this node should handle
+   * the commands as usual. A request with a node's key is never forwarded, because it comes from
+   * the command line, which tries another node when this one refuses.
    */
   Optional<CompletionStage<HttpResponse>> answer(Optional<LocalNode> node, List<Command> commands) {
     if (!(door instanceof HttpAuthenticator.Keyed keyed)

@@ -52,7 +52,10 @@ public final class ChangeCounts {
     }
   }
 
-  /** Counts {@code entry} if it is new. The first entry, from before the start, is not counted. */
+  /**
+   * Counts {@code entry} if it is new. A revocation in the first entry that is observed is not
+   * counted, because that entry dates from before the daemon started.
+   */
   public synchronized void observe(Entry entry) {
     if (!entry.revision().isAbove(last)) {
       return;

@@ -27,8 +27,8 @@ public final class Milestones {
   /**
    * A milestone, and when it was reached.
    *
-   * @param about the revision of the entry that it belongs to, or of the grant whose token it was
-   *     reached under
+   * @param about the revision of the ledger entry that the milestone belongs to, or the fencing
+   *     token under which it was reached
    */
   public record Reached(Milestone milestone, Revision about, Instant at) {}
 

@@ -58,7 +58,10 @@ public final class AddressFilter {
   private static final int WHOLE = 0x40000;
   private static final int INSTRUCTION_BYTES = 8;
 
-  /** The program may have 4,096 instructions, and an IPv6 address takes 12. */
+  /**
+   * The maximum number of addresses. A BPF program may have 4,096 instructions, and an IPv6 address
+   * takes 12.
+   */
   private static final int MOST = 250;
 
   private final Supplier<List<String>> hosts;

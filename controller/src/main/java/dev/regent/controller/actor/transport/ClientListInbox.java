@@ -40,7 +40,7 @@ public final class ClientListInbox {
     return bytes.toByteArray();
   }
 
-  /** Neither the filter nor the receiver may block. */
+  /** Creates the inbox. Neither {@code admits} nor {@code receiver} may block. */
   public static Behavior<byte[]> create(
       BiPredicate<NodeId, Optional<SenderProof>> admits, Consumer<byte[]> receiver) {
     Behavior<byte[]> inbox =

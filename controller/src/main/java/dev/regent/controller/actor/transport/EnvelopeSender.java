@@ -68,7 +68,8 @@ public interface EnvelopeSender {
       }
     }
 
-    // Sends the queued envelopes. Any later one schedules a new flush, even if this flush takes it.
+    // Sends the queued envelopes. An envelope that is queued from now on schedules a new flush,
+    // even if this flush sends it.
     private void leave() {
       isLeaving.set(false);
       List<Envelope> bundle = new ArrayList<>(MOST);

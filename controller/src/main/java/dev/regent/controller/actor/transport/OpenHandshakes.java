@@ -11,9 +11,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Bounds the connections to a cluster port whose clients have not proved a key. Artery accepts any
- * number of them, and {@link AddressFilter} does not stop the users of a node's own machine. The
- * oldest connection makes room, so that idle ones cannot keep a node out.
+ * Limits the connections to a cluster port whose clients have not yet authenticated with a key.
+ * Artery accepts any number of them, and {@link AddressFilter} does not stop the users of a node's
+ * own machine. At the limit, the oldest such connection is closed, so that idle ones cannot keep a
+ * node out.
  *
  * <p>Artery has no API for ending a connection. This class therefore reports a failure to the actor
  * that runs the connection's TLS, which depends on the internals of Akka 2.8.
@@ -28,10 +29,14 @@ public final class OpenHandshakes {
     return 8 + 2 * nodes;
   }
 
-  /** Must be called where Akka asks for the engine, which is in the constructor of that actor. */
+  /**
+   * Registers a new handshake, and closes the oldest ones beyond the limit. It must be called where
+   * Akka asks for the engine, which is in the constructor of the connection's TLS actor.
+   */
   public synchronized void add(SSLEngine engine, int nodes) {
     open.removeIf(one -> MemberTls.shown(one.engine().getSession()).isPresent());
-    // While an actor is constructed, the stack has a marker on top of its context.
+    // While an actor is being constructed, Akka's context stack has a marker at index 0 and the
+    // actor's context at index 1.
     open.add(new Handshake(engine, ActorCell.contextStack().get().apply(1).self()));
     while (open.size() > limit(nodes)) {
       SSLException reason = new SSLException("too many connections have not proved a key");

@@ -130,7 +130,10 @@ public final class PeerSockets {
     }
   }
 
-  /** Returns whether this round may find something new. It must be called once in each round. */
+  /**
+   * Returns whether the sockets should be scanned in this round, because a scan may find something
+   * new. It must be called once in each round.
+   */
   boolean isDue(long connections) {
     quietRounds = connections == lastConnections ? quietRounds + 1 : 0;
     lastConnections = connections;
@@ -139,7 +142,10 @@ public final class PeerSockets {
         || !filter.map(AddressFilter::admitted).orElse(List.of()).equals(filtered);
   }
 
-  /** Scans the sockets. A failure, such as a lack of file descriptors, must not end the scans. */
+  /**
+   * Scans the sockets, and returns whether that failed. A failure, such as a lack of file
+   * descriptors, must not end the scans.
+   */
   private boolean lookAgain(boolean failing) {
     try {
       look();

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies rule W4 to what arrives at a node of a secured cluster. It runs on the inbox's thread.
+ * Drops incoming messages in a secured cluster if their sender is not proven, or may not send them
+ * (W4). It runs on the inbox's thread.
  */
 public final class SenderFilter {
   private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);

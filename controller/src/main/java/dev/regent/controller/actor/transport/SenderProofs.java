@@ -25,8 +25,9 @@ import javax.net.ssl.SSLSession;
  * <p>A proof is signed once, and verified once. It needs no protection against replay, because it
  * is valid at one receiver only, and travels only on TLS connections to that receiver's key.
  *
- * <p>Releases up to 0.4.0 send no proof. A node says in its TLS handshake that it does, so a
- * message without one counts only in the name of a node whose own latest handshake has not said so.
+ * <p>Releases up to 0.4.0 send no proof. Later releases announce in their TLS handshake that they
+ * send proofs. A message without a proof is therefore accepted only if the named sender's latest
+ * handshake lacked that announcement.
  */
 public final class SenderProofs {
   private static final List<SNIServerName> SENDS_PROOFS =
@@ -38,7 +39,7 @@ public final class SenderProofs {
   private final Map<NodeId, Proof> verified = new ConcurrentHashMap<>();
   private final Map<NodeId, Release> releases = new ConcurrentHashMap<>();
 
-  /** What the latest handshake of a node has shown. */
+  /** Whether a node's release sends proofs, according to its latest handshake. */
   public enum Release {
     /** The node has not connected since this daemon started. */
     UNKNOWN,
@@ -87,7 +88,7 @@ public final class SenderProofs {
     return known.shown();
   }
 
-  /** Returns whether a message with this proof counts as one from that node. */
+  /** Returns whether a message with this proof is accepted as coming from {@code sender}. */
   public boolean isFrom(NodeId sender, Optional<SenderProof> proof) {
     if (proof.isEmpty()) {
       return release(sender) == Release.OLDER;

@@ -11,7 +11,10 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
-/** Decides what a node of a secured cluster may say, once its name is proven (W4). It is pure. */
+/**
+ * Decides which messages a node of a secured cluster may send, once its identity is proven (W4).
+ * The methods have no side effects.
+ */
 public final class SenderRules {
   private SenderRules() {}
 
@@ -41,7 +44,9 @@ public final class SenderRules {
         : Optional.empty();
   }
 
-  /** Returns the node whose vote, session or answer the message has. */
+  /**
+   * Returns the node that the message's content names as its author, such as the voter of a vote.
+   */
   private static Optional<NodeId> author(Message message) {
     return switch (message) {
       case Message.Hello hello -> hello.member().map(Member::node);
@@ -88,7 +93,10 @@ public final class SenderRules {
     return voter.replica().state().flatMap(state -> state.voters().of(node)).isPresent();
   }
 
-  /** A data node is trusted with every database cluster, and a witness only with its own. */
+  /**
+   * Returns whether the sender may send messages about this database cluster. A data node may do so
+   * for every database cluster, and a witness only for those in which it takes part.
+   */
   private static boolean belongs(
       Envelope envelope, ClusterSettings cluster, Optional<VoterState> voter) {
     NodeId from = envelope.from();
@@ -101,8 +109,9 @@ public final class SenderRules {
   }
 
   /**
-   * A replica that hears no coordinator may have missed the entry that gave the sender its vote. It
-   * must then listen, or it would never catch up.
+   * Returns whether this voter has a live leader other than the sender. If it has none, it may have
+   * missed the entry that made the sender a voter. It must then accept the sender's messages, or it
+   * would never catch up.
    */
   private static boolean hearsOther(VoterState voter, NodeId sender, MonotonicTime now) {
     boolean isRecent =

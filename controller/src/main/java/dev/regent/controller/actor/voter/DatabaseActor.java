@@ -35,7 +35,8 @@ import java.util.Optional;
  * <p>It keeps these invariants:
  *
  * <ol>
- *   <li>Apart from the early ones, no effect of a step happens before its events are durable.
+ *   <li>Apart from those in {@link VoterStep#early}, no effect of a step happens before its events
+ *       are durable.
  *   <li>Nothing else is decided while a write is in progress.
  *   <li>Each start of the voter begins with {@link VoterInput.Recovered}, and keeps no volatile
  *       state from before (V3).

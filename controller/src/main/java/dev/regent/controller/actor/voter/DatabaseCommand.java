@@ -22,6 +22,6 @@ public sealed interface DatabaseCommand {
   /** The time that the voter asked for has come. */
   record Wake() implements DatabaseCommand {}
 
-  /** The shell has queued an input of its own, which is processed before any other. */
+  /** {@link VoterShell} has queued an input of its own, which is processed before any other. */
   record Due() implements DatabaseCommand {}
 }

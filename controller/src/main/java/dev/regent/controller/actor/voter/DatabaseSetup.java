@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
  *
  * @param clock the monotonic clock, which all timeouts and leases use
  * @param wall the wall clock, for display and for scheduled commands
- * @param random draws the incarnation of a new journal, and the first ID for commands after each
- *     start
+ * @param random generates the ID of a new journal (its incarnation), and the first ID for commands
+ *     after each start
  * @param diagnosis describes the journal's condition after a failed write
  * @param secondPlace stores the voter's high-water mark outside the journal (L6)
- * @param keeper extends the voter's grant while the daemon is away (G1)
+ * @param keeper extends the voter's lease grant while the daemon is not running (G1)
  */
 public record DatabaseSetup(
     VoterLogic logic,

@@ -10,7 +10,10 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The pure core as its actor sees it. A test can replace it with a script. */
+/**
+ * The voter's decision logic, which has no side effects, as its actor calls it. A test can replace
+ * it with a script.
+ */
 public interface VoterLogic {
   VoterState initial(VoterSetup setup, Replica recovered, MonotonicTime now);
 
@@ -26,9 +29,10 @@ public interface VoterLogic {
   /**
    * Returns {@link VoterRules} for one voter, across all its restarts within one daemon.
    *
-   * @param journalOpened since when no other daemon can have run this voter. The wait of V3 begins
-   *     then, but only until the voter has taken its first step, in which it may have granted a
-   *     lease.
+   * @param journalOpened when this daemon opened the journal, after which no other daemon can have
+   *     run this voter. The voter's wait before it grants a lease (V3) is counted from then. Once
+   *     the voter has taken a step, in which it may have granted a lease, each restart begins a new
+   *     wait.
    */
   static VoterLogic core(Optional<MonotonicTime> journalOpened) {
     return new VoterLogic() {

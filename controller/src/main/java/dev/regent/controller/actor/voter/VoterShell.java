@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A voter between two restarts: its volatile state, and the shell's own inputs, which are processed
- * before any other.
+ * Holds a voter's volatile state between two restarts, and a queue of internally generated inputs,
+ * which are processed before any other.
  *
  * <p>A shell is created when the journal has been read, and is discarded when the actor stops or a
  * write fails. All its state is then forgotten, as V3 assumes.

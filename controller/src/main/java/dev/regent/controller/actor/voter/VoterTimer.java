@@ -22,7 +22,8 @@ final class VoterTimer {
   }
 
   /**
-   * Sets the timer, replacing its previous time. Most steps keep the time, which costs nothing.
+   * Sets the timer, replacing its previous time. Most steps ask for the same time again, and the
+   * running timer is then left alone.
    *
    * <p>A timer that is no longer active is set again even for the same time, because a full stash
    * may have dropped its message.

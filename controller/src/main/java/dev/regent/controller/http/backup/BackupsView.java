@@ -36,7 +36,7 @@ public record BackupsView(
     List<Period> periods,
     RestoreTestView restoreTest) {
 
-  /** The backup that is ordered and has not ended. */
+  /** The backup that has been requested and has not ended. */
   public record Running(String operation, String type) {}
 
   /** The backup that ended last; it has either a label or an error. */
@@ -46,7 +46,10 @@ public record BackupsView(
   /** A backup in the repository. */
   public record Finished(String type, String at) {}
 
-  /** A period that can be restored; {@code missing} is the WAL segment whose absence ends it. */
+  /**
+   * A period to which a point-in-time restore is possible. {@code missing} is the WAL segment whose
+   * absence ends it.
+   */
   public record Period(String from, String until, Optional<String> missing) {
     public static Period of(RestorablePeriod period) {
       return new Period(period.from().toString(), period.until().toString(), period.missing());
@@ -76,7 +79,7 @@ public record BackupsView(
         RestoreTestView.of(backups.tests()));
   }
 
-  /** A type as the API writes it. */
+  /** Returns the backup type as the API spells it. */
   public static String word(BackupType type) {
     return type.name().toLowerCase(Locale.ROOT);
   }
@@ -90,7 +93,7 @@ public record BackupsView(
         result.error());
   }
 
-  /** What an operator should look into. */
+  /** Returns the alerts for a failed backup, gaps in the WAL archive, and a failed restore test. */
   public Stream<AlertView> alerts() {
     Stream<String> failure =
         last.stream()

@@ -3,7 +3,8 @@ package dev.regent.controller.http.backup;
 import java.util.Optional;
 
 /**
- * Asks one data node to check a new repository, and to keep its secrets until the ledger names it.
+ * Asks one data node to check a new backup repository, and to keep the repository's secrets until
+ * the ledger names the repository.
  *
  * @param options pgBackRest's options, which include keys and the passphrase
  */
@@ -26,8 +27,9 @@ public record RepositoryCheck(Step step, String id, String place, String stanza,
   /**
    * The step succeeded.
    *
-   * @param backups how many the stanza already has
-   * @param archiveMode like {@code archiveTimeoutSeconds}, the value in force on this node
+   * @param backups how many backups the stanza already has
+   * @param archiveMode the value of {@code archive_mode} on this node
+   * @param archiveTimeoutSeconds the value of {@code archive_timeout} on this node
    */
   public record Passed(
       int backups, Optional<String> oldestBackup, String archiveMode, long archiveTimeoutSeconds)

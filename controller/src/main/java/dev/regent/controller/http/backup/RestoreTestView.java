@@ -36,7 +36,7 @@ public record RestoreTestView(
         result.detail());
   }
 
-  /** What an operator should look into. */
+  /** Returns a message for the operator if the last test failed. */
   Optional<String> problem() {
     return last.filter(ended -> !ended.passed())
         .map(ended -> "the restore test on %s failed: %s".formatted(ended.node(), ended.detail()));

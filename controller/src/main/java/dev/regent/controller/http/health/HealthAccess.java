@@ -5,11 +5,17 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.SortedMap;
 
-/** What the HTTP API asks of the data node that it runs on. */
+/** The health operations that the HTTP API needs from the data node that it runs on. */
 public interface HealthAccess {
-  /** Asks for a scan of all pages. It will be dated no earlier than the returned time. */
+  /**
+   * Requests a scan of all data pages. The scan's reported start time will be no earlier than the
+   * returned time.
+   */
   Instant requestScan();
 
-  /** Deletes the named item, if any, and returns the size of each that Regent still keeps (F8). */
+  /**
+   * Returns the size in bytes, by name, of the replaced data directories and unarchived WAL that
+   * Regent retains (F8). If {@code delete} names one of them, it is deleted first.
+   */
   SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException;
 }

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One data node's free space, scans, age of transaction IDs, and service to clients.
+ * One data node's free space, scans for damaged pages, age of transaction IDs, and how long commits
+ * have waited or connections have failed.
  *
- * @param scannedAt when the last scan began that has ended since the daemon's start
- * @param wraparoundPercent how much of the nearest limit is used
+ * @param scannedAt the start of the last scan that has finished since the daemon started
+ * @param wraparoundPercent how much of the nearest wraparound limit is used
  */
 public record HealthView(
     String node,
@@ -38,7 +39,10 @@ public record HealthView(
       Optional<Long> freeInodes,
       Optional<Long> leftMs) {}
 
-  /** Leaves out the nodes that are silent, because their figures may be long out of date. */
+  /**
+   * Returns the health of each data node. Nodes without a recent report are left out, because their
+   * figures may be long out of date.
+   */
   public static List<HealthView> allOf(VoterState voter, MonotonicTime now) {
     return voter.freshReports(now).stream()
         .flatMap(

@@ -10,11 +10,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The long step that a node is in, as the status shows it.
+ * The progress of a node's long-running step, such as a rewind or a base backup, as the status
+ * shows it.
  *
  * @param text what follows "the node is", such as {@code rewinding, 41 % (25 s left)}
  * @param sinceMs how long the answering node has seen the step
- * @param stillMs how long the step has shown neither progress nor work
+ * @param stillMs how long the step has shown neither progress nor activity
  * @param gaining whether a standby that is catching up gains on the primary
  */
 public record ProgressView(
@@ -44,7 +45,10 @@ public record ProgressView(
         pace.gains(now));
   }
 
-  /** It stays below 100, because every step ends with work that has no size, such as a sync. */
+  /**
+   * Returns the percentage done, if the total is known. It stays below 100, because every step ends
+   * with work that cannot be measured in bytes, such as a sync to disk.
+   */
   private static Optional<Integer> percent(Step step) {
     return step.total() > 0
         ? Optional.of(Math.clamp(step.done() * 100 / step.total(), 0, 99))

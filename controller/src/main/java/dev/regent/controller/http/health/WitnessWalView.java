@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A witness that keeps WAL, as status shows it.
+ * A witness that keeps WAL, as the status shows it.
  *
  * @param receiving whether it has caught up with the primary
  * @param counted whether it is in the synchronous set
- * @param timeLeftMs how long the room lasts without a standby, at the recent rate of WAL
- * @param text where new commits are stored, for people
+ * @param timeLeftMs how long its free space lasts without a standby, at the recent rate of WAL
+ * @param text describes for the operator where new commits are stored
  */
 public record WitnessWalView(
     String node,
@@ -118,7 +118,11 @@ public record WitnessWalView(
         : own;
   }
 
-  /** The store is of use only to a standby that has the WAL before its start (N5). */
+  /**
+   * Returns a warning if no standby is known to have reached the start of the witness's WAL, and
+   * otherwise an empty text. The witness's WAL helps only a standby that has all WAL before that
+   * start (N5).
+   */
   private static String gap(DatabaseState state, Lsn start, Observations seen) {
     List<NodeId> standbys =
         state
@@ -150,7 +154,10 @@ public record WitnessWalView(
             .orElse("");
   }
 
-  /** Returns why a failover could not rely on the witness, although it would have to. */
+  /**
+   * Returns a problem if the witness is in the synchronous set but is not receiving WAL, because a
+   * failover needs its WAL.
+   */
   public Optional<String> obstacle() {
     return Optional.of(
             "a failover needs the WAL of the witness %s, which is not receiving it".formatted(node))

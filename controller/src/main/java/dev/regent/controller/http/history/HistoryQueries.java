@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The questions that the routes ask of one database's history. Each follows the entries' {@code
+ * The queries that the routes run on one database's history. Each follows the entries' {@code
  * previous} links, so entries that were accepted but never committed are left out (L2).
  */
 public final class HistoryQueries {

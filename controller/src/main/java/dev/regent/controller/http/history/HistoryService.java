@@ -19,7 +19,10 @@ import java.util.function.Function;
  * carrier thread that the agent needs for a failover.
  */
 public final class HistoryService {
-  /** A connection has one query at a time, so only abandoned requests can fill the queue. */
+  /**
+   * The limit on waiting queries. A connection has one query at a time, so only abandoned requests
+   * can fill the queue.
+   */
   private static final int MAX_QUEUED = 256;
 
   private static final long IDLE_SECONDS = 10;

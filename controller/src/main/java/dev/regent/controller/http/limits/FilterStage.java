@@ -14,7 +14,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/** Runs a {@link RequestFilter} for a connection, and makes a piece only when it is asked for. */
+/**
+ * Runs a {@link RequestFilter} for a connection, and produces the next piece of a request only when
+ * the downstream stage asks for it.
+ */
 public final class FilterStage extends GraphStage<FlowShape<SessionBytes, SslTlsInbound>> {
   private final Inlet<SessionBytes> in = Inlet.create("FilterStage.in");
   private final Outlet<SslTlsInbound> out = Outlet.create("FilterStage.out");

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Bounds the answers that wait in memory for clients of one port that need no credentials. The
- * metrics grow with the number of database clusters, and a client may never read them.
+ * Limits the memory for one port's responses to requests that need no credentials. The metrics grow
+ * with the number of database clusters, and a client may never read them.
  */
 public final class LargeAnswers {
   static final int SMALL_BYTES = 4096;
@@ -19,7 +19,8 @@ public final class LargeAnswers {
   private long total;
 
   /**
-   * Counts an answer, and closes the connections that got theirs first if the total is too large.
+   * Counts a response. If the total is then too large, closes the connections with the oldest
+   * responses.
    *
    * @param close ends the connection, and identifies it
    */

@@ -10,13 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a request's body in pieces of one size, however small its packets and chunks are. Akka
- * keeps several objects for each piece. The extensions and trailers of chunks are dropped.
+ * Reads a request's body in pieces of one size, however small its packets and chunks are, because
+ * Akka keeps several objects for each piece. The extensions and trailers of chunks are dropped.
  */
 final class RequestBody {
   static final int PIECE_BYTES = 4096;
 
-  /** Akka fails a chunked body at this line, and ends the connection. */
+  /** An invalid chunk-size line, which makes Akka fail a chunked body and end the connection. */
   static final ByteString BROKEN = ByteString.fromString("?\r\n");
 
   private static final int MAX_LINE_BYTES = 512;

@@ -11,9 +11,9 @@ import java.util.Optional;
  * Rewrites the requests of one connection before Akka HTTP parses them, so that each takes a small,
  * known amount of memory.
  *
- * <p>Akka's own limits are not enough. It has none for a whole head, does not count repeated {@code
- * Connection} headers, buffers a chunk's size line without end, and parses all pipelined requests
- * of a read at once.
+ * <p>Akka's own limits are not enough. It has none for the total size of the request line and
+ * headers, does not count repeated {@code Connection} headers, buffers a chunk's size line without
+ * limit, and parses all pipelined requests of a read at once.
  */
 final class RequestFilter {
   private RequestHead head = new RequestHead();
@@ -22,8 +22,9 @@ final class RequestFilter {
   private long droppedBytes;
 
   /**
-   * Returns whether the connection should end. A close with unread input resets it, and the client
-   * could lose the refusal, so the rest of a request that is only slightly too large is read.
+   * Returns whether the connection should end after a refusal. Closing a connection with unread
+   * input resets it, and the client could lose the refusal. The rest of a request that is only
+   * slightly too large is therefore read first.
    */
   boolean hasEnded() {
     return droppedBytes > RequestHead.MAX_BYTES / 2;

@@ -16,11 +16,17 @@ final class RequestHead {
   static final int MAX_SLASHES = 32;
   static final int MAX_KEPT_BYTES = 3072;
 
-  /** The headers that Regent reads as text. A value is cut off where no valid one is as long. */
+  /**
+   * The headers that Regent reads as text. Their lines are truncated at {@link #MAX_TEXT_BYTES},
+   * which is longer than any valid one.
+   */
   static final Set<String> TEXT =
       Set.of("authorization", "accept", "origin", "idempotency-key", "last-event-id");
 
-  /** The headers that Akka parses. It makes objects of each item of a list. */
+  /**
+   * The headers that Akka parses. Their list items are limited, because Akka creates objects for
+   * each item.
+   */
   static final Set<String> PARSED =
       Set.of("host", "connection", "content-type", "expect", "content-length", "transfer-encoding");
 
@@ -92,7 +98,10 @@ final class RequestHead {
     }
   }
 
-  /** Akka would take a line's end for a part of a broken UTF-8 sequence, so only ASCII passes. */
+  /**
+   * Adds a character to a header's value. Only printable ASCII and tabs are allowed, because Akka
+   * would read a line end after a broken UTF-8 sequence as part of that sequence.
+   */
   private void addToValue(char next) throws Raised {
     require(next == '\t' || (next >= ' ' && next <= '~'), RequestRefusal.MALFORMED);
     if (!TEXT.contains(name) || kept.length() - lineStart < MAX_TEXT_BYTES) {
@@ -131,7 +140,10 @@ final class RequestHead {
     return false;
   }
 
-  /** Akka makes four objects of each segment of the path. */
+  /**
+   * Checks the request line's syntax and length. The slashes are limited too, because Akka creates
+   * four objects for each segment of the path.
+   */
   private void checkRequestLine() throws Raised {
     Matcher line = REQUEST_LINE.matcher(kept);
     require(line.matches(), RequestRefusal.MALFORMED);
@@ -141,7 +153,10 @@ final class RequestHead {
         RequestRefusal.LONG_URL);
   }
 
-  /** Accepts only forms for which Akka finds the same end of the body. */
+  /**
+   * Records the Content-Length or Transfer-Encoding. Only unambiguous forms are accepted, so that
+   * this filter and Akka agree on where the body ends.
+   */
   private void noteBody(String value) throws Raised {
     if (name.equals("content-length")) {
       require(!isChunked && LENGTH.matcher(value).matches(), RequestRefusal.MALFORMED);

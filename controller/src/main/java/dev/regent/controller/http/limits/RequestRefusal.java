@@ -13,7 +13,9 @@ public enum RequestRefusal {
       "the headers that Regent reads, such as Host and Connection, may have 3 KiB and 24 items"
           + " together");
 
-  /** No client can send this header, because the filter drops it. */
+  /**
+   * The header that marks a substitute request. No client can send it, because the filter drops it.
+   */
   private static final String HEADER = "Regent-Refusal";
 
   private final int status;
@@ -45,7 +47,7 @@ public enum RequestRefusal {
     return request.getHeader(HEADER).map(header -> valueOf(header.value()));
   }
 
-  /** Ends the reading of a connection. */
+  /** Thrown when a request is refused. No further request of that connection is read. */
   static final class Raised extends Exception {
     private static final long serialVersionUID = 1L;
 

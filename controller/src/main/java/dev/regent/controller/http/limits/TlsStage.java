@@ -29,7 +29,10 @@ import javax.net.ssl.SSLException;
  */
 public final class TlsStage
     extends GraphStage<BidiShape<ByteString, ByteString, ByteString, SessionBytes>> {
-  /** Small records keep the copies small that wait for a client which does not read. */
+  /**
+   * The most plaintext in one TLS record. Small records limit the memory that is held for a client
+   * which does not read.
+   */
   private static final int RECORD_BYTES = 4096;
 
   private final Inlet<ByteString> fromServer = Inlet.create("TlsStage.fromServer");
@@ -57,7 +60,10 @@ public final class TlsStage
   private final class Logic extends GraphStageLogic {
     private final SSLEngine engine;
 
-    /** {@link MemberTls} holds this weakly, so the field keeps it for as long as the connection. */
+    /**
+     * Aborts this connection. {@link MemberTls} holds it by a weak reference, so this field keeps
+     * it alive for as long as the connection exists.
+     */
     private final Closeable connection;
 
     private ByteString received = ByteString.emptyByteString();
@@ -135,7 +141,7 @@ public final class TlsStage
       }
     }
 
-    /** Returns whether it has passed a record on to the client. */
+    /** Sends the next record to the client if possible, and returns whether it has done so. */
     private boolean send() throws SSLException {
       if (!isAvailable(toClient) || (unsent.isEmpty() && status() != HandshakeStatus.NEED_WRAP)) {
         return false;
@@ -147,7 +153,7 @@ public final class TlsStage
       return records.nonEmpty();
     }
 
-    /** Returns the next record, or all that the handshake has to say now. */
+    /** Returns the next record, or all the records that the handshake needs to send now. */
     private ByteString wrap() throws SSLException {
       ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
       ByteString records = ByteString.emptyByteString();
@@ -160,7 +166,10 @@ public final class TlsStage
       return records;
     }
 
-    /** Returns whether it has read a record. A client that takes no answers is not read either. */
+    /**
+     * Decrypts the next record if possible, and returns whether it has done so. Nothing is read
+     * from a client that does not read its responses.
+     */
     private boolean receive() throws SSLException {
       if (needsInput || !isAvailable(toServer) || status() == HandshakeStatus.NEED_WRAP) {
         return false;

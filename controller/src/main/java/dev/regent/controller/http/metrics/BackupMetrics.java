@@ -62,7 +62,7 @@ final class BackupMetrics {
 
   private BackupMetrics() {}
 
-  /** Writes the samples of each database cluster, which is given by its labels. */
+  /** Writes the samples. The keys of {@code views} are the labels of each database cluster. */
   static void write(Exposition text, Map<String, BackupsView> views) {
     for (Gauge gauge : GAUGES) {
       text.head(gauge.name(), gauge.help());

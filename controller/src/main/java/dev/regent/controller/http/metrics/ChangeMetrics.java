@@ -18,7 +18,7 @@ final class ChangeMetrics {
   /**
    * A database on this node, with its counters.
    *
-   * @param redundantAt when this node last found it redundant
+   * @param redundantAt when this node last found the database redundant
    */
   record Sample(
       LocalNode local,

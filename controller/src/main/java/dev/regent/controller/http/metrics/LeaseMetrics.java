@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** How many failovers each profile would have caused, and which is the shortest safe one. */
+/**
+ * Writes how many failovers each timing profile would have caused, and which is the shortest safe
+ * profile.
+ */
 final class LeaseMetrics {
 
   private static final String OBSERVED = "regent_lease_observed_seconds";

@@ -21,7 +21,11 @@ public final class MetricsMemory {
     this.wall = wall;
   }
 
-  /** Returns when the database was last found redundant, which is the present time if it is now. */
+  /**
+   * Returns when the database was last found redundant.
+   *
+   * @param now whether it is redundant at present, in which case the current time is recorded first
+   */
   Optional<Instant> redundantAt(DatabaseName database, boolean now) {
     if (now) {
       redundantAt.put(database, wall.instant());
@@ -29,7 +33,10 @@ public final class MetricsMemory {
     return Optional.ofNullable(redundantAt.get(database));
   }
 
-  /** When a request last found this node in a majority; the epoch if none has yet. */
+  /**
+   * Returns when a request last found this node in contact with a majority, or {@link
+   * Instant#EPOCH} if none has yet.
+   */
   public Instant quorumAt(LocalNode node) {
     DatabaseName database = node.voter().setup().database().name();
     if (Quorum.of(node.voter(), node.now()).held()) {

@@ -164,7 +164,10 @@ public final class PatroniMetrics {
     return set ? 1 : 0;
   }
 
-  /** Patroni reports 0 for a position that does not apply to the node's role. */
+  /**
+   * Returns the gauge of a WAL position. As in Patroni, it is 0 if the position does not apply to
+   * the node's role.
+   */
   private static Gauge position(
       String name, Predicate<LocalNode> role, Function<PostgresView, Long> position) {
     return new Gauge(
@@ -197,7 +200,10 @@ public final class PatroniMetrics {
     return isInRecovery(sample) && !sample.local().isStreaming() && server.hasRestoreCommand();
   }
 
-  /** A promoted server still knows this time, but Patroni reports 0 for a primary. */
+  /**
+   * Returns the commit time of the last replayed transaction. A promoted server still knows that
+   * time, but Patroni reports 0 for a primary.
+   */
   private static Number replayedAt(Sample sample, ServerInfo server) {
     return server
         .lastReplayed()
@@ -224,7 +230,10 @@ public final class PatroniMetrics {
     };
   }
 
-  /** In Patroni a priority of 0 forbids promotion, whereas in Regent it is only the lowest. */
+  /**
+   * Returns the failover priority as Patroni means it: 0 if the node may not be promoted, and
+   * otherwise at least 1. In Regent, 0 is only the lowest priority.
+   */
   private static Optional<Integer> priority(LocalNode local) {
     return local
         .voter()

@@ -30,8 +30,8 @@ public final class Health {
   }
 
   /**
-   * Returns whether the agent has reported within the TTL, or twice that on a standby. A witness
-   * has no agent, and passes like a node of a paused cluster.
+   * Returns whether the agent has reported within the lease's TTL, or twice that on a standby. A
+   * witness, which has no agent, always passes, and so does every node of a paused cluster.
    */
   private static boolean isAlive(LocalNode node) {
     Duration ttl = node.voter().replica().ttl(node.voter().setup().lease().ttl());
