@@ -34,7 +34,10 @@ import java.util.TreeMap;
 public final class AdviceCheck implements Inspector {
   private static final long INTERVAL = 2 * Nanos.SECOND;
 
-  /** Without an upgrade, a switch to any version is refused alike. */
+  /**
+   * The target version of a switch when no upgrade exists. The value does not matter, because the
+   * switch is then refused for any version.
+   */
   private static final int ANY_VERSION = 17;
 
   private final World world;
@@ -54,7 +57,10 @@ public final class AdviceCheck implements Inspector {
       return state.roleView((Leadership.Leading) state.leadership(), now);
     }
 
-    /** A new coordinator refuses commands until the voters have said what they can read (M17). */
+    /**
+     * Returns whether the voters have had time to report the formats that they can read. A new
+     * coordinator refuses commands until they have (M17).
+     */
     boolean knowsFormats() {
       return now.since(state.leaderMemory().leadingSince())
               .compareTo(state.setup().election().electionTimeout())
@@ -107,7 +113,8 @@ public final class AdviceCheck implements Inspector {
     RoleView view = coordinator.view();
     Map<String, String> sources = new TreeMap<>();
     AdvisedCommands.in(status.toString()).forEach(advised -> sources.put(advised, "the status"));
-    // The role rules give all refusals that contain advice, and cost less than a voter's step.
+    // Call CommandRules directly: it produces all refusals that contain advice, and is cheaper than
+    // a full step of the voter.
     List<String> tried =
         status.redundant()
             ? List.of()

@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the commands that a text advises (I14). It reads the operator's own text, so no second
- * description of the advice can differ from it. Commands are given without the word regent.
+ * Finds the commands that a text advises (I14). It parses the very text that operators see, so
+ * there is no separate description of the advice that could differ from it. Commands are returned
+ * without the word "regent".
  */
 public final class AdvisedCommands {
   private static final String VERB =
@@ -15,7 +16,10 @@ public final class AdvisedCommands {
   private static final String OPTION =
       " --(?:delay|follows|maintenance|mode|never-primary|node|target|to|zone) [\\w-]+| --[a-z-]+";
 
-  /** A command after "see" is a reference, and one after "then" follows another step. */
+  /**
+   * Matches an advised command. A command after "see" is skipped as a mere reference, and one after
+   * "then" because it depends on an earlier step.
+   */
   private static final Pattern COMMAND =
       Pattern.compile(
           "(?<![Ss]ee |then |then run )\\bregent (%s)((?:%s)*+)(?: or (--[a-z-]+))?+"
@@ -24,13 +28,19 @@ public final class AdvisedCommands {
   /** With these words after it, a command is advised for a later state. */
   private static final String LATER = " once the cluster is redundant";
 
-  /** These commands change nothing. The last one follows an upgrade that is under way. */
+  /**
+   * The read-only commands, which are not checked. The last one only waits for an upgrade that is
+   * already under way.
+   */
   private static final Pattern READS =
       Pattern.compile(
           "status|history|explain|doctor|space|settings show|backup list|notify list"
               + "|upgrade-postgres --to \\d+");
 
-  /** These need a machine, a repository or a value from the operator, or a scan of all pages. */
+  /**
+   * The commands that are not checked because they need a machine, a repository or a value from the
+   * operator, or a scan of all pages.
+   */
   private static final Pattern NEEDS_INPUT =
       Pattern.compile("add-node|invite.*|backup setup.*|restore --to TIME|settings set|repair");
 
@@ -58,7 +68,10 @@ public final class AdvisedCommands {
         .toList();
   }
 
-  /** Returns what an operator may try during an outage. The checks read the refusals of these. */
+  /**
+   * Returns the commands that an operator may try during an outage. The checks search their
+   * refusals for advice.
+   */
   public static List<String> attempts(List<NodeId> dataNodes) {
     Stream<String> general =
         Stream.of(

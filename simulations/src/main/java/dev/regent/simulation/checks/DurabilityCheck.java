@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  * Checks the durability rules of the ledger. A voter sends no answer before it is on disk (L1, L2).
  * An entry that a leader considers committed is on the disks of a majority of its voters, which are
  * the old set for a change of voters. Every voter that a genesis names has confirmed it on disk
- * (L3, L6). Two changes of voters are one maximum TTL apart (L7). The survivor alone decides a
- * recovery (L9).
+ * (L3, L6). Two changes of voters are at least one maximum TTL apart (L7). A recovery needs only
+ * the disk of the one surviving node (L9).
  */
 public final class DurabilityCheck implements WorldProbe {
   private final World world;

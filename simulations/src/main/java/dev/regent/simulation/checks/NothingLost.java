@@ -13,8 +13,8 @@ import java.util.BitSet;
 
 /**
  * I2: a later primary has every write that was acknowledged, or that a client read from a primary.
- * A loss is only counted if the write was acknowledged in {@code performance} mode, or if a named
- * operator accepted it.
+ * A loss is a violation, unless the write was acknowledged in {@code performance} mode or a named
+ * operator accepted the loss. Such permitted losses are only counted.
  */
 public final class NothingLost implements WorldProbe {
   private final World world;
@@ -47,7 +47,8 @@ public final class NothingLost implements WorldProbe {
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
     completeRestore();
     if (timeline.compareTo(newest) < 0) {
-      // A machine woke up during a promotion that has been superseded, so it is no later primary.
+      // A frozen machine woke up and completed a promotion that has been superseded, so its server
+      // does not count as a later primary.
       return;
     }
     if (ledger.restoreGranted(timeline).isPresent()) {
@@ -74,7 +75,10 @@ public final class NothingLost implements WorldProbe {
     newestRows = rows;
   }
 
-  /** A restore gives rows up only when its promotion is committed (B5). */
+  /**
+   * Counts the rows that a restore removed as permitted losses, but only once the restore's
+   * promotion is committed (B5).
+   */
   private void completeRestore() {
     if (restored.compareTo(newest) > 0 && ledger.isRestoredOn(restored)) {
       lost += promised.cardinality() + loose.cardinality();

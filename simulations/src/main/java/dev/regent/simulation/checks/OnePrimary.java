@@ -56,7 +56,10 @@ public final class OnePrimary implements Inspector {
             .isPromotedByHand(world.now() - (isPaused(server) ? Long.MAX_VALUE : FOUND));
   }
 
-  /** During a pause, the guard kills nothing, so a manual promotion gives two primaries (H6). */
+  /**
+   * Returns whether the node is paused. Its guard then kills nothing, so a manual promotion can
+   * leave two primaries (H6).
+   */
   private boolean isPaused(Postgres server) {
     return world.node(server.node()).disk().isPaused();
   }

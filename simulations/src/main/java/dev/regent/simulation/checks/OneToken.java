@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * for longer than a majority keeps its grants from every other token (V5).
  */
 public final class OneToken implements Inspector {
-  /** A voter shows an extension after its next write, during which more of them can happen. */
+  /**
+   * How many of a keeper's lease extensions are remembered. A voter's state shows an extension only
+   * after its next journal write, and more extensions can happen during that write.
+   */
   private static final int RECENT_EXTENSIONS = 256;
 
   private final World world;
@@ -106,14 +109,18 @@ public final class OneToken implements Inspector {
     }
   }
 
-  /** Returns whether the voter only shows what its keeper did earlier. */
+  /**
+   * Returns whether this lease slot only reflects an earlier extension by the voter's keeper, and
+   * not a new grant.
+   */
   private boolean isExtension(NodeId node, LeaseSlot.Held held) {
     return extensions.containsKey(node) && extensions.get(node).contains(held.until());
   }
 
   /**
    * V2: returns whether the voter's state names the token and the session. The caller tries the
-   * states before and after the step, because a leader may grant and propose a revocation in one.
+   * states before and after the step, because a leader may grant the lease and propose a revocation
+   * in the same step.
    */
   private static boolean isNamed(Optional<Phase> phase, LeaseSlot.Held held) {
     return phase
@@ -138,7 +145,10 @@ public final class OneToken implements Inspector {
     given.put(node, new Given(token, Math.max(until, earlier)));
   }
 
-  /** Under a profile, the holder chooses the TTL, and no renewal shortens an earlier promise. */
+  /**
+   * Returns when the voter's lease grant ends. With a profile, that is read from the slot, because
+   * the holder chooses the TTL and no renewal shortens an earlier grant.
+   */
   private static MonotonicTime promisedUntil(VoterState voter, MonotonicTime decided) {
     DatabaseState state = voter.replica().state().orElseThrow();
     return state.profile().isPresent()
@@ -192,7 +202,10 @@ public final class OneToken implements Inspector {
     }
   }
 
-  /** Returns the voters of the holder's Instruction, and those of its guard's plan. */
+  /**
+   * Returns the voter sets in which the holder may count a majority: that of its Instruction, and
+   * that of its guard's renewal plan.
+   */
   private Stream<VoterSet> countedBy(NodeId holder) {
     Node node = world.node(holder);
     Optional<VoterSet> daemons =
@@ -210,7 +223,10 @@ public final class OneToken implements Inspector {
     return Stream.concat(daemons.stream(), guards);
   }
 
-  /** Returns whether a voter is closed to every other token at least until the given time. */
+  /**
+   * Returns whether a voter has granted this token, and so refuses every other one, at least until
+   * the given time.
+   */
   boolean isHeld(NodeId voter, Token token, long until) {
     Given slot = given.get(voter);
     return slot != null && slot.token().equals(token) && slot.until() >= until;

@@ -82,7 +82,10 @@ public final class ReceiverStaysCutCheck implements Inspector {
     }
   }
 
-  /** A source that has gone on to a later timeline counts if it has every row of the standby. */
+  /**
+   * Returns whether the standby follows the source. A source that has moved to a later timeline
+   * counts if it has every row of the standby.
+   */
   private static boolean follows(Postgres standby, Postgres source) {
     return standby.facts().isFollowing(source)
         || (standby.facts().isStreamingFrom(source)

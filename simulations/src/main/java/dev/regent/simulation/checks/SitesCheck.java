@@ -44,7 +44,8 @@ public final class SitesCheck implements Inspector {
     if (!begun.add(timeline)) {
       throw new Violation("X4: timeline %s begins again, at %s".formatted(timeline, node));
     }
-    // A machine that wakes up can complete a promotion that a later one has overtaken.
+    // A frozen machine that wakes up can complete a promotion that has been superseded, so only the
+    // newest timeline is checked.
     if (!isForced && timeline.equals(begun.last())) {
       requireAll(node, rows);
     }

@@ -73,8 +73,8 @@ public final class SynchronousCommitCheck implements Inspector {
     DatabaseState state = entry.state();
     events++;
     if (state.phase() instanceof Phase.Standby) {
-      // The promise of S ends with the site's epoch (X1), and SitesCheck follows the rows from
-      // here.
+      // The synchronous set promises nothing once the site is a standby (X1). SitesCheck tracks the
+      // rows from then on.
       acknowledged.clear();
     }
     if (!entry.revision().equals(looked) || events % EVENTS_PER_LOOK == 0) {
@@ -123,7 +123,10 @@ public final class SynchronousCommitCheck implements Inspector {
     }
   }
 
-  /** Returns whether a disk was destroyed or an operator accepted a loss (S3), which I2 judges. */
+  /**
+   * Returns whether a disk was destroyed or an operator accepted a loss (S3). Missing rows are then
+   * left to the check of I2.
+   */
   private boolean isLossForced() {
     return world.servers().stream().anyMatch(Postgres::hasLostData)
         || ledger.all().stream()
@@ -133,7 +136,9 @@ public final class SynchronousCommitCheck implements Inspector {
   }
 
   /**
-   * Checks the rules without the core's arithmetic, to catch bugs in it. k = 0 promises nothing.
+   * Checks that PostgreSQL's rules keep the ledger's promise; k = 0 promises nothing. The
+   * arithmetic is repeated here instead of calling the production code, so that bugs in that code
+   * are caught.
    */
   private void requireRules(Entry entry, Ruling ruling) {
     if (kept.isPresent() && kept.get().equals(ruling)) {

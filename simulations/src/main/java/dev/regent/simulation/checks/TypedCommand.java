@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
-/** Turns a command line into the command that the HTTP API would make of its request. */
+/**
+ * Turns a command line into the {@link Command} that the HTTP API would create for the
+ * corresponding request.
+ */
 final class TypedCommand {
   private static final Pattern HYPHEN = Pattern.compile("-(.)");
 
@@ -34,7 +37,10 @@ final class TypedCommand {
                 : Optional.empty());
   }
 
-  /** Most commands have the same name in the API as on the command line. */
+  /**
+   * Translates a command line into the API's verb and options. Most commands have the same name in
+   * both.
+   */
   private static String request(String line, int otherVersion) {
     return switch (line) {
       case "restore --accept" -> "accept-restore --accept-data-loss";

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * I13: a server that is promoted for a restore has exactly the rows of the copy, and no later
- * primary has a row that a completed restore removed. {@link NothingLost} checks the other half:
+ * primary has a row that a completed restore removed. {@link NothingLost} checks the rest of I13:
  * after an abandoned restore, the old history has every acknowledged row.
  */
 final class WholeHistory implements WorldProbe {
@@ -19,7 +19,7 @@ final class WholeHistory implements WorldProbe {
   private final LinearLedgerCheck ledger;
   private final BitSet removed = new BitSet();
 
-  /** The rows that a promotion removes if it is committed. */
+  /** The rows that the latest restore removes if its promotion is committed. */
   private BitSet removing = new BitSet();
 
   private TimelineId restored = TimelineId.NONE;

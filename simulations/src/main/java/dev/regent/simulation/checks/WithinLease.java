@@ -96,7 +96,10 @@ public final class WithinLease implements Inspector {
     }
   }
 
-  /** Returns whether the guard's deadline has passed. The kernel removes a former guard's VIP. */
+  /**
+   * Returns whether the guard is armed with a deadline that has passed. A VIP that a former guard
+   * left behind is not covered, because the kernel removes it.
+   */
   private static boolean hasLapsed(Node node) {
     return node.guard()
         .map(guard -> guard.state().rights())
@@ -110,7 +113,10 @@ public final class WithinLease implements Inspector {
         || node.guard().filter(guard -> guard.state().paused()).isPresent();
   }
 
-  /** Records the end of the lease, which is after the guard's deadline and limits writability. */
+  /**
+   * Records when the node's lease ends, which is later than the guard's deadline. The server must
+   * not be writable after that time.
+   */
   private void remember(Seat seat) {
     Optional<Armed> armed = seat.node.guard().flatMap(guard -> guard.state().rights().armed());
     if (armed.isPresent() && !armed.equals(seat.armed)) {

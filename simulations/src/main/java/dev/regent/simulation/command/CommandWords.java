@@ -21,7 +21,7 @@ public record CommandWords(Arguments arguments) {
     return of(syntax, syntax.parseLeniently(words));
   }
 
-  /** Returns the parsed arguments, or throws the mistake in them. */
+  /** Returns the parsed arguments, or throws {@link Wrong} if they are invalid. */
   public static CommandWords of(Syntax syntax, Syntax.Parsed parsed) throws Wrong {
     return switch (parsed) {
       case Syntax.Parsed.Good(var arguments) -> new CommandWords(arguments);

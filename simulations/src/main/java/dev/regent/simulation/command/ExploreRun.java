@@ -9,7 +9,7 @@ import dev.regent.simulation.search.model.Bounds;
 import java.util.List;
 import java.util.Locale;
 
-/** Visits every state of the ledger and of the lease that lies within the bounds. */
+/** Explores every state of the ledger and of the lease within the model checker's bounds. */
 final class ExploreRun {
   private ExploreRun() {}
 

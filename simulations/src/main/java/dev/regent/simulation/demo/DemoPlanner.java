@@ -21,7 +21,10 @@ final class DemoPlanner {
   private static final int CLUSTER = 7400;
   private static final int POSTGRES = 5432;
 
-  /** The configured port, and the next one for cluster membership. */
+  /**
+   * The number of consecutive ports that a node needs for cluster traffic: the configured port, and
+   * the next one for cluster membership.
+   */
   private static final int CLUSTER_PORTS = 2;
 
   private final DemoOptions options;

@@ -31,7 +31,9 @@ final class Measurement {
   private static final Duration WATCH = Duration.ofSeconds(20);
   private static final Duration SETTLE = Duration.ofMinutes(2);
 
-  /** The pause before each start, during which the previous daemon is still warming up. */
+  /**
+   * The pause before each measurement, which lets a daemon that has just started finish warming up.
+   */
   private static final Duration CALM = Duration.ofSeconds(10);
 
   private static final Duration START_LIMIT = Duration.ofMinutes(1);

@@ -68,8 +68,8 @@ final class Drill {
   /**
    * Runs a drill to its end.
    *
-   * @param number a number that is used only once for each database, and determines the writers'
-   *     IDs
+   * @param number the drill's number, which determines the writers' IDs and must not be used twice
+   *     with the same database
    * @throws DrillFailed if the drill could not begin, in which case no fault was injected
    */
   static Observed run(Strike strike, RunningCluster cluster, int number) {

@@ -35,7 +35,7 @@ public final class GrantToWrite {
   /**
    * Switches a redundant cluster over, and returns the measured time.
    *
-   * @param number a number that is used only once for each database
+   * @param number the writer's ID, which must not be used twice with the same database
    * @throws DrillFailed if the switchover does not finish within a minute
    */
   public static Duration measure(RunningCluster cluster, int number) {

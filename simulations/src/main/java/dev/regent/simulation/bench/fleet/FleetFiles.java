@@ -21,7 +21,10 @@ record FleetFiles(int databases, Addresses addresses) {
   /** The addresses of the nodes. */
   record Addresses(String a, String b, String w) {}
 
-  /** Returns the shared file. Every primary prefers node a, so its failure moves them all. */
+  /**
+   * Returns the configuration file that all nodes share. Every database cluster prefers node a as
+   * its primary, so the failure of a makes them all fail over.
+   */
   String cluster() {
     return """
     # Written by regent bench cost.

@@ -26,7 +26,10 @@ import java.util.Optional;
 public final class FleetMeasurement {
   private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
-  /** The JIT compiler works for minutes, but has long finished on a real idle witness. */
+  /**
+   * The wait before the idle measurement. The JIT compiler is busy for minutes after the start,
+   * whereas on a real idle witness it has long finished.
+   */
   private static final Duration SETTLE = Duration.ofMinutes(3);
 
   private static final Duration FAILOVER_LIMIT = Duration.ofMinutes(2);
@@ -34,7 +37,10 @@ public final class FleetMeasurement {
   private static final int YOUNG_MIB = 8;
   private static final int DATABASES_A_YOUNG_MIB = 25;
 
-  /** From this many database clusters on, the optimizing compiler is worth its 40 MiB or so. */
+  /**
+   * With at least this many database clusters, the witness uses the optimizing JIT compiler, which
+   * is then worth the 40 MiB or so that it needs.
+   */
   private static final int WORTH_COMPILING = 50;
 
   /** An unused address, which host a gets in addition to its own. */

@@ -97,7 +97,7 @@ final class NodePair {
     node(node).hint(view);
   }
 
-  /** Returns whether this node is the leader, and so may found an Akka cluster. */
+  /** Returns whether this node is the ledger's leader, and so may start a new Akka cluster. */
   boolean isLeading(NodeId node) {
     return node(node).voter().flatMap(VoterHost::state).filter(VoterState::isLeading).isPresent();
   }

@@ -21,7 +21,10 @@ public record LoadedPlan(int scale, int seconds, int runs, List<LoadedFault> fau
   public static final int SCALE = 300;
   public static final int SECONDS = 60;
 
-  /** Both servers hold the tables, and WAL of twice their size. */
+  /**
+   * The disk space for each unit of pgbench's scale: both servers hold the tables, and WAL of twice
+   * the tables' size.
+   */
   private static final long BYTES_PER_SCALE = 2 * 3 * 15_000_000L;
 
   public LoadedPlan {
@@ -34,13 +37,17 @@ public record LoadedPlan(int scale, int seconds, int runs, List<LoadedFault> fau
     settings.put("shared_buffers", "2GB");
     settings.put("max_wal_size", "8GB");
     if (product == Product.PATRONI) {
-      // With Patroni's 128 MB, the WAL that a rewound server must recover from is often gone.
+      // With Patroni's default of 128 MB, the WAL that a rewound server needs for its recovery is
+      // often gone.
       settings.put("wal_keep_size", "4GB");
     }
     return new ComparedSystem(product, Level.DEFAULT, Replicated.SYNC, settings);
   }
 
-  /** Returns how long a system may need to become redundant, even beside another series. */
+  /**
+   * Returns how long a system may need to become redundant, even if another series is running on
+   * the same machine.
+   */
   public Duration redundancyLimit() {
     return Duration.ofMinutes(3).plusSeconds(2L * scale);
   }

@@ -13,8 +13,9 @@ public enum Rejoining {
   }
 
   /**
-   * Tells the way from the file {@code backup_label.old}, so that no system is asked. pg_rewind and
-   * every copy write a new label, which PostgreSQL renames to that when it starts.
+   * Determines how the server rejoined from its file {@code backup_label.old}, which works the same
+   * for every system. pg_rewind and every base backup write a new {@code backup_label}, which
+   * PostgreSQL renames to that file when it starts.
    *
    * @param before the file's text before the fault, which is empty if there was no such file
    */

@@ -7,7 +7,8 @@ import java.util.Optional;
  * One run of one fault on one system. Times are in milliseconds, on the monotonic clock that all
  * probes share.
  *
- * @param system the product's name on the command line, like {@code settings} and {@code mode}
+ * @param system the product's name. Like {@code settings} and {@code mode}, it is spelled as on the
+ *     command line.
  * @param load the background load; empty in files from before loads could be chosen
  * @param run the run's number, from 1
  * @param measured the measurements; empty if the run did not finish

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The median and range of some measurements, in milliseconds.
+ * The median and range of some measurements. {@link #text} assumes that they are milliseconds.
  *
  * @param median for an even number of values, the mean of the two middle ones
  */

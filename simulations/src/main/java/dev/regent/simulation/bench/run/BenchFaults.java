@@ -87,7 +87,10 @@ public final class BenchFaults {
         });
   }
 
-  /** A killed primary has often sent all its WAL, and then needs no rewind. */
+  /**
+   * Freezes the WAL senders, writes more WAL, and then kills the node. A primary that is only
+   * killed has often sent all its WAL, and then needs no rewind.
+   */
   private static void killWithUnsentWal(RolesBeforeFault at, Sql primary, String senders)
       throws SQLException {
     try (primary) {
@@ -112,7 +115,8 @@ public final class BenchFaults {
 
   private static void switchOver(RolesBeforeFault at) {
     at.contender().switchover(at.primaryNode(), at.standbyNode());
-    // Each question is a login, which would take the CPUs from a switchover that is still running.
+    // Wait before polling: each poll opens new connections, which would take CPU time from a
+    // switchover that is still running.
     Await.pass(UNDISTURBED);
     Await.until(
         SWITCHOVER_LIMIT,

@@ -65,7 +65,7 @@ public final class BenchRound {
   /**
    * The parameters of a round.
    *
-   * @param number a number that is used only once for each database
+   * @param number the round's number, which must not be used twice with the same database
    */
   record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
@@ -181,7 +181,7 @@ public final class BenchRound {
     T begin() throws SQLException;
   }
 
-  /** Injects and repairs the fault, and returns when the repair began. */
+  /** Injects and repairs the fault, and returns the time at which the repair began. */
   private MonotonicTime strike(BenchFault.Ready ready, Probes probes, MonotonicTime struck) {
     try {
       ready.strike();

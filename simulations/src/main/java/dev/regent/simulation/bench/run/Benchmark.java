@@ -24,7 +24,10 @@ import java.util.function.Consumer;
  * changes in the machine's load affect them all.
  */
 public final class Benchmark {
-  /** A system that a fault left broken is set up again for the remaining faults. */
+  /**
+   * Limits how often a system is set up, which happens again for the remaining faults whenever a
+   * fault has left it broken.
+   */
   private static final int STARTS_MAX_PER_FAULT = 2;
 
   private final LabSetup site;

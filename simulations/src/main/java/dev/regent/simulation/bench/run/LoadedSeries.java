@@ -76,7 +76,10 @@ public final class LoadedSeries {
         });
   }
 
-  /** Also runs after Ctrl-C, when the logs show why a round did not end. */
+  /**
+   * Stops the system and keeps its logs. This also runs after Ctrl-C, because the logs then show
+   * why a round did not end.
+   */
   private void close(LabSetup site) {
     system.close();
     try {

@@ -16,7 +16,8 @@ final class PairRedundancy implements RedundancyWatch.Check {
   private volatile String missing = "not looked yet";
 
   /**
-   * It asks no server while the client may be waiting, because its logins would prolong the outage.
+   * Creates a check that queries no server while {@code clientWaits} is true, because its logins
+   * would prolong the client's outage.
    */
   PairRedundancy(Contender contender, BooleanSupplier clientWaits) {
     this.clientWaits = clientWaits;

@@ -45,7 +45,10 @@ public record RolesBeforeFault(
     return standby.node();
   }
 
-  /** The load's clients run on the same host as the measuring client. */
+  /**
+   * Returns the servers and logins for the load. Its clients run on the same host as the measuring
+   * client.
+   */
   Load.Place loadPlace() {
     return new Load.Place(
         primary,
@@ -56,7 +59,10 @@ public record RolesBeforeFault(
         stage.clientThreads());
   }
 
-  /** Asks again while no primary answers, because a login can time out under full load. */
+  /**
+   * Returns the primaries, and retries while none answers, because a login can time out under full
+   * load.
+   */
   static List<Server> awaitPrimaries(Contender contender) {
     List<Server> found = new ArrayList<>();
     var _ = Await.holds(ANSWER_LIMIT, () -> found.addAll(primaries(contender)));

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjDoubleConsumer;
 
-/** Takes the measurements of one running system. A run that is not safe ends the benchmark. */
+/**
+ * Takes the measurements of one running system. A round that loses a row, has two primaries or has
+ * any other problem ends the benchmark.
+ */
 public final class SpeedRun {
   private static final Duration WARM_UP = Duration.ofMinutes(2);
   private static final Duration WINDOW = Duration.ofSeconds(5);
@@ -38,11 +41,12 @@ public final class SpeedRun {
     this.results = results;
   }
 
-  /** Slow measurements that serve only as a reference are repeated less often. */
+  /** Takes all measurements. Slow ones that serve only as a reference are repeated less often. */
   public void run(Column column, int runs) {
     int few = Math.min(runs, FEW_RUNS);
     if (column != Column.PLAIN) {
-      // Until then, the JVM spends a large part of its time on compiling.
+      // Regent needs the warm-up, because its JVM at first spends much of its time on JIT
+      // compilation.
       Await.pass(column == Column.PATRONI ? WINDOW : WARM_UP);
       atRest(column == Column.PATRONI ? few : runs);
       for (int run = 0; run < runs; run++) {

@@ -37,7 +37,10 @@ public final class Faults {
     return List.copyOf(all);
   }
 
-  /** Returns a second fault at each step of a failover. They are many, so they run on request. */
+  /**
+   * Returns the faults that kill a node at each step of a failover. There are many of them, so they
+   * run only on request.
+   */
   public static List<Fault> steps() {
     return KilledAtStep.all();
   }

@@ -23,7 +23,10 @@ record KilledAtStep(Step step, Part part) implements Fault {
 
   private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
 
-  /** This is shorter than the lease, so that only the killed node's return can end the drill. */
+  /**
+   * How long the killed node stays down. This is shorter than the lease, so that only the node's
+   * return can end the drill.
+   */
   private static final Duration DOWN = Duration.ofSeconds(2);
 
   /** A step of a failover, of the old primary's return and of the way back to redundancy. */

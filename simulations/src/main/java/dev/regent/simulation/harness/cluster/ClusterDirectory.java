@@ -23,7 +23,10 @@ import java.util.function.Consumer;
  */
 public record ClusterDirectory(Path root, List<String> nodes) {
 
-  /** This is below the configuration's limit, which is below the limit of a socket's path. */
+  /**
+   * The maximum length of a run directory's path. It is below the limit that the configuration
+   * accepts, which in turn is below the limit for the path of a Unix socket.
+   */
   private static final int LONGEST_RUN_DIRECTORY = 78;
 
   public ClusterDirectory {
@@ -74,7 +77,10 @@ public record ClusterDirectory(Path root, List<String> nodes) {
         .substring(0, 13);
   }
 
-  /** PostgreSQL runs as another user, who must be able to traverse every parent directory. */
+  /**
+   * Returns {@code root}, or a directory in /var/tmp if PostgreSQL's user cannot traverse every
+   * parent directory of {@code root}.
+   */
   private static Path reachable(Path root, PostgresBinaries programs, Consumer<String> say) {
     if (!PostgresBinaries.isRoot() || isOpenToOthers(root)) {
       return root;
