@@ -28,7 +28,10 @@ public final class ClusterFiles {
 
   private static final String OWN = "rwx------";
 
-  /** Its section is still regent.cell, because the upgrade test runs older releases on it. */
+  /**
+   * The name of the shared configuration file. It uses the section {@code regent.cell}, because the
+   * upgrade test runs older releases with this file.
+   */
   static final String CLUSTER = "cluster.conf";
 
   private static final int PASSWORD_BYTES = 18;
@@ -162,7 +165,10 @@ public final class ClusterFiles {
     Files.write(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A spare node has its own cluster file, which also lists that node. */
+  /**
+   * Returns the name of the node's cluster file. A spare node has its own, which lists that node in
+   * addition to the initial members.
+   */
   private String clusterFile(NodePlan node) {
     return plan.spares().contains(node.id()) ? node.id() + "-" + CLUSTER : CLUSTER;
   }
@@ -237,7 +243,10 @@ public final class ClusterFiles {
             vip.readers().isEmpty() ? "" : ", readers = " + quoted(vip.readers()));
   }
 
-  /** Writes a single value without a list, so that earlier releases can read it. */
+  /**
+   * Formats strings for the configuration file. A single value is written without a list, so that
+   * earlier releases can read it.
+   */
   private static String quoted(List<String> texts) {
     String all = "\"" + String.join("\", \"", texts) + "\"";
     return texts.size() == 1 ? all : "[" + all + "]";

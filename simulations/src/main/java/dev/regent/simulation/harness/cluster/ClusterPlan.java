@@ -36,7 +36,10 @@ public record ClusterPlan(
     List<String> pgbouncers,
     boolean secured,
     List<NodeId> spares) {
-  /** The port for commands in a secured cluster. Each node has its own address, so all use it. */
+  /**
+   * The port for commands in a secured cluster. All nodes can use the same port, because each has
+   * its own address.
+   */
   private static final int HTTPS = 7481;
 
   public static final String DATABASE = "demo";

@@ -53,7 +53,7 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
           "-Dcom.sun",
           "-Xms");
 
-  /** The property that names an archive of the classes in {@link #ownJars}. */
+  /** The system property that names a class-data archive of the classes in {@link #ownJars}. */
   public static final String ARCHIVE = "regent.daemon.archive";
 
   /** Runs this JVM's build. Jars come first, as a class-data archive cannot cover directories. */
@@ -79,7 +79,10 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
   }
 
-  /** Uses a new session, so that Ctrl-C reaches only this process, which then stops the nodes. */
+  /**
+   * Starts the daemon in a new session, so that Ctrl-C reaches only this process, which then stops
+   * the nodes.
+   */
   @Override
   public Process start(NodePlan node) throws IOException {
     Path configuration = node.files().configuration();

@@ -31,7 +31,7 @@ public final class HttpNodes {
   private static final int READ_MILLIS = 1000;
   private static final int HISTORY_ENTRIES = 100;
 
-  /** A command is answered when it is committed, or after 5 s. */
+  /** The read timeout for commands. A node answers a command when it is committed, or after 5 s. */
   private static final int COMMAND_MILLIS = 10_000;
 
   private final List<URI> nodes;

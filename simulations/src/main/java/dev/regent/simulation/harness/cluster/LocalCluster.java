@@ -112,8 +112,8 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
 
   /**
    * Performs a switchover, and then a failover without the witness, so that the recording node is
-   * demoted, is promoted and leads a failover. Otherwise a daemon would first load those classes
-   * when it has no time to spare.
+   * demoted, is promoted and leads a failover. The archive then has the classes for those steps,
+   * which a daemon would otherwise have to load in the middle of an outage.
    */
   private void rehearse() {
     NodeId other = plan.firstServers().getLast().node();

@@ -6,11 +6,11 @@ import dev.regent.simulation.harness.control.RunningCluster;
 import java.util.Map;
 import java.util.Optional;
 
-/** A cluster that Regent's daemons manage, with what the lab's faults need to reach. */
+/** A cluster that Regent's daemons manage. It adds the operations that the lab's faults need. */
 public interface ManagedCluster extends RunningCluster {
   /** Gives a command to this node and to no other. The node forwards it to the leader. */
   CommandAnswer ask(NodeId node, String command, Map<String, Object> fields);
 
-  /** Returns the nodes' directories, or nothing if each machine keeps its files to itself. */
+  /** Returns the nodes' directories, or nothing if each machine has its own file system. */
   Optional<ClusterDirectory> directory();
 }

@@ -48,7 +48,8 @@ public final class NodeProcesses {
     Optional<Long> daemon = named(node.daemonPid());
     daemon.ifPresent(Signals::kill);
     Optional<Long> guard = guard(node);
-    // The guard would kill PostgreSQL when its lease expires, which would require crash recovery.
+    // Kill the guard first. It would otherwise kill PostgreSQL when the lease expires, which would
+    // require crash recovery.
     guard.ifPresent(Signals::kill);
     for (PoolerPort kind : PoolerPort.values()) {
       Path pooler = node.serverRun().resolveSibling("pooler-" + kind.text());

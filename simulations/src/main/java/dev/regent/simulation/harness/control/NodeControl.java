@@ -10,7 +10,7 @@ public interface NodeControl {
   /** Returns the guard's PID, or empty if it is not running or the node is a witness. */
   Optional<Long> guard();
 
-  /** Returns whether the daemon answers requests, which means that it takes part. */
+  /** Returns whether the daemon answers requests, which means that it has finished starting. */
   boolean isAnswering();
 
   /** Prevents further restarts of the daemon. */

@@ -87,7 +87,7 @@ public final class RedundancyWatch implements AutoCloseable {
         && since.filter(start -> looked.since(start).compareTo(STEADY) >= 0).isPresent();
   }
 
-  // A result counts from the start of its check until the next check.
+  // Each result is dated by the start of its check, and is assumed to hold until the next check.
   private void work() {
     while (!ended) {
       MonotonicTime now = ProbeClock.now();

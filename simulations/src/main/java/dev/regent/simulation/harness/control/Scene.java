@@ -57,7 +57,7 @@ public record Scene(RunningCluster cluster, Server primary, List<Server> standby
         .orElseThrow(() -> new DrillFailed("there is no witness"));
   }
 
-  /** Returns the target of a load whose clients run on this process's host. */
+  /** Returns the servers and logins for a load whose clients run on this process's host. */
   public Load.Place loadPlace() {
     return new Load.Place(
         primary, standby(), cluster.client(), cluster.superuser(), cluster.programs(), Thread::new);

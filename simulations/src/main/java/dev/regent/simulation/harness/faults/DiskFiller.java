@@ -27,7 +27,8 @@ public record DiskFiller(Path file) {
         out.write(chunk);
       }
     } catch (IOException failed) {
-      // PostgreSQL may have freed a little space since, but not more than this file has taken.
+      // The write is expected to fail. PostgreSQL may have freed a little space since then, so the
+      // failure is an error only if more space is free than this file has taken.
       if (file.resolveSibling(".").toFile().getUsableSpace() > file.toFile().length()) {
         throw new DrillFailed("cannot fill the disk: " + failed.getMessage(), failed);
       }

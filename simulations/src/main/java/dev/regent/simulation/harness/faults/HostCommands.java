@@ -264,7 +264,8 @@ public final class HostCommands {
     off.add(node);
     frozen.remove(node);
     cluster.control(node).hold();
-    // No process may react to another's death, and the kernel must not notify any peer.
+    // Freeze the processes and take the link down first, so that no process reacts to the death of
+    // another, and the kernel cannot notify any peer.
     network.freeze(node.name());
     network.setCarrier(node.name(), false);
     network.killAll(node.name());

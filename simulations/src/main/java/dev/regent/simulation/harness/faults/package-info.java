@@ -1,4 +1,4 @@
-/** Injects faults into those hosts, and undoes them. */
+/** Injects faults into a lab's hosts, and undoes them. */
 @NullMarked
 package dev.regent.simulation.harness.faults;
 

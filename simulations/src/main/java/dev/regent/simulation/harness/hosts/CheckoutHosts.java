@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Machines that have this machine's programs, and Regent from the checkout as {@code regent}. The
- * clients of the topology are such machines too.
+ * Simulated machines that run this machine's programs, with Regent from the checkout as the command
+ * {@code regent}. The clients of the topology are such machines too.
  *
  * <p>Each machine has its own {@code /run}, and its own disk at {@link #DISK}, where commands start
  * and where {@code node.conf} is. Its daemon runs while the service is enabled.
@@ -29,7 +29,10 @@ import java.util.stream.Stream;
 public final class CheckoutHosts implements Launcher {
   public static final String DISK = "/run/disk";
 
-  /** Gives a machine the directories of an installation, and hides this machine's own servers. */
+  /**
+   * A script that gives a machine the directories of an installed Regent, and hides the PostgreSQL
+   * servers of the real machine.
+   */
   public static final String AS_INSTALLED =
       """
       set -e
@@ -107,7 +110,10 @@ public final class CheckoutHosts implements Launcher {
     return boot(topology, directory, Optional.empty());
   }
 
-  /** Boots machines that have the programs of Debian 13 instead, with Patroni and its tools. */
+  /**
+   * Boots machines that run the programs of a Debian 13 image instead of this machine's, including
+   * Patroni and its tools.
+   */
   public static CheckoutHosts bootWithPatroni(
       Topology topology, Path directory, Consumer<String> say) throws IOException {
     return boot(topology, directory, Optional.of(HostImage.withPatroni(say)));

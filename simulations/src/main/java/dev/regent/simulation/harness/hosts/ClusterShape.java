@@ -156,7 +156,10 @@ public record ClusterShape(
     return own;
   }
 
-  /** Leaves room for sessions that clients abandon while their commits wait for a standby. */
+  /**
+   * Returns PostgreSQL's settings in a lab. {@code max_connections} leaves room for sessions that
+   * clients abandon while their commits wait for a standby.
+   */
   public static SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put("max_connections", "200");

@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ContainerHosts implements Launcher {
   private static final int DISK_MEGABYTES = 1000;
 
-  /** A container cannot have a capability that this machine's root lacks. */
+  /**
+   * The script that creates a container. It requests only those capabilities that this machine's
+   * root has, because a container cannot have others.
+   */
   static final String CREATE =
       """
       set -e
@@ -48,7 +51,8 @@ public final class ContainerHosts implements Launcher {
   /**
    * Creates a container for each node of the topology, but does not start it.
    *
-   * @param directory has a {@link Podman} with the image {@code regent}, and gets the disks
+   * @param directory a directory in which {@link Podman} is installed with the image {@code
+   *     regent}. The nodes' disks are created there too.
    */
   public static ContainerHosts create(Topology topology, Path directory) throws IOException {
     Network.check();

@@ -12,10 +12,13 @@ import java.util.List;
 
 /**
  * Gives each data node its own file system, for faults that fill or stall a disk. Only those faults
- * use them, because an fsync on a file system in memory costs nothing.
+ * use such file systems, because an fsync in memory takes no time and is therefore unrealistic.
  */
 public final class Disks {
-  /** The source of every mount that is not backed by a file, by which a later lab recognizes it. */
+  /**
+   * The source name in the mount table of every mount that is not backed by a file. A later lab
+   * recognizes leftover mounts by this name.
+   */
   static final String SOURCE = "regent-lab";
 
   private static final Path MOUNTS = Path.of("/proc/self/mounts");

@@ -57,7 +57,10 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return provide(release, WITH_SYSTEMD, say);
   }
 
-  /** Returns the same for the newest release, with PgBouncer and psycopg added. */
+  /**
+   * Returns the files of {@link #withSystemd} for the newest release, with PgBouncer and psycopg
+   * added.
+   */
   static Path withPgBouncer(Consumer<String> say) throws IOException {
     return provide(NEWEST, WITH_SYSTEMD + ",pgbouncer,python3-psycopg", say);
   }
@@ -86,8 +89,8 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
   }
 
   /**
-   * Builds a missing image, or waits for the process that is building it. Its name depends on its
-   * packages, so that a changed list takes effect.
+   * Returns an image. If it is missing, this method builds it, or waits for the process that is
+   * building it. The image's name depends on its packages, so that a changed list takes effect.
    */
   private static Path provide(String release, String packages, Consumer<String> say)
       throws IOException {
@@ -109,7 +112,10 @@ record HostImage(Path root, PostgresBinaries programs, Path file) {
     return root;
   }
 
-  /** Builds the image under another name first, so that an existing one is complete. */
+  /**
+   * Builds the image under a temporary name and then renames it, so that an image with the final
+   * name is always complete.
+   */
   private static void build(Path root, String suite, String packages, Consumer<String> say)
       throws IOException {
     say.accept("making a Debian %s in %s, once".formatted(suite, root));

@@ -91,7 +91,10 @@ public final class Lab {
     return work.apply(this);
   }
 
-  /** The command is refused while the coordinator changes. */
+  /**
+   * Assigns the node to a zone. It retries, because the command is refused while the coordinator
+   * changes.
+   */
   private void putInZone(NodeId node, Zone zone) {
     Map<String, Object> fields = Map.of("node", node.name(), "zone", zone.name());
     Await.until(

@@ -64,7 +64,7 @@ public final class LaunchedCluster implements ManagedCluster {
    * @param port PostgreSQL's port
    */
   public record Layout(String data, int port) {
-    /** What the package and its examples use. */
+    /** The layout that the package and its examples use. */
     public static final Layout INSTALLED = new Layout("/var/lib/postgresql/regent/orders", 5432);
   }
 
@@ -166,7 +166,10 @@ public final class LaunchedCluster implements ManagedCluster {
     return new Timings(lease.ttl(), lease.suspectTime());
   }
 
-  /** These are this machine's binaries, which are good for clients such as pgbench. */
+  /**
+   * Returns this machine's binaries, and not the nodes' own. They are sufficient for clients such
+   * as pgbench.
+   */
   @Override
   public PostgresBinaries programs() {
     return new PostgresBinaries(Path.of("/usr/bin"), "postgres");
@@ -192,7 +195,10 @@ public final class LaunchedCluster implements ManagedCluster {
     return new Control(node);
   }
 
-  /** Stopping a machine's process 1 keeps it from restarting the daemon. */
+  /**
+   * Controls one machine's daemon. To prevent restarts, it freezes the machine's process 1, which
+   * would otherwise restart the daemon.
+   */
   private final class Control implements NodeControl {
     private final NodeId node;
 
@@ -248,7 +254,10 @@ public final class LaunchedCluster implements ManagedCluster {
     return onClient(() -> http.switchover(target));
   }
 
-  /** The calling thread must be on one of the hosts. */
+  /**
+   * Sends a command to the node. The calling thread must be in the network namespace of one of the
+   * hosts.
+   */
   @Override
   public CommandAnswer ask(NodeId node, String command, Map<String, Object> fields) {
     return http.ask(api(node), command, fields);

@@ -26,12 +26,18 @@ public interface Launcher extends AutoCloseable {
   /** The time after which a command is killed. */
   Duration COMMAND_LIMIT = Duration.ofMinutes(10);
 
-  /** The time for which a command is repeated. A shorter one helps when a test is being written. */
+  /**
+   * How long a command is repeated while waiting for its result. The property {@code
+   * regent.wait.minutes} can shorten this, which helps while writing a test.
+   */
   Duration WAIT_LIMIT = Duration.ofMinutes(Long.getLong("regent.wait.minutes", 5));
 
   Network network();
 
-  /** Returns the ID that a machine's process 1 has outside, or nothing if the machine is off. */
+  /**
+   * Returns the PID of a machine's process 1 as seen from outside the machine, or nothing if the
+   * machine is off.
+   */
   Optional<Long> init(NodeId node);
 
   /** Starts a machine that is off. */

@@ -42,7 +42,10 @@ public final class Podman {
       exec /usr/bin/podman "$@"
       """;
 
-  /** Half of Debian's files are never used here, such as PostgreSQL's JIT compiler. */
+  /**
+   * The files that are left out of the image. About half of Debian's files are never used here,
+   * such as PostgreSQL's JIT compiler.
+   */
   private static final String UNUSED =
       "--exclude={./var/cache/apt,./var/lib/apt,./usr/share/locale,'./var/lib/postgresql/*',"
           + "'llvmjit*','libLLVM*','libz3*'}";

@@ -12,10 +12,11 @@ import java.util.Locale;
 
 /**
  * Routes between the subnets of a lab with zones, and delays the packets between two zones. The
- * clients' subnet has no delay to any zone, so that they measure only the cluster.
+ * clients' subnet has no delay to any zone, so that the clients measure only the cluster.
  *
- * <p>The router is the namespace of the bridges. It sends a packet for another zone into a line,
- * which is a pair of interfaces with a delay between them, and routes it again at the line's end.
+ * <p>The router runs in the network namespace that holds the bridges. It sends a packet for another
+ * zone into a <em>line</em>, which is a pair of interfaces with a delay between them, and routes it
+ * again at the line's end.
  */
 public final class Router {
   static final int SUBNET_SIZE = 64;
@@ -56,7 +57,8 @@ public final class Router {
 
   /** Connects the subnets, whose hosts and bridges must exist. A witness is far away. */
   void build() {
-    // A packet from the end of a line does not arrive on the interface of its sender's subnet.
+    // Disable reverse path filtering, because a packet from the end of a line does not arrive on
+    // the interface of its sender's subnet.
     run(
         "sysctl -q net.ipv4.ip_forward=1 net.ipv4.conf.all.rp_filter=0"
             + " net.ipv4.conf.default.rp_filter=0");
@@ -88,7 +90,8 @@ public final class Router {
     Shell.run(
         Topology.words(
             "ip -n %s route add default via %s".formatted(namespace, gateway(host.segment()))));
-    // A lost zone is silent, so the router must not report a host that fails to answer ARP.
+    // Use permanent ARP entries. A lost zone must be silent, so the router must not report a host
+    // as unreachable when it fails to answer ARP.
     run(
         "ip neigh add %s lladdr %s dev %s nud permanent"
             .formatted(host.address(), host.mac(), host.bridge()));
@@ -119,7 +122,10 @@ public final class Router {
     }
   }
 
-  /** The filter creates both interfaces, and it ends together with the router's namespace. */
+  /**
+   * Creates a line with wirefilter, for kernels without netem. The program creates both interfaces,
+   * and is killed when the router's namespace is removed.
+   */
   private void startWirefilter(String line, String end, int millis) {
     if (!Shell.has("wirefilter")) {
       throw new CannotStart(
@@ -130,7 +136,7 @@ public final class Router {
       // The option -v ends at the first colon, so the first interface's URL must come from a file.
       Path url = Files.writeString(Files.createTempFile("regent-line", ""), "tap://" + line + "\n");
       try {
-        // A busy machine must not lengthen the delay.
+        // Run it at the highest priority, so that a busy machine does not lengthen the delay.
         run("nice -n -20 wirefilter --daemon -d %d -v %s:tap://%s".formatted(millis, url, end));
       } finally {
         Files.delete(url);

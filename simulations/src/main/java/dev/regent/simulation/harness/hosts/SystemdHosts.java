@@ -114,7 +114,7 @@ public final class SystemdHosts implements Launcher {
     this.directory = directory;
     this.image = image;
     String mounted = Shell.run(Topology.words("findmnt -nft cgroup2 -o TARGET")).strip();
-    // Two slices of one suite can run at the same time.
+    // The PID makes the name unique, because two parts of one test suite can run at the same time.
     this.groups = Path.of(mounted, "regent-" + topology.id() + "-" + ProcessHandle.current().pid());
     this.hook = ShutdownHook.watch(this::remove);
   }
@@ -130,21 +130,27 @@ public final class SystemdHosts implements Launcher {
     return boot(topology, directory, HostImage.NEWEST, say);
   }
 
-  /** The same with a release of Debian, 12 or 13, and therefore with its PostgreSQL. */
+  /**
+   * Boots machines with the given release of Debian, 12 or 13, and with that release's PostgreSQL.
+   */
   public static SystemdHosts boot(
       Topology topology, Path directory, String release, Consumer<String> say) throws IOException {
     Network.check();
     return boot(topology, directory, HostImage.withSystemd(release, say));
   }
 
-  /** The same with Ansible, SSH, rpm and firewalld installed. SSH and firewalld are running. */
+  /**
+   * Boots machines with Ansible, SSH, rpm and firewalld installed. SSH and firewalld are running.
+   */
   public static SystemdHosts bootWithAdministrationTools(
       Topology topology, Path directory, Consumer<String> say) throws IOException {
     Network.check();
     return boot(topology, directory, HostImage.withAdministrationTools(say));
   }
 
-  /** The same with PgBouncer and psycopg installed. Debian's own PgBouncer service is running. */
+  /**
+   * Boots machines with PgBouncer and psycopg installed. Debian's own PgBouncer service is running.
+   */
   public static SystemdHosts bootWithPgBouncer(
       Topology topology, Path directory, Consumer<String> say) throws IOException {
     Network.check();
@@ -216,7 +222,8 @@ public final class SystemdHosts implements Launcher {
   }
 
   private void awaitBoot(NodeId node) throws IOException {
-    // Until systemd has moved there, the machine's root may still be this machine's.
+    // Wait until systemd has moved itself into init.scope. Before that, the machine's root
+    // directory may still be that of the real machine.
     Path scope = group(node).resolve("init.scope");
     Await.holds(COMMAND_LIMIT, () -> Files.exists(scope) || !machine(node).isAlive());
     if (!Files.exists(scope)) {
@@ -233,7 +240,8 @@ public final class SystemdHosts implements Launcher {
 
   /** Reboots these machines at the same time, each with an orderly shutdown. */
   public void reboot(List<NodeId> nodes) throws IOException {
-    // The command may be killed by the shutdown that it starts, so the signal is sent instead.
+    // Send systemd's reboot signal from outside, because a command on the machine may be killed by
+    // the shutdown that it starts.
     List<String> command = new ArrayList<>(List.of("bash", "-c", "kill -s RTMIN+5 \"$@\"", "kill"));
     nodes.forEach(node -> command.add(Long.toString(runningInit(node))));
     Shell.run(command);
@@ -289,9 +297,9 @@ public final class SystemdHosts implements Launcher {
   }
 
   /**
-   * At the end of a shutdown, systemd stops all processes for a moment. If a command is still
-   * running, its nsenter then stops itself too. The machine cannot end until nsenter has continued
-   * and reaped that command.
+   * Resumes the commands that are still running on a machine. At the end of a shutdown, systemd
+   * stops all processes for a moment. A running command's nsenter then stops itself too, and the
+   * machine cannot end until nsenter has continued and reaped that command.
    */
   private void thawCommands(NodeId node) {
     Path members = group(node).resolve("shell/cgroup.procs");
@@ -349,7 +357,10 @@ public final class SystemdHosts implements Launcher {
     return directory.resolve(node.name()).resolve("console");
   }
 
-  /** A control group stays busy for a moment after its last process has ended. */
+  /**
+   * Removes a control group with its children. It retries, because a group stays busy for a moment
+   * after its last process has ended.
+   */
   private static void removeGroups(Path top) {
     String remove = "[ ! -d \"$0\" ] || find \"$0\" -depth -type d -delete 2>&1 || true";
     Await.until(
@@ -358,7 +369,10 @@ public final class SystemdHosts implements Launcher {
         () -> Shell.run(List.of("sh", "-c", remove, top.toString())).isEmpty());
   }
 
-  /** Leaves the disks alone, because a test may mount them before the machines boot. */
+  /**
+   * Removes the machines and the network. The disks stay mounted, because a test may mount them
+   * before the machines boot.
+   */
   private void removeMachines() {
     Network.remove(network.topology().id());
     removeGroups(groups);

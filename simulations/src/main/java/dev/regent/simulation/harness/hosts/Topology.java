@@ -119,7 +119,8 @@ public record Topology(String id, List<Host> hosts) {
       commands.add(
           words("ip -n %s link set %s master %s up".formatted(bridge, host.port(), host.bridge())));
       if (subnet() == Subnet.IPV6) {
-        // The address survives a link that goes down, as a network manager would restore it.
+        // Keep the address when the link goes down. On a real machine, a network manager would
+        // restore it.
         String settings = "net.ipv6.conf.%s.".formatted(DEVICE);
         commands.add(
             words(

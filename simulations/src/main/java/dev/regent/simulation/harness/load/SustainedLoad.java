@@ -25,7 +25,8 @@ public final class SustainedLoad {
     try (Sql primary = Sql.at(place.primary(), place.superuser(), Sql.Patience.LONG);
         Sql standby = Sql.at(place.standby(), place.superuser(), Sql.Patience.LONG)) {
       primary.run("ALTER TABLE pgbench_history ALTER mtime TYPE timestamptz");
-      // Otherwise the first fault would also pay for writing the tables.
+      // Otherwise the first fault would also be slowed down by writing the newly filled tables to
+      // disk.
       primary.run("CHECKPOINT");
       Rows.awaitReplayed(primary, standby, REPLAY_LIMIT);
       standby.run("CHECKPOINT");

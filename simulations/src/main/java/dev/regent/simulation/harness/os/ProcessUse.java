@@ -19,7 +19,10 @@ public record ProcessUse(long residentKilobytes, long proportionalKilobytes, lon
 
   public static final int TICK_MILLIS = 10;
 
-  /** The range of the fields utime, stime, cutime and cstime. */
+  /**
+   * The index range of the fields utime, stime, cutime and cstime in /proc/PID/stat, counted after
+   * the command name.
+   */
   private static final int CPU = 11;
 
   private static final int CPU_END = 15;

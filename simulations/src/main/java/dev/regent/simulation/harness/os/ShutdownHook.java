@@ -13,7 +13,7 @@ public final class ShutdownHook implements AutoCloseable {
     this.hook = new Thread(this::cleanUp, THREAD);
   }
 
-  /** After a signal, the cleanup may run twice, but never in two threads at once. */
+  /** Registers the cleanup. After a signal, it may run twice, but never in two threads at once. */
   public static ShutdownHook watch(Runnable cleanup) {
     ShutdownHook watch = new ShutdownHook(cleanup);
     Runtime.getRuntime().addShutdownHook(watch.hook);
@@ -33,7 +33,10 @@ public final class ShutdownHook implements AutoCloseable {
     }
   }
 
-  /** The hook stays until the cleanup has finished, so that a signal cannot cut it short. */
+  /**
+   * Runs the cleanup. The hook stays registered until the cleanup has finished, so that a signal
+   * cannot cut it short.
+   */
   @Override
   public void close() {
     try {

@@ -41,7 +41,10 @@ public final class PostgresInstallation {
         user);
   }
 
-  /** Returns the version that a test run names with {@code -Dregent.postgresql=MAJOR}. */
+  /**
+   * Returns the directory of the binaries that a test run selects with {@code
+   * -Dregent.postgresql=MAJOR}.
+   */
   private static Optional<Path> chosen() {
     Path fetched =
         Path.of(

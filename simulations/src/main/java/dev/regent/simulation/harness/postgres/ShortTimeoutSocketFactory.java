@@ -11,8 +11,9 @@ import javax.net.SocketFactory;
 /** Creates sockets with connect and login timeouts in milliseconds. pgjdbc only offers seconds. */
 public final class ShortTimeoutSocketFactory extends SocketFactory {
   /**
-   * The {@code socketTimeout} to use with these sockets, which replace it with the limit in
-   * milliseconds. Without a {@code socketTimeout}, pgjdbc ignores every timeout and reads forever.
+   * A placeholder for pgjdbc's {@code socketTimeout}, which these sockets replace with their limit
+   * in milliseconds. It is needed because without a {@code socketTimeout}, pgjdbc ignores every
+   * timeout and reads forever.
    */
   static final int SOCKET_TIMEOUT_SECONDS = 86_400;
 

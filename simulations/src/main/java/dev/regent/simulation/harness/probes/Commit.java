@@ -4,7 +4,7 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 
 /**
- * An acknowledged row, whose commit returned without a warning on a live connection.
+ * An acknowledged row, whose commit returned successfully, with or without a warning.
  *
  * @param where the server that acknowledged it, and its timeline at that time
  * @param invoked the time just before the statement was sent
@@ -15,6 +15,6 @@ public record Commit(Row row, Reign where, MonotonicTime invoked, MonotonicTime 
   /** The key of a row. */
   public record Row(int writer, int sequence) {}
 
-  /** One uninterrupted period of a server as primary. No two share a timeline (S5). */
+  /** One uninterrupted period of a server as primary. No two such periods share a timeline (S5). */
   public record Reign(NodeId node, int timeline) {}
 }

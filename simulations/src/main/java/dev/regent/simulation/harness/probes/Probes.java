@@ -64,7 +64,7 @@ public final class Probes implements AutoCloseable {
   /**
    * Starts the writers, and returns when the client writes steadily.
    *
-   * @param number a number that is used only once for each database
+   * @param number determines the writers' IDs, and must not be used twice with the same database
    * @throws DrillFailed if the client cannot write
    */
   public static Probes start(Places places, int number) {

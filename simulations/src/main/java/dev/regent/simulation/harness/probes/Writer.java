@@ -46,8 +46,8 @@ public final class Writer implements AutoCloseable {
   /**
    * The settings of a writer.
    *
-   * @param id the part of its rows' key that identifies it, which is used only once for each
-   *     database
+   * @param id identifies the writer in the keys of its rows, and must not be used twice with the
+   *     same database
    * @param patience how long a connection attempt or a session may be silent before the writer
    *     abandons it
    */
