@@ -70,7 +70,7 @@ import java.util.function.LongSupplier;
 
 /** The {@link Engine} for PostgreSQL 13 to 19. It dispatches each job to the class for it. */
 public final class PostgresEngine implements ManagedEngine {
-  /** Roughly the duration of a promotion. */
+  /** How long a former primary delays its start: roughly the duration of a promotion. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
   private final ServerContext server;
@@ -184,17 +184,17 @@ public final class PostgresEngine implements ManagedEngine {
     return server.warnings();
   }
 
-  /** Empty in a cluster without a certificate authority. */
+  /** Returns the signed settings, or empty in a cluster without a certificate authority. */
   public Optional<SignedSettings> signedSettings() {
     return shared.signed();
   }
 
-  /** What the last observations learned for monitoring tools; never blocks. */
+  /** Returns what the last probes found, for monitoring tools. Never blocks. */
   public Optional<ServerInfo> serverInfo() {
     return observer.serverInfo();
   }
 
-  /** For work beside the agent's jobs, such as backups. */
+  /** Returns the server's context, for work outside the agent's jobs, such as backups. */
   public ServerContext server() {
     return server;
   }
@@ -340,7 +340,7 @@ public final class PostgresEngine implements ManagedEngine {
 
   /**
    * Starts the server. A former primary first waits for its standby's promotion, which would take
-   * half as long again if the two shared CPUs or disks. No client is waiting for this start.
+   * 50% longer if the two shared CPUs or disks. No client is waiting for this start.
    */
   private void start() throws JobFailed, IOException {
     if (hasSuccessor) {
@@ -351,13 +351,13 @@ public final class PostgresEngine implements ManagedEngine {
   }
 
   private void restoreStep(Job.RestoreStep step) throws JobFailed, IOException {
-    // If the copy is on this node, clients are waiting for its start.
+    // Do not delay the start: if the restored copy is on this node, clients are waiting for it.
     hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
     new RestoreSwap(server).run(step);
   }
 
   private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
-    // No other node is being promoted, and clients are waiting for this one.
+    // Do not delay the start: no other node is being promoted, and clients wait for this one.
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
     quiet.begin();
     try {

@@ -34,8 +34,8 @@ public final class ArchiverPause {
   }
 
   /**
-   * Has all WAL archived that is written so far, and returns whether that was slow or failed. A
-   * failing archive is no obstacle, because it may be the reason for the switchover.
+   * Waits until all WAL written so far is archived, and returns whether that was slow or failed. A
+   * failing archive does not block the switchover, because it may be the reason for the switchover.
    */
   public boolean drain(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server
@@ -55,7 +55,8 @@ public final class ArchiverPause {
       throw behind();
     }
     boolean isSlow = !isArchived(last) || server.waits().passed(start, QUICK);
-    // If an upgrade ends this archive, recovery needs a later commit to recognize its last time.
+    // Commit once more. If an upgrade ends this archive, recovery needs a later commit to recognize
+    // the archive's last restorable time as a target.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
   }
@@ -68,7 +69,10 @@ public final class ArchiverPause {
     return server.sql().isTrue("SELECT failed_count > ? FROM pg_stat_archiver", failures);
   }
 
-  /** Returns when the archiver is idle for good. PostgreSQL 13 does not show its archiver. */
+  /**
+   * Tells the archiver to start no further file, and waits until it is idle unless the job may stop
+   * the server immediately. This has no effect in PostgreSQL 13, which does not list its archiver.
+   */
   public void pause(Job.StopForSwitchover job) throws JobFailed, IOException {
     for (List<String> archiver :
         server.sql().rows("SELECT pid FROM pg_stat_activity WHERE backend_type = 'archiver'")) {

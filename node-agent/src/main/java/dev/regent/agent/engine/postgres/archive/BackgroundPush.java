@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * The processes of pgBackRest's asynchronous archiving. They leave the data directory and their
- * process group, so they outlive a server that is killed.
+ * The processes of pgBackRest's asynchronous archiving. They move out of the data directory and of
+ * the server's process group, so they outlive a server that is killed.
  */
 public record BackgroundPush(Layout layout) {
   private static final String SPOOL = "pgbackrest-async";
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
-  /** Returns the start of the option by which these processes are recognized. */
+  /** Returns the prefix of the command-line option by which these processes are recognized. */
   public String spoolOption() {
     return "--spool-path=" + spool() + "/";
   }
@@ -29,7 +29,10 @@ public record BackgroundPush(Layout layout) {
         .anyMatch("archive-async=y"::equals);
   }
 
-  /** Kills them, so that they send no abandoned WAL and no file that a rewind overwrites (D3). */
+  /**
+   * Kills the processes, so that they archive neither abandoned WAL nor a file that a rewind
+   * overwrites (D3).
+   */
   void stop() throws IOException {
     if (layout.files().exists(spool())) {
       Killer.Outcome outcome = layout.files().account().killAllWith(spoolOption(), LIMIT);

@@ -31,7 +31,10 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
   private static final Duration IDLE_PACE = Duration.ofSeconds(10);
   private static final Duration ANSWER = Duration.ofSeconds(30);
 
-  /** Most role changes leave a few files, which are no reason for a warning for this long. */
+  /**
+   * How long kept files may wait before a warning is raised, unless archiving them has failed. Most
+   * role changes briefly leave a few such files.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final ServerContext server;
@@ -55,7 +58,7 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
     this.lastEmpty = server.waits().now();
   }
 
-  /** Names the primary that this node is to follow, which may be at another site. */
+  /** Sets the primary that this node follows, which may be at another site. */
   public void follow(Endpoint primary) {
     followed = Optional.of(primary);
   }
@@ -102,7 +105,8 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
         position.forget();
       }
     } else if (row.getLast().equals("t") && !kept.waiting().isEmpty()) {
-      // A former primary may follow its successor through the archive before it rejoins.
+      // A former primary may replay its successor's WAL from the archive before it rejoins. Keep
+      // its unarchived files already, because a standby would remove them.
       try (SqlSession walSender = server.sessions().remote(server.sessions().own())) {
         kept.keepWaiting(
             TimelineHistory.read(walSender, FlushPosition.identify(walSender).timeline()));
@@ -121,7 +125,10 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
     }
   }
 
-  /** Stops at the first failure. The next round begins after that file, so that it blocks none. */
+  /**
+   * Archives the kept files, and stops at the first failure. The next round begins after the failed
+   * file, so that this file cannot block the others.
+   */
   private void archiveAll(SqlSession session) throws JobFailed, IOException {
     List<Path> files = new ArrayList<>(kept.listForArchiving());
     obstacle.ifPresent(last -> Collections.rotate(files, -1 - files.indexOf(last.file())));
@@ -145,7 +152,10 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
     obstacle = Optional.empty();
   }
 
-  /** Only the primary's history shows whether a later failover has abandoned a kept file. */
+  /**
+   * Returns the current primary's timeline history, or empty if that primary is unknown. Only this
+   * history shows whether a later failover has abandoned a kept file.
+   */
   private Optional<TimelineHistory> primarysHistory(SqlSession session) throws JobFailed {
     if (!session.isTrue("SELECT pg_is_in_recovery()")) {
       return Optional.of(TimelineHistory.ofPrimary(session));

@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * Keeps WAL for the archive while a standby replays the witness's WAL (D3, N5). The lost primary
  * may not have archived these segments, and a restartpoint would remove them nevertheless.
  *
- * <p>The segments are held as hard links, and return to pg_wal when the fetch is over. From there
- * {@link ArchivePosition} takes them after a promotion. Only a fetch that needs their space
- * archives them sooner, because clients wait for it.
+ * <p>The segments are held as hard links, and return to pg_wal when the fetch is over. After a
+ * promotion, {@link ArchivePosition} finds them there. They are archived during the fetch only if
+ * it needs their space, because clients are waiting for the fetch.
  */
 public final class HeldSegments {
   private static final Logger LOG = LoggerFactory.getLogger(HeldSegments.class);
@@ -96,7 +96,7 @@ public final class HeldSegments {
             .toList();
     List<String> refused = new ArrayList<>();
     Duration lost = Duration.ZERO;
-    // The newest segments are those that the archive most likely lacks.
+    // Start with the newest segments, which the archive is most likely to lack.
     for (Path file : due.reversed()) {
       long start = server.waits().now();
       if (lost.compareTo(PATIENCE) < 0 && archive(file)) {
@@ -135,7 +135,7 @@ public final class HeldSegments {
     try {
       new ArchiveCommand(server, row.getFirst()).run(file);
     } catch (JobFailed failed) {
-      // A canceled job must not give up the segment.
+      // This throws if the job was canceled, in which case the segment must not be given up.
       Waits.pause(Duration.ZERO);
       LOG.info("Could not archive {}: {}", name(file), failed.getMessage());
       return false;
@@ -161,7 +161,10 @@ public final class HeldSegments {
     files.deleteTree(held.wal());
   }
 
-  /** PostgreSQL recycles a segment by giving it a future name, and would later overwrite it. */
+  /**
+   * Deletes any future segment in pg_wal that is a hard link to this held file. PostgreSQL recycles
+   * a segment by giving it a future name, and would later overwrite it.
+   */
   private void deleteIfRecycled(Path file, String newest) throws IOException {
     for (Path other : segmentsIn(live.wal())) {
       if (place(name(other)).compareTo(place(newest)) > 0 && files.isSameFile(file, other)) {

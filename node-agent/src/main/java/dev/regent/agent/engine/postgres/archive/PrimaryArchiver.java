@@ -27,7 +27,10 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
     UNKNOWN
   }
 
-  /** A file that is not archived is taken back, because it would block all later ones. */
+  /**
+   * Offers a file to the archiver, and waits for the result. If the file is not archived, the offer
+   * is withdrawn, because the file would block all later ones.
+   */
   Result archive(String name) throws JobFailed, IOException {
     long failures = failures();
     status().offerAgain(name);
@@ -41,7 +44,10 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
     }
   }
 
-  /** Returns whether the archive accepts a new segment. If none waits, this completes one. */
+  /**
+   * Returns whether the archive accepts a new segment. If no file is waiting to be archived, it
+   * switches WAL to produce one.
+   */
   boolean works() throws JobFailed, IOException {
     long failures = failures();
     List<String> waiting = status().waitingFiles();
@@ -59,7 +65,8 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
             .until(
                 () -> failures() >= failures + ATTEMPTS || !status().isWaiting(name), STEP, LIMIT);
     boolean isDone = status().isDone(name);
-    // This also proves that the server still runs, so that no rejoin has changed the status file.
+    // This query also proves that the server is still running, and therefore that no rejoin has
+    // changed the status file.
     List<String> last =
         session.row("SELECT last_archived_wal, last_failed_wal FROM pg_stat_archiver");
     if (isDone || last.getFirst().equals(name)) {
@@ -74,7 +81,10 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
     return Long.parseLong(session.value("SELECT failed_count FROM pg_stat_archiver"));
   }
 
-  /** Before 14 only its title identifies the archiver, and only SIGUSR1 makes it look for work. */
+  /**
+   * Wakes the archiver. Before PostgreSQL 14, it can be found only by its process title, and only
+   * SIGUSR1 makes it look for work.
+   */
   private void wake() throws JobFailed {
     if (Versions.of(server.layout()) < 14) {
       server.processes().left().stream()

@@ -31,10 +31,13 @@ public record SegmentPadding(ServerContext server) {
   /** Larger segments are left alone, because the message is built in the server's memory. */
   private static final long LARGEST_SEGMENT = 64L << 20;
 
-  /** This fraction of the segment stays free for the commits until the shutdown. */
+  /**
+   * One part in this many of the segment stays free for the commits that arrive before the
+   * shutdown.
+   */
   private static final int FREE_PART = 16;
 
-  /** Returns whether it has written anything. */
+  /** Pads the current segment, and returns whether it wrote anything. */
   public boolean fill() throws JobFailed {
     long segment = FlushPosition.segmentBytes(server.sql());
     if (segment > LARGEST_SEGMENT
@@ -61,13 +64,15 @@ public record SegmentPadding(ServerContext server) {
   }
 
   /**
-   * Has the standby create its next segment now, by a restartpoint. Unless it has recycled one, its
-   * WAL receiver would do that during the shutdown. Call this after a checkpoint that follows
-   * {@link #fill}. A failure only makes the outage longer.
+   * Requests a restartpoint on the standby, so that it creates its next segment in advance.
+   * Otherwise its WAL receiver would create the segment during the shutdown, unless a recycled one
+   * is available. Call this after a checkpoint that follows {@link #fill}. A failure only makes the
+   * outage longer.
    */
   public void prepare(Peer standby) throws JobFailed, IOException {
     try {
-      // The restartpoint could remove segments that the standby will have to archive.
+      // Skip the restartpoint while segments wait for the archiver, because it could remove
+      // segments that the standby will have to archive.
       if (server
           .sql()
           .isTrue("SELECT count(*) = 0 FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'")) {

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The files are hard links, so that a switchover does not wait for a backlog to be copied.
  * PostgreSQL must not overwrite them, so {@code wal_recycle} is off while {@link
- * Layout#unarchivedNote} exists. Where either is impossible, the files are copied.
+ * Layout#unarchivedNote} exists. If a file cannot be linked or recycling cannot be turned off, the
+ * file is copied.
  *
  * <p>A file that this node's archiver had not archived has a {@code .ready} file, as in pg_wal. The
  * others came from a former primary, which may have archived them.
@@ -79,7 +80,8 @@ public final class UnarchivedWal {
 
   /** Takes over files in pg_wal that a former primary may not have archived. */
   void keepReceived(List<String> names) throws IOException {
-    // A file that is kept already may be with the archiver, which alone may mark it as done.
+    // Skip files that are already kept. The archiver may be working on such a file, and only the
+    // archiver may mark it as done.
     Path directory = directory();
     List<String> added =
         names.stream().filter(name -> !files.exists(directory.resolve(name))).toList();
@@ -121,7 +123,10 @@ public final class UnarchivedWal {
     }
   }
 
-  /** A copy that fails must not use up the last free space. */
+  /**
+   * Copies a file. If that fails, the temporary file is deleted, so that it does not use up the
+   * last free space.
+   */
   private void copy(Path from, Path to) throws IOException {
     try {
       files.copy(from, to);
@@ -130,7 +135,10 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Returns false if Regent's configuration file does not decide {@code wal_recycle}. */
+  /**
+   * Turns {@code wal_recycle} off. Returns false if that cannot be confirmed, for example because
+   * another file overrides Regent's setting.
+   */
   private boolean stopRecycling() throws IOException {
     server.config().writeSettings(Versions.of(layout));
     if (server.processes().postmaster().isEmpty()) {
@@ -150,8 +158,8 @@ public final class UnarchivedWal {
   }
 
   /**
-   * Replaces hard links in pg_wal by copies where pg_rewind would overwrite them. That concerns the
-   * files that its source has in pg_wal, or may put back there in order to archive them.
+   * Replaces hard links in pg_wal by copies where pg_rewind would overwrite them. These are the
+   * files that the rewind's source has in pg_wal, or may put back there in order to archive them.
    */
   public void protectFromRewind(SqlSession source) throws JobFailed, IOException {
     List<Path> kept = list();
@@ -209,7 +217,7 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Lists the kept files, and takes back any that a killed daemon has left with the archiver. */
+  /** Lists the kept files, and withdraws any that a killed daemon had offered to the archiver. */
   synchronized List<Path> listForArchiving() throws IOException {
     List<Path> kept = list();
     live.settleAll(kept.stream().map(UnarchivedWal::name).toList());
@@ -237,7 +245,7 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Gives up every segment that waits for the archive, at an operator's request (F8). */
+  /** Discards every segment that is waiting to be archived, at an operator's request (F8). */
   public synchronized void discard() throws IOException {
     live.settleAll(live.waitingSegments());
     for (Path file : list()) {

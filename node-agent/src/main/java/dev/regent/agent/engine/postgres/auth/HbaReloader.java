@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the operator's {@code pg_hba.conf} rules in force. When that file in the data directory
- * changes, or a file that it names, the server validates the new rules. Valid rules take effect
- * automatically, and invalid ones raise a warning.
+ * Keeps the operator's {@code pg_hba.conf} rules in force. When the {@code pg_hba.conf} in the data
+ * directory or a file that it refers to changes, the server validates the new rules. Valid rules
+ * take effect automatically, and invalid ones raise a warning.
  *
  * <p>The last valid rules are kept beside the file and used whenever a server opens, so a mistake
  * locks no client out.
@@ -91,14 +91,17 @@ public final class HbaReloader implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns whether valid rules are no longer the kept ones, because cluster-wide rules replaced
-   * them for a while.
+   * Returns whether these rules were found valid but are not the saved last valid rules. That
+   * happens after cluster-wide rules have temporarily replaced them.
    */
   private boolean isForgotten(HbaRules now) throws IOException {
     return good && !server.config().access().keeps(now);
   }
 
-  /** The previous daemon may have died between writing the file and reloading it. */
+  /**
+   * Returns whether the server has loaded the current file. The previous daemon may have died
+   * between writing the file and reloading it.
+   */
   private boolean isLoaded(SqlSession session) throws JobFailed, IOException {
     Instant written = server.files().modified(server.layout().hba());
     return loaded || session.isTrue(ServerContext.LOADED_SINCE, written);
@@ -121,7 +124,10 @@ public final class HbaReloader implements PeriodicChecks.Check {
                     + " file, no reload is needed"));
   }
 
-  /** Returns the server's objection to rules that are not in force. One check runs at a time. */
+  /**
+   * Has the server validate rules without putting them in force, and returns the error, if any.
+   * Only one validation runs at a time.
+   */
   public synchronized Optional<String> problem(SqlSession session, HbaRules rules)
       throws JobFailed, IOException {
     return rules.areNone()
@@ -140,9 +146,9 @@ public final class HbaReloader implements PeriodicChecks.Check {
   }
 
   /**
-   * What the server finds wrong in these rules, which are part of its pg_hba.conf. A line that it
-   * takes though it can never match, as {@code hostssl} without TLS, has an error too, but also a
-   * type.
+   * Returns the first error that the server finds in these rules, which must already be written to
+   * its pg_hba.conf. Lines that have both an error and a type are ignored: the server accepts them
+   * although they can never match, such as {@code hostssl} without TLS.
    */
   static Optional<String> error(SqlSession session, HbaRules rules, String text) throws JobFailed {
     List<List<String>> wrong =

@@ -16,8 +16,8 @@ public final class RolesCheck implements PeriodicChecks.Check {
   private final LoginRepair logins;
 
   /**
-   * The rows last found correct. They are cached, because verifying a password takes thousands of
-   * hashes.
+   * The catalog rows of the roles when they were last found correct. They are cached, because
+   * verifying a password takes thousands of hashes.
    */
   private List<List<String>> right = List.of();
 

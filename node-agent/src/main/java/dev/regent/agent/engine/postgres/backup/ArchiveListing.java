@@ -25,7 +25,10 @@ record ArchiveListing(List<WalArchive.Range> ranges, NavigableSet<TimelineId> hi
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int MAX_ENTRIES = 100_000;
 
-  /** A segment has its checksum in its name; partial and temporary files do not match. */
+  /**
+   * Matches a complete segment, which has its checksum in its name. Partial and temporary files do
+   * not match.
+   */
   private static final Pattern SEGMENT =
       Pattern.compile(
           "\\p{XDigit}{16}/([0-7]\\p{XDigit}{7})(\\p{XDigit}{8})(\\p{XDigit}{8})-\\p{XDigit}{40}"

@@ -1,6 +1,9 @@
 package dev.regent.agent.engine.postgres.backup;
 
-/** Work with the repository failed. The message says why, and contains no secret. */
+/**
+ * Thrown when an operation on the backup repository fails. The message says why, and contains no
+ * secret.
+ */
 public final class BackupFailed extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -24,7 +27,7 @@ public final class BackupFailed extends Exception {
     }
   }
 
-  /** Returns this failure as one of the second repository. */
+  /** Returns this failure reworded to refer to the second repository. */
   public BackupFailed inSecondRepository() {
     return new BackupFailed("the second repository: " + reason().replace("repo1", "repo2"), this);
   }

@@ -23,13 +23,19 @@ import org.slf4j.LoggerFactory;
 public record BackupStandby(ServerContext server, Repository repository) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupStandby.class);
 
-  /** A backup waits until the standby has replayed its start, which rules out a delayed one. */
+  /**
+   * Selects the paths of a standby that is streaming without a delay. A delayed standby is
+   * unsuitable, because a backup waits until the standby has replayed the backup's start.
+   */
   private static final String DIRECTORIES =
       "SELECT current_setting('data_directory'), current_setting('hba_file')"
           + " FROM pg_stat_wal_receiver WHERE status = 'streaming'"
           + " AND current_setting('recovery_min_apply_delay') = '0'";
 
-  /** Returns the options for a backup, which are none if it is to read the primary. */
+  /**
+   * Returns the options that make a backup read from a standby, or an empty list if it should read
+   * from the primary.
+   */
   public List<String> options() throws BackupFailed, IOException {
     String wanted = repository.options().getOrDefault("backup-standby", "n");
     if (wanted.equals("n")) {
@@ -55,7 +61,10 @@ public record BackupStandby(ServerContext server, Repository repository) {
     return List.of();
   }
 
-  /** The standby's run directory is the one that holds its pg_hba.conf. */
+  /**
+   * Returns pgBackRest's options for reaching this standby. Its password file and pgBackRest
+   * configuration are in its run directory, which is the directory of {@code hba}.
+   */
   private List<String> optionsFor(Endpoint standby, String data, Path hba) throws IOException {
     List<String> remote = new ArrayList<>(List.of("env"));
     Path passfile = hba.resolveSibling(server.layout().passfile().getFileName());
@@ -80,7 +89,10 @@ public record BackupStandby(ServerContext server, Repository repository) {
     return options;
   }
 
-  /** pgBackRest passes paths to the standby's shell, and quotes only their spaces. */
+  /**
+   * Returns the path, or fails if it has characters that are special to a shell. pgBackRest passes
+   * paths to the standby's shell, and quotes only their spaces.
+   */
   private static String plain(String path) throws IOException {
     if (!path.matches("[\\p{L}\\w /.@%+=,:-]+")) {
       throw new IOException(

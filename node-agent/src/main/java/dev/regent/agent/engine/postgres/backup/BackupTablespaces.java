@@ -10,7 +10,7 @@ import java.util.TreeMap;
 public final class BackupTablespaces {
   private BackupTablespaces() {}
 
-  /** Returns their OIDs by name. */
+  /** Returns the OID of each tablespace, by name. */
   public static Map<String, String> of(PgBackRest tool, Backup backup)
       throws BackupFailed, IOException {
     String json = tool.text(tool.command("info", "--output=json", "--set=" + backup.label()));

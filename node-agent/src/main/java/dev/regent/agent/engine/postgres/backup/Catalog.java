@@ -39,7 +39,10 @@ public record Catalog(
         .toList();
   }
 
-  /** PostgreSQL cannot recover to a timeline without its history file, except to the first. */
+  /**
+   * Returns whether the archive has the timeline's history file, without which PostgreSQL cannot
+   * recover to it. The first timeline needs none.
+   */
   public boolean hasHistory(TimelineId timeline) {
     return timeline.number() <= 1 || archive.histories().containsKey(timeline);
   }
@@ -63,9 +66,10 @@ public record Catalog(
   }
 
   /**
-   * Returns the periods of an archive that an upgrade has ended. Recovery recognizes a time only by
-   * a later commit, and the last segment has none from after it was archived. A period that cannot
-   * grow, here or before a gap, therefore ends one segment earlier.
+   * Returns the restorable periods of an archive that an upgrade has ended. Recovery recognizes a
+   * target time only by a later commit, and the last segment has no commit later than the time at
+   * which it was archived. A period that cannot grow, because the archive has ended or has a gap,
+   * therefore ends one segment earlier.
    */
   public List<RestorablePeriod> endedPeriods(TimelineId timeline) {
     return periods(timeline, Range::previousAt, Range::previousAt);
@@ -94,7 +98,8 @@ public record Catalog(
 
   /** Chooses the newest backup from which a recovery reaches {@code target}. */
   public Backup backupFor(TimelineId timeline, Instant target) throws BackupFailed {
-    // A time within the last segment is not promised, but is worth trying.
+    // Accept times up to the archiving of the last segment. Such a target is not guaranteed to be
+    // reachable, but is worth trying.
     List<RestorablePeriod> periods = periods(timeline, Range::archivedAt, Range::archivedAt);
     if (periods.isEmpty()) {
       throw new BackupFailed("the repository has no usable backup of this cluster's history");
@@ -124,8 +129,8 @@ public record Catalog(
   }
 
   /**
-   * Returns the usable backups, the newest first. A damaged one comes after the clean ones from
-   * which the archive leads to it without a gap (Q6).
+   * Returns the usable backups, newest first. Among backups that are not separated by a gap in the
+   * archive, the clean ones come before the damaged ones (Q6).
    */
   public List<Backup> inOrderOfChoice(TimelineId timeline) {
     List<Backup> candidates = backupsOn(timeline).reversed();
@@ -194,7 +199,7 @@ public record Catalog(
     return backups.getLast();
   }
 
-  /** The highest timeline of any segment or history file, even an empty one. */
+  /** Returns the highest timeline of any segment or history file, including empty history files. */
   public TimelineId highestTimeline() {
     return archive.histories().keySet().stream().reduce(newestTimeline(), TimelineId::max);
   }
@@ -204,7 +209,10 @@ public record Catalog(
     return archive.ranges().stream().map(Range::timeline).reduce(TimelineId.NONE, TimelineId::max);
   }
 
-  /** What the ledger records about a timeline's history. */
+  /**
+   * Returns the summary that the ledger records of the backups and restorable periods in a
+   * timeline's history.
+   */
   public BackupSummary summary(TimelineId timeline) {
     List<Backup> usable = usableOn(timeline).stream().filter(one -> !one.damaged()).toList();
     return new BackupSummary(

@@ -26,7 +26,10 @@ record CatalogReader(PgBackRest tool) {
     return new Catalog(info.systemId(), info.major(), info.backups(), archive);
   }
 
-  /** A history contains those of its ancestors, so usually only the newest file is read. */
+  /**
+   * Reads the timeline histories. A history file also describes all ancestors of its timeline, so
+   * usually only the newest file is read.
+   */
   private SortedMap<TimelineId, TimelineHistory> histories(String directory, ArchiveListing listing)
       throws BackupFailed {
     NavigableSet<TimelineId> withWal = new TreeSet<>();

@@ -25,11 +25,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What a new cluster needs from the ledger of a lost one. The primary writes it into its data
- * directory before each backup, so it is encrypted, restored and expired with that backup.
+ * The part of the ledger that is needed to rebuild a lost cluster from a backup. The primary writes
+ * it into its data directory before each backup, so it is encrypted, restored and expired with that
+ * backup.
  *
  * @param parameters the cluster's settings, without those that turn archiving on
- * @param rules one text, or none if each node used its own pg_hba.conf
+ * @param rules the cluster-wide pg_hba.conf as a single element, or empty if each node used its own
  * @param restoreTestsEvery absent, like the pooler and the profile, in a backup of Regent 0.3.0
  */
 public record ClusterRecord(
@@ -65,14 +66,19 @@ public record ClusterRecord(
         state.profile().map(ProfileOrder::name).or(() -> configuredProfile(state)));
   }
 
-  /** The ledger knows a profile from the configuration files only by its lease. */
+  /**
+   * Infers the profile from the lease's TTL. The ledger does not record the name of a profile that
+   * is set in the configuration files.
+   */
   private static Optional<ProfileName> configuredProfile(DatabaseState state) {
     return Stream.of(ProfileName.values())
         .filter(name -> state.ttl().equals(Optional.of(Profile.of(name).lease().ttl())))
         .findFirst();
   }
 
-  /** Empty for a backup that Regent did not take. */
+  /**
+   * Reads the record from a data directory. Returns empty for a backup that Regent did not take.
+   */
   public static Optional<ClusterRecord> read(PostgresFiles files, Path dataDirectory)
       throws IOException {
     Path file = dataDirectory.resolve(FILE);

@@ -17,8 +17,8 @@ public record DeltaRestore(ServerContext server, PgBackRest tool, Backup backup)
   private static final int MAX_PROCESSES = 8;
 
   /**
-   * Runs as the program of a job, which the next daemon ends if this one dies (H3). The caller
-   * replaces the recovery settings that pgBackRest writes.
+   * Runs the restore as a job's helper process, which the next daemon ends if this daemon dies
+   * (H3). The caller replaces the recovery settings that pgBackRest writes.
    *
    * @param tablespaces the location of each tablespace on this node, by OID
    */

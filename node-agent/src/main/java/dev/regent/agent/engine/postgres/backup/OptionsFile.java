@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  * be a secret.
  */
 final class OptionsFile {
-  /** Others are Regent's to set, or would discard WAL, as {@code archive-push-queue-max} does. */
+  /**
+   * The options that an operator may set. Regent sets the others itself, or they would discard WAL,
+   * as {@code archive-push-queue-max} does.
+   */
   private static final Pattern ALLOWED =
       Pattern.compile(
           "(?!repo1-(s3-bucket|gcs-bucket|azure-container|sftp-host)$)"
@@ -24,10 +27,16 @@ final class OptionsFile {
               + "|repo2-(type|path)|archive-async|backup-standby|cmd-ssh|pg2-host-port"
               + "|compress-(type|level)|process-max|buffer-size|(io|archive|db|protocol)-timeout");
 
-  /** What the values of some options must look like. The first two parts are patterns. */
+  /**
+   * The required format of some options' values. {@code names} and {@code values} are regular
+   * expressions, and {@code expected} describes the format in error messages.
+   */
   private record Form(String names, String values, String expected) {}
 
-  /** pgBackRest checks most of these only when it archives or backs up, which is too late. */
+  /**
+   * The formats that Regent checks in advance. pgBackRest checks most of them only when it archives
+   * or backs up, which is too late.
+   */
   private static final List<Form> FORMS =
       List.of(
           new Form("archive-async|repo.-(bundle|block)", "y|n", "y or n"),
@@ -75,7 +84,10 @@ final class OptionsFile {
     return Collections.unmodifiableSortedMap(options);
   }
 
-  /** Checks the values in a new file. Stored options are exempt, so that they always open. */
+  /**
+   * Checks the values in a new options file. Options that are already stored are not checked, so
+   * that they can always be loaded.
+   */
   static void requireValidValues(Map<String, String> options) throws BackupFailed {
     for (var option : options.entrySet()) {
       for (Form form : FORMS) {

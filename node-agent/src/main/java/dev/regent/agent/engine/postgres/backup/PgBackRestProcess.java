@@ -50,7 +50,10 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Passes on the share, from 0 to 1, that the log line of each copied file states. */
+  /**
+   * Returns a reader that reports the progress, from 0 to 1, which pgBackRest logs with each copied
+   * file.
+   */
   static Output<String> progress(DoubleConsumer listener) {
     return stream ->
         tail(
@@ -82,7 +85,7 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
     return variables;
   }
 
-  /** Is told of the program as soon as it runs. */
+  /** A callback that receives the process as soon as it has started. */
   interface Started {
     void accept(Process process) throws IOException;
   }
@@ -142,7 +145,10 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
     return task;
   }
 
-  /** pgBackRest logs in as Regent's agent does: over TCP, with the password from the passfile. */
+  /**
+   * Prepares the process so that pgBackRest logs in as Regent's agent does: over TCP, with the
+   * password from the passfile.
+   */
   private ProcessBuilder builder() throws IOException {
     ProcessBuilder builder = new ToolRunner(settings, settings.files()).builder(command);
     Map<String, String> environment = builder.environment();

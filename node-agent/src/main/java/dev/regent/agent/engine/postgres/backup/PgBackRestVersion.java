@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A release of pgBackRest. Each refuses the PostgreSQL versions that came after it. */
+/** A release of pgBackRest. A release refuses PostgreSQL versions that are newer than itself. */
 public record PgBackRestVersion(int major, int minor) {
   private static final Pattern OUTPUT = Pattern.compile("pgBackRest (\\d{1,3})\\.(\\d{1,3})");
 
-  /** Asks the program that this server's {@code archive_command} would run. */
+  /** Returns the version of the pgBackRest that this server's {@code archive_command} would run. */
   public static PgBackRestVersion installed(PostgresSettings settings) throws BackupFailed {
     List<String> command = List.of(PgBackRest.PROGRAM, "version");
     return parse(

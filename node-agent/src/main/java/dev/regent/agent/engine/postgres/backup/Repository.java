@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * A pgBackRest repository with its secrets.
  *
- * @param id by which the ledger refers to it
+ * @param id the ID by which the ledger refers to the repository
  * @param place an absolute directory, or an address such as {@code s3://bucket/prefix}
  * @param options pgBackRest's own options, which include keys and the passphrase, and may describe
  *     a second repository
@@ -34,7 +34,7 @@ public record Repository(
 
   private static final String PASSPHRASE = "repo1-cipher-pass";
 
-  /** Checks what an administrator gave, and gives it a new ID. */
+  /** Validates an administrator's input, and creates a repository with a new ID. */
   public static Repository of(String place, String stanza, String options) throws BackupFailed {
     OptionsFile.requireValidValues(OptionsFile.parse(options));
     byte[] id = new byte[16];
@@ -120,7 +120,10 @@ public record Repository(
     return place.startsWith("/") ? Optional.of(Path.of(place)) : Optional.empty();
   }
 
-  /** Everything that pgBackRest needs to reach it. A passphrase alone turns encryption on. */
+  /**
+   * Returns the options that pgBackRest needs to reach the repository. Setting a passphrase is
+   * enough to turn encryption on.
+   */
   SortedMap<String, String> configuration() {
     SortedMap<String, String> all = parts().getFirst().withDefaults();
     parts().stream()
@@ -129,7 +132,8 @@ public record Repository(
             second
                 .withDefaults()
                 .forEach((name, value) -> all.put(name.replace("repo1-", "repo2-"), value)));
-    // These are passed only to the commands that are prepared for them.
+    // These options stay out of the configuration file. Regent passes them only to the commands
+    // that are set up for them.
     all.keySet().removeAll(List.of("archive-async", "backup-standby", "pg2-host-port"));
     return all;
   }
@@ -146,7 +150,10 @@ public record Repository(
     return all;
   }
 
-  /** The form in which it is stored and passed between data nodes. It contains the secrets. */
+  /**
+   * Returns the text in which the repository is stored and passed between data nodes. It contains
+   * the secrets.
+   */
   public String stored() {
     return String.join("\n", id, place, stanza, lines(options));
   }

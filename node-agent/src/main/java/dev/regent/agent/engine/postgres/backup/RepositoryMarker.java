@@ -13,9 +13,10 @@ import java.util.Optional;
 
 /**
  * An empty stanza that proves that a node can write to a repository, and that other nodes see the
- * same storage. pgBackRest has no documented command that writes or deletes a single file.
+ * same storage. A stanza is used because pgBackRest has no documented command that writes or
+ * deletes a single file.
  *
- * @param tool for a single repository
+ * @param tool must be configured for a single repository
  */
 public record RepositoryMarker(ServerContext server, PgBackRest tool, String name) {
   private static final Duration LIMIT = Duration.ofSeconds(10);
@@ -39,7 +40,8 @@ public record RepositoryMarker(ServerContext server, PgBackRest tool, String nam
     }
     Optional<Path> directory = tool.repository().directory();
     if (directory.isPresent()) {
-      // pgBackRest would leave empty directories. They may be inside the server's container.
+      // Use rm, because pgBackRest would leave empty directories behind. It runs as a helper
+      // process, because the directory may be inside the server's container.
       server
           .helpers()
           .runBeside(
@@ -54,8 +56,9 @@ public record RepositoryMarker(ServerContext server, PgBackRest tool, String nam
   }
 
   /**
-   * Nodes of Regent 0.3.0 look for the name at the top of the repository. On an SFTP server, which
-   * they cannot use, such a directory could not be deleted again.
+   * Returns whether the marker has its own directory at the top of the repository, where nodes of
+   * Regent 0.3.0 look for it. SFTP is the exception: such a directory could not be deleted there,
+   * and that release does not support SFTP.
    */
   private boolean hasOwnDirectory() {
     return tool.repository().storage() != Storage.SFTP;

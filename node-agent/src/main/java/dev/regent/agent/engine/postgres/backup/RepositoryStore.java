@@ -47,7 +47,10 @@ public final class RepositoryStore {
     }
   }
 
-  /** Makes a repository current. The one before it is kept, because its backups need its keys. */
+  /**
+   * Makes a repository current. The previous one is kept in a separate file, because its keys are
+   * needed to read its backups.
+   */
   public synchronized void makeCurrent(Repository next) throws BackupFailed {
     Optional<Repository> before = current().filter(one -> !one.equals(next));
     if (before.isPresent()) {

@@ -6,14 +6,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The part of a stanza from which a target is restored. Each major upgrade, and each switch back,
- * begins a new part.
+ * The part of a stanza from which a target is restored. Each major upgrade, and each {@code
+ * --switch-back}, begins a new part.
  *
  * @param timeline the history to follow in that part
- * @param current the part that receives the WAL now
+ * @param current the part that currently receives the WAL
  */
 public record RestoreSource(Catalog catalog, TimelineId timeline, Catalog current) {
-  /** Only a time can select an earlier part, because other targets do not say when they were. */
+  /**
+   * Finds the part of the stanza that contains the target. Only a time target can select an earlier
+   * part, because other targets do not reveal which part they belong to.
+   */
   public static RestoreSource find(
       PgBackRest tool, RestoreTarget target, Optional<TimelineId> history) throws BackupFailed {
     Catalog current = tool.catalog();

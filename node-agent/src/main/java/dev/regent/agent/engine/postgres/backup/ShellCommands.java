@@ -8,8 +8,10 @@ import java.util.stream.Collectors;
 /** Writes the shell commands through which PostgreSQL and SSH run pgBackRest. */
 final class ShellCommands {
   /**
-   * pgBackRest's background process sends every file that waits in pg_wal, and no other. So a file
-   * from elsewhere is sent directly, and so is every file while a placeholder is not yet archived.
+   * Shell code that sets {@code $a} if the file may be archived asynchronously. pgBackRest's
+   * background process sends every file that is waiting in pg_wal, and no other. A file outside
+   * pg_wal is therefore archived directly, and so is every file while an empty placeholder history
+   * file is still unarchived.
    */
   private static final String CHOOSE_MODE =
       "case $1 in pg_wal/*) a=y;; *) a=;; esac; for h in pg_wal/*.history; do"
@@ -33,7 +35,8 @@ final class ShellCommands {
     }
     String push = quoted(tool.command("archive-push"));
     if ("y".equals(tool.repository().options().get("archive-async"))) {
-      // An acknowledgment in the spool holds only for one repository and one run of the server.
+      // The spool path includes the repository's ID and the postmaster's PID, because an
+      // acknowledgment in the spool is valid only for one repository and one run of the server.
       String spool = new BackgroundPush(layout).spoolOption() + tool.repository().id();
       script
           .append(CHOOSE_MODE)
@@ -44,7 +47,10 @@ final class ShellCommands {
     return script + "exec " + push + " \"$1\"\n";
   }
 
-  /** PostgreSQL replaces {@code %} sequences in a command, and then gives it to the shell. */
+  /**
+   * Quotes a command for a setting such as {@code archive_command}. PostgreSQL expands {@code %}
+   * sequences in it, and then passes it to the shell.
+   */
   static String forSetting(List<String> words) {
     return quoted(words).replace("%", "%%");
   }

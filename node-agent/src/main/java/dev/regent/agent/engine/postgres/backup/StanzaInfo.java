@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  *
  * @param systemId empty if the stanza does not exist
  * @param archiveId the directory of the database's WAL, such as {@code 17-1}
- * @param newestTimeline of the last segment in the archive
+ * @param newestTimeline the timeline of the last segment in the archive
  * @param earlier the databases that {@code stanza-upgrade} has replaced and that still have
  *     backups, oldest first
  */
@@ -44,7 +44,10 @@ public record StanzaInfo(
     }
   }
 
-  /** The command succeeds even if it cannot read the repository, and reports that as a status. */
+  /**
+   * Converts a stanza's JSON, after checking its status. {@code pgbackrest info} succeeds even if
+   * it cannot read the repository, and reports the error only there.
+   */
   private static StanzaInfo of(JsonNode stanza) throws BackupFailed {
     JsonNode status = stanza.path("repo").path(0).path("status");
     if (status.path("code").asInt() == STATUS_OTHER_ERROR) {
@@ -91,7 +94,10 @@ public record StanzaInfo(
     return MAPPER.missingNode();
   }
 
-  /** The repository does not state the size, but each backup gives an LSN and its segment. */
+  /**
+   * Derives the WAL segment size, which the repository does not state, from a backup's start LSN
+   * and the name of its first segment.
+   */
   private static long segmentBytes(List<JsonNode> backups) {
     for (JsonNode backup : backups) {
       if (backup.has("lsn")) {

@@ -47,7 +47,10 @@ enum Storage {
         : Map.of("repo1-path", path, "repo1-type", type(), option(container), parts.group(1));
   }
 
-  /** Removes the options that make up an address, and returns it if it is valid. */
+  /**
+   * Removes the options that make up a repository's address from the map, and returns that address
+   * if it is valid.
+   */
   static Optional<String> takeAddress(Map<String, String> options) {
     String type = Objects.requireNonNullElse(options.remove("repo1-type"), POSIX.type());
     String path = Objects.requireNonNullElse(options.remove("repo1-path"), "");

@@ -40,7 +40,7 @@ public record WalArchive(
     }
   }
 
-  /** A timeline whose history file is missing appears to have no ancestors. */
+  /** Returns a timeline's history. If its history file is missing, the result has no ancestors. */
   public TimelineHistory history(TimelineId timeline) {
     return histories.getOrDefault(timeline, new TimelineHistory(timeline, List.of()));
   }
@@ -58,7 +58,10 @@ public record WalArchive(
     return runs;
   }
 
-  /** Recovery reads the segment that contains a fork from the newer timeline. */
+  /**
+   * Returns the archived ranges along a timeline's history. A segment that contains a timeline
+   * switch is taken from the newer timeline, as recovery does.
+   */
   private List<Range> parts(TimelineId timeline) {
     List<Range> parts = new ArrayList<>();
     long first = 0;

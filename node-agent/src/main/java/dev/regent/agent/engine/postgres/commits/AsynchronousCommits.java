@@ -109,7 +109,10 @@ public record AsynchronousCommits(ServerContext server) implements PeriodicCheck
             reset.formatted("ROLE %s IN DATABASE %s".formatted(role, database)));
   }
 
-  /** To fit a warning, it leaves out the corrections of the last findings, and then their names. */
+  /**
+   * Builds the warning. If it is too long, the corrections of the last findings are left out first,
+   * and then their names.
+   */
   static String message(List<Finding> found) {
     int named = most(found.size(), count -> message(found, 1, count));
     return message(found, most(named, count -> message(found, count, named)), named);

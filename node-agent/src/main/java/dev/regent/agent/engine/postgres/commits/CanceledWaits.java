@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Notices when a rewind discards commits that a server without the commit library had exposed. */
+/**
+ * Detects when a rewind discards commits that clients may have seen. This can happen if a server
+ * without the commit library has canceled a commit's wait for the standby.
+ */
 public record CanceledWaits(ServerContext server) {
   private static final int LOG_TAIL_BYTES = 1 << 20;
   private static final String PROMOTED = "database system is ready to accept connections";

@@ -44,7 +44,10 @@ public record CommitLibrary(ServerContext server) {
             server.layout().preloadSettings().toString()));
   }
 
-  /** Forgets the last start's list. Call this before the settings for a start are written. */
+  /**
+   * Clears the library list and the failure note of the last start. Call this before the settings
+   * for a start are written.
+   */
   public void reset() throws IOException {
     server.files().replaceIfDifferent(server.layout().preloadSettings(), "");
     server.files().deleteUnsynced(failureNote());
@@ -61,7 +64,7 @@ public record CommitLibrary(ServerContext server) {
     String own = server.startValue(PRELOAD);
     Optional<Path> library = loadable(major);
     String others = withoutIt(own);
-    // It comes last, because some extensions insist on being first.
+    // The commit library comes last, because some extensions must be loaded first.
     String all =
         library
             .map(file -> (others.isBlank() ? "" : others + ",") + Quote.name(file.toString()))
@@ -89,8 +92,9 @@ public record CommitLibrary(ServerContext server) {
   }
 
   /**
-   * Prefers the package's own file. A server in a container cannot see that file, and a checkout
-   * has the library in a jar, so these get a copy on a volume that is not mounted with noexec.
+   * Returns a path from which the server can load the library, preferably the package's own file. A
+   * server in a container cannot see that file, and a checkout has the library in a jar. In those
+   * cases the library is copied to a volume that is not mounted with noexec.
    */
   private Path install(int major) throws IOException {
     ShippedLibrary shipped = new ShippedLibrary(major);

@@ -14,7 +14,10 @@ import java.util.Optional;
 
 /** Warns while the server lacks the current commit library, unless the operator turned it off. */
 public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks.Check {
-  /** PostgreSQL lists the setting in pg_settings only if the library has defined it. */
+  /**
+   * Selects whether the library is loaded, and the value of its setting. PostgreSQL lists the
+   * setting in pg_settings only if the library has defined it.
+   */
   private static final String STATE =
       "SELECT EXISTS (SELECT FROM pg_settings WHERE name = ?), current_setting(?, true)";
 
@@ -51,7 +54,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
 
   /**
    * Returns the name, the running value and the next value of {@code shared_preload_libraries} if
-   * the operator has changed it. PostgreSQL cannot tell, because Regent adds to the list.
+   * the operator has changed it. PostgreSQL cannot detect that change itself, because Regent adds
+   * to the list.
    */
   public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
     String running = CommitLibrary.withoutIt(session.value("SHOW shared_preload_libraries"));

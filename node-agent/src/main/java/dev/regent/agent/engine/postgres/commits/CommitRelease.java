@@ -46,8 +46,9 @@ public final class CommitRelease implements PeriodicChecks.Check {
   }
 
   /**
-   * Also ends every release that a canceled job or an earlier daemon has left unfinished. Such a
-   * backend could otherwise turn synchronous replication off after it has been turned on again.
+   * Stops like {@link #stop}, and also terminates every release that a canceled job or an earlier
+   * daemon has left unfinished. Such a backend could otherwise turn synchronous replication off
+   * after it has been turned on again.
    */
   public void stopAndAwaitEnd() throws JobFailed, IOException {
     stop();
@@ -88,9 +89,11 @@ public final class CommitRelease implements PeriodicChecks.Check {
 
   private static void release(SqlSession session) throws JobFailed {
     if (isAvailable(session)) {
-      // A round trip of its own makes the name visible before the release can begin.
+      // The name is set in a separate round trip, so that it is visible in pg_stat_activity before
+      // the release can begin.
       session.run("SET application_name = ?", APPLICATION);
-      // Old minor releases refuse two statements in one message on a replication connection.
+      // These statements are sent separately too, because old minor releases refuse two statements
+      // in one message on a replication connection.
       session.run("SET regent.release_commits = on");
       session.run("RESET application_name");
     }

@@ -27,7 +27,7 @@ public enum PossibleLoss {
     this.suffix = suffix;
   }
 
-  /** Brings the server's warnings in line with the files. */
+  /** Sets or clears the server's warnings according to the notice files. */
   public static void report(ServerContext server) throws IOException {
     for (PossibleLoss kind : values()) {
       String remedy = " To clear this warning, delete " + kind.file(server);

@@ -8,7 +8,7 @@ import java.util.List;
 record Subscription(String database, String name, String synchronousCommit) {
   private static final int MOST = 10_000;
 
-  /** Leaves out the subscriptions of an online upgrade, which a failover ends (U7). */
+  /** Returns all subscriptions except those of an online upgrade, which a failover ends (U7). */
   static List<Subscription> all(SqlSession session) throws JobFailed {
     return session
         .rows(

@@ -44,7 +44,8 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
   }
 
   /**
-   * Notes the first rule of a promotion. Without a standby in it, all subscriptions are at risk.
+   * Records the synchronous rule with which a promotion begins. If it requires no standby, every
+   * subscription may have lost rows.
    */
   public void promotingUnder(SyncRule initial) {
     promotedAlone = initial.required() == 0;
@@ -57,7 +58,10 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
     }
   }
 
-  /** This file carries the need for a check across a restart of the daemon. */
+  /**
+   * Returns the file that marks a standby with subscriptions, so that the check still runs if the
+   * daemon restarts.
+   */
   private Path marker() {
     return Layout.beside(server.layout().data(), "subscribed_standby");
   }

@@ -21,7 +21,7 @@ import java.util.Optional;
 final class TakenNames implements PeriodicChecks.Check {
   private final ServerContext server;
 
-  /** The primary's WAL position when such a client was last seen. */
+  /** The primary's WAL position when a client with a node's name was last seen. */
   private Optional<String> unconfirmed = Optional.empty();
 
   TakenNames(ServerContext server) {
@@ -36,7 +36,8 @@ final class TakenNames implements PeriodicChecks.Check {
       return;
     }
     List<List<String>> found = stranger(session);
-    // A WAL sender that is just ending has already released its slot, so ask twice.
+    // Query twice, because a standby's WAL sender that is just exiting has already released its
+    // slot and looks like a foreign client.
     if (!found.isEmpty() && found.equals(stranger(session))) {
       unconfirmed = Optional.of(session.value("SELECT pg_current_wal_flush_lsn()"));
       server.warnings().set(WarningCode.NAME_TAKEN, Optional.of(message(found.getFirst())));

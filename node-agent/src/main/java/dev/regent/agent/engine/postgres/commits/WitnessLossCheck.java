@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Notices that the witness's store has WAL which the primary has lost (D4). The store goes on with
- * the primary's timeline, so a notice is all that remains of that WAL.
+ * Detects that the witness's store has WAL which the primary has lost (D4). The store then
+ * continues on the primary's timeline, so only a notice to the operator remains of that WAL.
  */
 public record WitnessLossCheck(ServerContext server, long segmentBytes) {
   /** Compares the end of the store with the history of this primary's timeline. */

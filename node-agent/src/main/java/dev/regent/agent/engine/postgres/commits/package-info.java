@@ -1,6 +1,6 @@
 /**
- * What decides whether a commit survives a failover, apart from the synchronous set: the commit
- * library, and the settings that let a commit skip its wait for the standby.
+ * The mechanisms other than the synchronous set that decide whether a commit survives a failover:
+ * the commit library, and the settings that let a commit skip its wait for the standby.
  */
 @NullMarked
 package dev.regent.agent.engine.postgres.commits;

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The pg_hba.conf in the run directory, which the server reads. Jobs open and close it to clients,
- * and {@link HbaReloader} applies changes of the operator's rules. Neither waits for the other for
- * longer than one write.
+ * The pg_hba.conf in the run directory, which the server reads. Jobs rewrite it to admit or refuse
+ * clients, and {@link HbaReloader} applies changes of the operator's rules. Neither waits for the
+ * other for longer than one write.
  */
 public final class HbaFile {
   private final Layout layout;
@@ -53,7 +53,10 @@ public final class HbaFile {
     return open(toOpenWith());
   }
 
-  /** Returns the last rules that the server accepted, or else those that are written now. */
+  /**
+   * Returns the last rules that the server accepted or, if there are none, the rules in {@link
+   * #source}.
+   */
   public HbaRules toOpenWith() throws IOException {
     HbaRules kept = kept();
     return kept.areNone() ? written() : kept;

@@ -25,7 +25,10 @@ public record HbaRules(List<Rule> rules) {
   private static final int MOST_NESTED = 10;
   private static final int COST_OF_A_FILE = 256;
 
-  /** PostgreSQL 13 and older refuse longer lines, but accept the same names from a file. */
+  /**
+   * The longest line that expanding a file of names may produce. PostgreSQL 13 and older refuse
+   * longer lines, but accept the same names from a file, so the reference is then kept.
+   */
   private static final int LONGEST_LINE = 8000;
 
   /** One rule as a single line, with the place where it is written. */
@@ -146,7 +149,10 @@ public record HbaRules(List<Rule> rules) {
       return files.isReadable(file);
     }
 
-    /** Files that name each other could multiply without this limit. */
+    /**
+     * Reads a file, and fails if the total size read exceeds a limit. Files that refer to each
+     * other could otherwise expand to an enormous text.
+     */
     private String content(Path file) throws IOException {
       byte[] bytes = files.readBytes(file);
       if (bytesRead.addAndGet(bytes.length + COST_OF_A_FILE) > PostgresFiles.MOST_BYTES) {

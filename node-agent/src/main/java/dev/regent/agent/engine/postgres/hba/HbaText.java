@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  */
 public final class HbaText {
   /**
-   * Keeps the users' rules from admitting the poolers' roles, which outlive the pooler. The rule is
-   * also valid where those roles do not exist.
+   * A rule that keeps the operator's rules from admitting the poolers' roles, which remain after
+   * the pooler is turned off. The rule is also valid where those roles do not exist.
    */
   public static final String NO_POOLERS =
       "host all %s,+%s all reject\n"
@@ -57,9 +57,10 @@ public final class HbaText {
   }
 
   /**
-   * The same with rules for the managed poolers, which have checked the client's own address and
-   * prove themselves with a certificate. Only final {@code reject} rules come after the rule for
-   * pooled clients, so a direct connection is admitted or refused exactly as without it.
+   * Returns the text of {@link #open} plus rules for the managed poolers, which have already
+   * checked the client's address and authenticate with a certificate. Only trailing {@code reject}
+   * rules come after the rule for pooled clients, so a direct connection is admitted or refused
+   * exactly as it would be without that rule.
    */
   static String openToPoolers(Set<String> peers, HbaRules users) {
     StringBuilder lookups = new StringBuilder();

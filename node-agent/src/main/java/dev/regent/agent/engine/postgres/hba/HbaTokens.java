@@ -17,7 +17,7 @@ final class HbaTokens {
    * @param raw the word as it is written, including its quotes
    */
   record Word(String before, String raw) {
-    /** Without quotes. */
+    /** Returns the word without its quotes. */
     String value() {
       StringBuilder value = new StringBuilder();
       boolean quoted = false;

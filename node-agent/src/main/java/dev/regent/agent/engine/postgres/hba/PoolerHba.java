@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 public record PoolerHba(String text, List<Integer> unenforceable) {
   private static final String ALL = "all";
 
-  /** PgBouncer knows its own lookup role without asking PostgreSQL, with an empty password. */
+  /**
+   * The first rule, which rejects PgBouncer's own lookup role. PgBouncer knows that role without
+   * asking PostgreSQL, with an empty password.
+   */
   private static final String FIRST =
       "host all \"%s\" all reject\n".formatted(RolePasswords.POOLER_ROLE);
 
@@ -40,7 +43,7 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
     unenforceable = List.copyOf(unenforceable);
   }
 
-  /** Returns whether a rule admits clients before one rejects them all. */
+  /** Returns whether any rule admits clients ahead of the first rule that rejects all of them. */
   public boolean admitsClients() {
     return text.lines()
         .takeWhile(rule -> !rule.equals(NOBODY.text()))
@@ -62,7 +65,8 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
         line.setLength(line.length() - 1);
         line.append(lines.get(++i));
       }
-      // PostgreSQL 13 does not continue lines, so the line after such a comment is a rule there.
+      // A continued line with a comment is ambiguous: PostgreSQL 13 does not continue lines, so it
+      // reads the next line as a rule.
       boolean ambiguous = i >= number && line.indexOf("#") >= 0;
       Optional<Rule> rule = ambiguous ? Optional.of(NOBODY) : translate(line.toString());
       rule.ifPresent(one -> text.append(one.text()).append('\n'));
@@ -117,7 +121,10 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
     return Optional.of(new Rule(text, exact));
   }
 
-  /** A comma directly after a word continues its field. */
+  /**
+   * Groups the words of a line into fields. A comma directly after a word continues that word's
+   * field.
+   */
   private static List<List<HbaTokens.Word>> fields(String line) {
     List<List<HbaTokens.Word>> fields = new ArrayList<>();
     for (HbaTokens.Word word : HbaTokens.of(line)) {
@@ -187,7 +194,10 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
                 .map(mask -> network(address, mask)));
   }
 
-  /** PostgreSQL ignores the host bits of an address, whereas in PgBouncer they prevent a match. */
+  /**
+   * Returns the address, with its host bits cleared, and the mask. PostgreSQL ignores host bits,
+   * whereas in PgBouncer they prevent a match.
+   */
   private static String network(byte[] address, byte[] mask) {
     byte[] network = new byte[address.length];
     for (int i = 0; i < network.length; i++) {
@@ -204,7 +214,10 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
         : HexFormat.of().formatHex(address).replaceAll("(.{4})(?=.)", "$1:");
   }
 
-  /** Accepts only the spellings that all programs read alike: 010.0.0.1 is octal in some. */
+  /**
+   * Parses an IP address. It accepts only the spellings that all programs read alike, since some
+   * read 010.0.0.1 as octal.
+   */
   private static Optional<byte[]> bytes(String text) {
     boolean isIpv4 = IPV4.matcher(text).matches();
     if (!isIpv4 && !IPV6.matcher(text).matches()) {

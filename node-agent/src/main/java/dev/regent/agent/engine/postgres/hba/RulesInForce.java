@@ -20,10 +20,12 @@ public final class RulesInForce {
   private RulesInForce() {}
 
   /**
-   * Returns rules that mean the same on every node, or nothing if the data directory has none.
+   * Returns the node's rules as text that means the same on every node, or nothing if the data
+   * directory has no rules.
    *
-   * <p>That is the node's file with its comments, unless the file refers to other files or
-   * PostgreSQL has not accepted it. Then it is the last accepted rules, with other files inlined.
+   * <p>Normally this is the node's file with its comments. If the file refers to other files or
+   * PostgreSQL has not accepted it, the result is the last accepted rules, with other files
+   * inlined.
    */
   public static Optional<String> of(LocalPostgres server) throws IOException, FileSyntaxException {
     Path data = Path.of(server.dataDirectory());

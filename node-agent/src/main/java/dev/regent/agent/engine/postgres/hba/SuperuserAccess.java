@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 
 /** Determines whether {@code postgres} can still log in through the Unix socket under new rules. */
 public final class SuperuserAccess {
-  /** The rule of a new cluster. It stands in for rules that are not known. */
+  /** The Unix socket rule of a new cluster. It is assumed when the actual rules are unknown. */
   public static final String INITIAL_RULES = "local all all peer";
 
   private static final String ROLE = "postgres";
@@ -20,7 +20,10 @@ public final class SuperuserAccess {
 
   private SuperuserAccess() {}
 
-  /** Returns whether a login that worked before is refused afterwards, or needs something new. */
+  /**
+   * Returns whether a login that the old rules allowed is refused by the new rules, or needs
+   * different credentials.
+   */
   public static boolean isRemoved(String before, String after) {
     return DATABASES.stream()
         .anyMatch(database -> {
@@ -43,7 +46,10 @@ public final class SuperuserAccess {
         .orElse(REJECT);
   }
 
-  /** A keyword in double quotes is an ordinary name. */
+  /**
+   * Returns whether a field of a rule lists one of these names. Quotes are ignored only around
+   * {@code postgres}, because a keyword in double quotes is an ordinary name.
+   */
   private static boolean matches(List<String> field, Set<String> names) {
     return field.stream()
         .anyMatch(word -> names.contains(word.equals('"' + ROLE + '"') ? ROLE : word));

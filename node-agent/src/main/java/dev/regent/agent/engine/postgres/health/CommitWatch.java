@@ -24,12 +24,19 @@ import java.util.Optional;
 final class CommitWatch {
   private static final Duration PACE = Duration.ofSeconds(1);
 
-  /** A commit begins to wait for a standby right after it has flushed its WAL. */
+  /**
+   * How long after the last WAL flush the server is still queried for waiting commits. A commit
+   * begins to wait for a standby right after it has flushed its WAL, so an idle server needs no
+   * query.
+   */
   private static final Duration AFTER_FLUSH = Duration.ofSeconds(4);
 
   private static final String DISK = "disk:";
 
-  /** A COMMIT PREPARED has no transaction ID, so only the start of its statement identifies it. */
+  /**
+   * Selects a key for each commit that waits for a standby. The key includes the statement's start
+   * time, because a COMMIT PREPARED has no transaction ID.
+   */
   private static final Sql WAITING =
       Sql.of(
           """
@@ -41,7 +48,8 @@ final class CommitWatch {
           """);
 
   /**
-   * Selects the synchronous standbys that lack a position, those that have not flushed it first.
+   * Selects one synchronous standby that has not reached the given LSN, preferring one that has not
+   * flushed it over one that has only not replayed it.
    */
   private static final String BEHIND =
       """
@@ -64,7 +72,10 @@ final class CommitWatch {
     this.sampledAt = server.waits().now() - PACE.toNanos();
   }
 
-  /** Returns nothing unless the server is a primary. Never blocks. */
+  /**
+   * Returns how long the oldest waiting commit has waited, or empty unless the server is a primary.
+   * Never blocks.
+   */
   Optional<Duration> longest() {
     return longest;
   }
@@ -76,7 +87,9 @@ final class CommitWatch {
     }
   }
 
-  /** Called while the server is stopped or in recovery. */
+  /**
+   * Clears the recorded waits and their warning. Called while the server is stopped or in recovery.
+   */
   void forget() {
     if (!flushed.equals(Lsn.ZERO)) {
       flushed = Lsn.ZERO;
@@ -95,7 +108,8 @@ final class CommitWatch {
     if (primary.awaitsDisk()) {
       keys.add(DISK + flushed);
     }
-    // The time of the last sample counts, so that a pause between two samples hides nothing.
+    // Compare with the time of the previous sample and not the current time, so that a long pause
+    // between two samples cannot hide a waiting commit.
     if (!waits.waits().isEmpty() || sampledAt - flushedAt < AFTER_FLUSH.toNanos()) {
       String found = session.preparedRow(WAITING).getFirst();
       keys.addAll(found.isEmpty() ? List.of() : List.of(found.split(",")));

@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
  * Checks whether the postmaster accepts new connections. An existing session keeps answering while
  * the postmaster hangs, although no new client can connect.
  *
- * <p>If the kernel shows that the postmaster is waiting for connections, no probe is needed. If it
- * has not been seen in that state for a second, it gets an SSLRequest every second, which is the
- * first message that {@code libpq} sends (see "Message Formats" in PostgreSQL's manual). To answer,
- * the postmaster must accept and fork, whatever its state and its number of sessions. With {@code
- * log_connections}, each probe adds a line to the log. The probe prefers the Unix socket, so that a
- * flood of clients is not mistaken for a hang.
+ * <p>If the kernel shows that the postmaster is waiting for connections, no probe is needed. If the
+ * postmaster has not been seen in that state for a second, it is sent an SSLRequest every second,
+ * which is the first message that {@code libpq} sends (see "Message Formats" in PostgreSQL's
+ * manual). To answer, the postmaster must accept and fork, whatever its state and its number of
+ * sessions. With {@code log_connections}, each probe adds a line to the log. The probe prefers the
+ * Unix socket, so that a flood of clients is not mistaken for a hang.
  *
  * <p>This class never blocks. A separate thread probes, and a later health check reads the result.
  */

@@ -29,7 +29,8 @@ final class DirectoryFacts {
   private Markers markers = new Markers(Optional.empty(), false, false);
 
   /**
-   * The marker of the stopped WAL receiver (S2), the directory's state, and that of pg_hba.conf.
+   * The state that Regent records in files: the marker of the stopped WAL receiver (S2), whether
+   * the data directory is intact, and whether pg_hba.conf admits clients.
    */
   record Markers(Optional<Revision> cut, boolean isIntact, boolean isOpen) {}
 
@@ -40,7 +41,8 @@ final class DirectoryFacts {
   }
 
   /**
-   * Begins a health check. It also updates the {@link #systemId} and the recovery target's warning.
+   * Returns whether the data directory is absent. A health check calls this first, because it also
+   * refreshes the {@link #systemId} and the warning about a recovery target.
    */
   boolean isAbsent() throws IOException {
     Layout layout = server.layout();
@@ -66,7 +68,10 @@ final class DirectoryFacts {
     return systemId;
   }
 
-  /** Only the markers of a server in ordinary service are ever reused. */
+  /**
+   * Returns the markers. The cached ones are reused only if nothing has changed and the server is
+   * in ordinary service.
+   */
   Markers markers(boolean isServerUnchanged, PostgresStatus status) {
     boolean isOrdinary =
         status.answers()

@@ -23,7 +23,10 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   private static final String DATABASES =
       "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY datname";
 
-  /** The loader accepts the name as it is, or with the usual suffix. */
+  /**
+   * Selects the libraries that functions refer to but that are missing on this machine. Like
+   * PostgreSQL's loader, it tries each name as it is and with the suffix .so.
+   */
   private static final String LIBRARIES =
       "SELECT probin FROM (SELECT DISTINCT probin, replace(probin, '$libdir', setting) AS file"
           + " FROM pg_proc, pg_config WHERE name = 'PKGLIBDIR'"
@@ -41,7 +44,10 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
       "SELECT pg_database_collation_actual_version(oid), datcollversion FROM pg_database"
           + " WHERE datname = current_database()";
 
-  /** These releases record no version for a database. All of the C library's locales share one. */
+  /**
+   * Selects the version of the default collation before PostgreSQL 15, which records none for a
+   * database. Any collation of the C library can supply it, because they all have the same version.
+   */
   private static final String DEFAULT_VERSION_BEFORE_15 =
       "SELECT (SELECT pg_collation_actual_version(oid) FROM pg_collation WHERE collprovider = 'c'"
           + " AND collversion IS NOT NULL AND datcollate !~ '^(C|POSIX|C[.].*)$' LIMIT 1), ''"
@@ -53,11 +59,17 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
     MISSING,
     /** The version of a collation differs from the one that the database recorded. */
     OTHER_VERSION,
-    /** The database recorded no version, so only a comparison with the primary tells. */
+    /**
+     * The database recorded no collation version, so only a comparison with the primary can reveal
+     * a mismatch.
+     */
     UNRECORDED_VERSION
   }
 
-  /** Two machines with the same shortcoming yield equal findings. */
+  /**
+   * Something that a machine lacks for one database. Two machines that lack the same thing yield
+   * equal findings.
+   */
   public record Finding(String database, Kind kind, String text) {
     public boolean isMissing() {
       return kind == Kind.MISSING;
@@ -70,7 +82,10 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
         failed -> LOG.info("Libraries and locales were not checked: {}", failed.getMessage()));
   }
 
-  /** Also passes on why a database could not be read. */
+  /**
+   * Returns the findings, and passes to {@code unchecked} the failure of each database that could
+   * not be read.
+   */
   List<Finding> findings(Consumer<JobFailed> unchecked) throws JobFailed {
     List<List<String>> databases;
     try (SqlSession session = sessions.on(endpoint)) {
@@ -159,7 +174,7 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   }
 
   private static boolean works(SqlSession session, String oid) throws JobFailed {
-    // The server supplies the name, which need not be valid UTF-8.
+    // The server looks the collation's name up itself, because that name need not be valid UTF-8.
     Sql compare =
         Sql.of(
             "BEGIN EXECUTE ? || (SELECT format('%s.%I', collnamespace::regnamespace, collname)"

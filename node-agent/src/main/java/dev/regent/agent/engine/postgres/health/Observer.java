@@ -39,10 +39,13 @@ import org.slf4j.LoggerFactory;
 public final class Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
 
-  /** A failure within this time means a lost session. A later one means a missed deadline. */
+  /**
+   * A query that fails within this time has lost its session, and is retried. A later failure is a
+   * missed deadline.
+   */
   private static final Duration QUICK = Duration.ofMillis(300);
 
-  /** Checks may end in errors for this long before the status says so. */
+  /** How long health checks may keep failing with errors before a warning is raised. */
   private static final Duration TOLERATED = Duration.ofSeconds(3);
 
   /** The SQLSTATEs of lock_timeout and statement_timeout. */
@@ -61,7 +64,7 @@ public final class Observer {
   private final RecoveryMeter recoveries;
   private final Runnable changed;
 
-  /** The postmaster that answered last. */
+  /** The postmaster that answered the last successful probe. */
   private Optional<DataProcesses.Identity> life = Optional.empty();
 
   private Optional<PostgresView> lastAnswer = Optional.empty();
@@ -103,7 +106,10 @@ public final class Observer {
     slots.close();
   }
 
-  /** An urgent probe leaves out the slots, the archiver and the waiting commits. */
+  /**
+   * Probes the server. An urgent probe skips the replication slots, the archiver and the waiting
+   * commits.
+   */
   public synchronized Observation observe(boolean urgent) {
     isUrgent = urgent;
     awaitsDisk = false;
@@ -113,7 +119,8 @@ public final class Observer {
     boolean different = !shape(view).equals(shape(last));
     last = view;
     if (different && view.status() == PostgresStatus.DYING) {
-      // The remaining processes usually exit by themselves within milliseconds.
+      // Request another probe at once, because the remaining processes usually exit by themselves
+      // within milliseconds.
       changed.run();
     }
     reviewChecks(view.status());
@@ -171,8 +178,8 @@ public final class Observer {
   }
 
   /**
-   * A connection attempt costs more than all the rest of a probe, and a failover waits for this
-   * one.
+   * Returns whether the postmaster is known to have exited. This saves a connection attempt, which
+   * costs more than all the rest of a probe, while a failover is waiting for the result.
    */
   private boolean hasExited() {
     return deathWatch.hasPostmasterExited() && server.processes().postmaster().isEmpty();
@@ -186,14 +193,18 @@ public final class Observer {
         server.processes().left().isEmpty() ? PostgresStatus.STOPPED : PostgresStatus.DYING);
   }
 
-  /** A held session that is lost proves nothing, so the server is asked again on a new one. */
+  /**
+   * Queries the server. The loss of an existing session proves nothing about the server, so the
+   * query is then repeated on a new session.
+   */
   private PostgresView asked() throws JobFailed {
     boolean held = server.sessions().isObserving();
     long start = server.waits().now();
     try {
       return answering(server.sessions().observing());
     } catch (JobFailed.Sql failure) {
-      // A new session would wait for the same lock in its login, and that looks like silence.
+      // Keep the session after a lock or statement timeout. A new session would wait for the same
+      // lock during its login, which would look like an unresponsive server.
       if (!STATEMENT_TIMEOUTS.contains(failure.state())) {
         drop();
         if (held && !server.waits().passed(start, QUICK)) {
@@ -214,7 +225,10 @@ public final class Observer {
     sessionIsNew = true;
   }
 
-  /** Once the server has answered, a failure in Regent's own code says nothing against it. */
+  /**
+   * Queries the server and evaluates its answer. A failure in Regent's own code counts as an error,
+   * and never makes the server appear unresponsive.
+   */
   private PostgresView answering(SqlSession session) throws JobFailed {
     PostgresView view;
     try {
@@ -307,7 +321,8 @@ public final class Observer {
     if (!FailedCheck.isAnswer(state)) {
       return view;
     }
-    // The view may hold a position from before a cut, by which no candidate may be judged (S2).
+    // Suppress the cut marker. The reused view may hold a position from before the WAL receiver was
+    // stopped, and a failover must not judge a candidate by that position (S2).
     connecting = true;
     warnIfLasting(failure);
     return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;
@@ -343,7 +358,10 @@ public final class Observer {
         Optional.empty());
   }
 
-  /** After a change of any of these, the markers in the directory are read again. */
+  /**
+   * Returns the parts of a view whose change causes the markers in the data directory to be read
+   * again.
+   */
   private static Shape shape(PostgresView view) {
     return new Shape(
         view.status(),

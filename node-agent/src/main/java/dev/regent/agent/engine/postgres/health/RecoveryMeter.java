@@ -21,14 +21,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures a recovery by the WAL segment that the startup process has open. That works before the
- * server accepts connections, and depends on neither its version, its language nor its settings.
- * The end is that of the last segment in pg_wal that has been written, as opposed to recycled.
+ * Measures a recovery's progress by the WAL segment that the startup process has open. That works
+ * before the server accepts connections, and depends on neither its version, its language nor its
+ * settings. The recovery is expected to end with the last segment in pg_wal that has been written,
+ * as opposed to recycled.
  */
 final class RecoveryMeter {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryMeter.class);
 
-  /** A start that takes less than this is not measured at all. */
+  /** The interval between measurements. A start that takes less time is not measured at all. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final ServerContext server;
@@ -40,7 +41,8 @@ final class RecoveryMeter {
 
   /** Called after each probe. Returns nothing unless the server is replaying WAL files. */
   Optional<Step> step(PostgresView view) {
-    // A delayed standby may take days for its local WAL, as it is meant to.
+    // A delayed standby is not measured, because it may deliberately take days to replay its local
+    // WAL.
     boolean recovers =
         view.status() == PostgresStatus.STARTING
             || (view.status() == PostgresStatus.STANDBY
@@ -103,7 +105,8 @@ final class RecoveryMeter {
         return;
       }
       Lsn start = open.get().header().start();
-      // Recovery reads its checkpoint record first, and then goes back to the redo position.
+      // Start again if the position moves backward. Recovery reads its checkpoint record first, and
+      // then goes back to the redo position.
       if (extent.isEmpty() || !start.isAtLeast(extent.get().from())) {
         boolean needsUpstream = !DataDirectory.of(server).isWhole();
         extent = Optional.of(new Extent(start, endAfter(open.get()), needsUpstream));
@@ -112,7 +115,10 @@ final class RecoveryMeter {
     }
   }
 
-  /** Searches by bisection, because written segments come before recycled ones. */
+  /**
+   * Returns the end of the last written segment in pg_wal. It uses a binary search, because written
+   * segments come before recycled ones.
+   */
   private Lsn endAfter(Segment open) throws IOException {
     String first = String.valueOf(open.file().getFileName());
     List<Path> later =

@@ -33,7 +33,10 @@ final class ServerInfoQuery {
     return latest;
   }
 
-  /** The session was lost, so the server may have restarted. */
+  /**
+   * Discards the cached result. Called when the session was lost, because the server may have
+   * restarted.
+   */
   void forget() {
     latest = Optional.empty();
   }

@@ -42,7 +42,10 @@ public final class StandbyReadiness {
     this.server = server;
   }
 
-  /** Called after each probe. A new primary is checked for as long as it lacks something. */
+  /**
+   * Starts a check if one is due. Called after each probe. A primary is checked only for as long as
+   * it still lacks something that it lacked as a standby.
+   */
   public void runIfDue(boolean isStandby) {
     if (due.isEmpty() || isStandby != standby) {
       standby = isStandby;
@@ -96,7 +99,10 @@ public final class StandbyReadiness {
     }
   }
 
-  /** A collation version that the primary has too makes nothing worse after a promotion. */
+  /**
+   * Returns what this machine lacks. A collation version is not reported if the primary has the
+   * same one, because a promotion would make nothing worse.
+   */
   private List<Finding> missing(Consumer<JobFailed> unchecked) throws JobFailed, IOException {
     List<Finding> found =
         new HostRequirements(server.sessions(), server.sessions().own()).findings(unchecked);

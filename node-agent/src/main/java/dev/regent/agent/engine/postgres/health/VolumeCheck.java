@@ -12,10 +12,15 @@ import java.util.Optional;
 record VolumeCheck(Layout layout, long walBytes) {
   private static final long MEGABYTE = 1024 * 1024;
 
-  /** A promotion creates some files, and so do the first sessions after it. */
+  /**
+   * The number of free inodes that a promotion and the first sessions after it need for new files.
+   */
   private static final long INODES = 100;
 
-  /** A promotion copies the current WAL segment, and the next one follows soon. */
+  /**
+   * Requires room for two WAL segments: a promotion copies the current segment, and needs the next
+   * one soon after.
+   */
   VolumeCheck(Layout layout) {
     this(layout, 32 * MEGABYTE);
   }
@@ -30,7 +35,10 @@ record VolumeCheck(Layout layout, long walBytes) {
         .or(() -> cannotCreateFiles(layout.wal()));
   }
 
-  /** A standby can stream into the files that it has for a long time without creating one. */
+  /**
+   * Returns a warning if the volume is read-only or nearly out of inodes. A standby may not notice
+   * that for a long time, because it can keep streaming into existing files.
+   */
   private static Optional<String> cannotCreateFiles(Path directory) {
     return VolumeState.of(directory)
         .filter(volume -> volume.isReadOnly() || volume.freeInodes() < INODES)

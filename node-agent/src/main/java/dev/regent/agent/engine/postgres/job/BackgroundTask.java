@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one piece of slow work at a time, on a thread that exists only meanwhile. */
+/** Runs one piece of slow work at a time, on a thread that exists only while the work runs. */
 public final class BackgroundTask {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTask.class);
 

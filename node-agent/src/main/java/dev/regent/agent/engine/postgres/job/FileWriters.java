@@ -8,13 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The short-lived threads of an engine that write a server's files outside any job. Whoever closes
- * the engine may then move or delete those files.
+ * Tracks the short-lived threads of an engine that write a server's files outside any job. Closing
+ * the engine waits for them, so that the caller may then move or delete those files.
  */
 public final class FileWriters implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FileWriters.class);
 
-  /** A thread that hangs, as it may on a failed disk, must not keep the daemon from exiting. */
+  /**
+   * How long {@link #close} waits. A thread that hangs, as it may on a failed disk, must not keep
+   * the daemon from exiting.
+   */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
   private final List<Thread> threads = new ArrayList<>();
@@ -31,7 +34,10 @@ public final class FileWriters implements AutoCloseable {
     return thread;
   }
 
-  /** Waits for the running threads, which may have to take back a change of a file. */
+  /**
+   * Refuses new work and waits for the running threads, which may still have to undo a temporary
+   * change to a file.
+   */
   @Override
   public void close() {
     long start = System.nanoTime();

@@ -21,12 +21,12 @@ public class JobFailed extends Exception {
     return code;
   }
 
-  /** A later attempt can succeed without the operator's help. */
+  /** Creates a failure after which a later attempt can succeed without the operator's help. */
   public static JobFailed retry(ProblemCode code, String message) {
     return new JobFailed(code, message, true);
   }
 
-  /** The operator has to act first. */
+  /** Creates a failure that the operator must fix before another attempt can succeed. */
   public static JobFailed stop(ProblemCode code, String message) {
     return new JobFailed(code, message, false);
   }

@@ -46,7 +46,7 @@ public final class Waits {
 
   /**
    * Waits for a condition for as long as there is progress, with no overall limit. Returns false if
-   * there was no progress for the pace's patience.
+   * there was no progress for {@link Pace#patience}.
    */
   public boolean whileAdvancing(Condition condition, Progress progress, Pace pace)
       throws JobFailed, java.io.IOException {

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 public final class Authorities {
   private volatile List<Authority> trusted;
 
-  /** The first authority is the one that signs. */
+  /** Trusts these authorities. The first one is used for signing. */
   public Authorities(List<Authority> trusted) {
     this.trusted = List.copyOf(trusted);
   }

@@ -14,13 +14,18 @@ import java.util.stream.Gatherers;
  * The directory of the server's binaries. An upgrade changes it while the daemon runs. Thread-safe.
  */
 public final class Binaries {
-  /** Equals no value of {@code bin-directory}, so no daemon starts with such an entry. */
+  /**
+   * Replaces the {@code bin-directory} value in entries that are kept only for older backups. It
+   * equals no real value, so a daemon never starts with those binaries.
+   */
   private static final String SUPERSEDED = "superseded";
 
   private final Optional<String> configured;
   private volatile Path directory;
 
-  /** Uses a directory that was chosen under this value of {@code bin-directory}. */
+  /**
+   * Uses a directory that was chosen while {@code bin-directory} had the value {@code configured}.
+   */
   public Binaries(Path directory, Optional<String> configured) {
     this.directory = directory;
     this.configured = configured;
@@ -47,8 +52,8 @@ public final class Binaries {
   }
 
   /**
-   * Notes the binaries of several versions, among which a later daemon chooses the data
-   * directory's. If there is no data directory, it takes the last.
+   * Records the binaries of several major versions. A later daemon uses those that match the data
+   * directory's version, or the last ones in the list if there is no data directory.
    */
   public void remember(Layout layout, List<Map.Entry<Integer, Path>> versions) throws IOException {
     Set<Path> earlier = new LinkedHashSet<>(remembered(layout));
@@ -74,8 +79,8 @@ public final class Binaries {
   }
 
   /**
-   * Returns the directory that the last upgrade chose. The choice ends when the operator changes
-   * {@code bin-directory}, or puts a data directory of another version in place.
+   * Returns the directory that the last upgrade chose. That choice stops applying when the operator
+   * changes {@code bin-directory}, or puts a data directory of another version in place.
    */
   public static Optional<Path> upgraded(PostgresFiles files, Path data, Optional<String> configured)
       throws IOException {
@@ -89,7 +94,10 @@ public final class Binaries {
         .reduce((_, later) -> later);
   }
 
-  /** An entry has a major version, its directory, and the value of {@code bin-directory}. */
+  /**
+   * Reads the recorded entries. Each has three lines: a major version, its directory, and the value
+   * of {@code bin-directory} when it was recorded.
+   */
   private static List<List<String>> entries(PostgresFiles files, Path data) throws IOException {
     String text = files.isRegularFile(note(data)) ? files.read(note(data)).orElse("") : "";
     return text.lines()

@@ -18,7 +18,7 @@ import java.util.Optional;
 public final class DataLocation {
   private DataLocation() {}
 
-  /** The way to a server's data directory and to what lies beside it. */
+  /** Returns the accessor for a server's data directory and the files beside it. */
   public static PostgresFiles files(LocalPostgres postgres) {
     return new PostgresFiles(() -> account(postgres), Path.of(postgres.dataDirectory()));
   }

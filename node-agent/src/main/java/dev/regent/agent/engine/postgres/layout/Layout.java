@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 public record Layout(Path data, Path run, PostgresFiles files) {
   public static final String SIGNAL = "standby.signal";
 
-  /** Begins the suffix of a directory for restored tablespaces that have no other location. */
+  /**
+   * The start of the name suffix of a directory for restored tablespaces that have no other
+   * location.
+   */
   public static final String TABLESPACES = "spaces";
 
   public static Layout of(PostgresSettings settings) {
@@ -92,7 +95,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * A note about the data directory. It lies beside the link, so it survives a change of target.
+   * Returns the path of a small state file beside the configured data directory. If that is a link,
+   * the file is beside the link, so it survives a change of the link's target.
    */
   private Path note(String suffix) {
     return beside(data, suffix);
@@ -146,7 +150,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * Rules that are being checked; beside {@link #sharedRules}, so that they name the same files.
+   * Holds rules that are being validated. It is beside {@link #sharedRules}, so that relative paths
+   * in the rules resolve to the same files.
    */
   public Path trialRules() {
     return data.resolve("regent_hba.trial");
@@ -162,9 +167,9 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * Records a report's promise that the server receives no more WAL (S2). It lies beside the data
-   * directory, because a reboot may empty the run directory, and a rewind or a copy replaces the
-   * data directory's contents.
+   * Records the promise that the server receives no more WAL, on which its reported position
+   * depends (S2). It lies beside the data directory, because a reboot may empty the run directory,
+   * and a rewind or a copy replaces the data directory's contents.
    */
   public Path cutMarker() {
     return note("cut");
@@ -213,7 +218,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return note("archive_receipts");
   }
 
-  /** Returns what to append to another node's data directory to name the same note there. */
+  /**
+   * Returns the suffix that, appended to another node's data directory, gives the path of the same
+   * file on that node.
+   */
   public String suffixOf(Path note) {
     return note.toString().substring(data.toString().length());
   }
@@ -228,7 +236,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("space.conf");
   }
 
-  /** Keeps room free on the volume of the WAL (F3). pg_rewind skips a name with pgsql_tmp. */
+  /**
+   * The file that reserves free space on the WAL's volume (F3). If it has to be inside pg_wal, its
+   * name begins with pgsql_tmp, so that pg_rewind skips it.
+   */
   public Path reserve() throws IOException {
     if (RelocatedDirectories.isMountPoint(files, wal())) {
       return wal().resolve("pgsql_tmp.regent_reserve");
@@ -248,7 +259,7 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("repository");
   }
 
-  /** Exists while the server is to admit the managed poolers. */
+  /** Exists while the server should admit the managed poolers. */
   public Path poolerMarker() {
     return run.resolve("poolers");
   }

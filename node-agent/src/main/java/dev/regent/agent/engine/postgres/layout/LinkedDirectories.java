@@ -69,7 +69,10 @@ public record LinkedDirectories(Layout layout) {
     return found;
   }
 
-  /** Returns what a server of this major version has made in the location behind a link. */
+  /**
+   * Returns the files and directories that a server of this major version has created in the target
+   * of a tablespace or WAL link.
+   */
   public List<Path> entriesOf(Path link, Optional<Integer> major) throws IOException {
     Optional<Pattern> own =
         link.endsWith("pg_wal")
@@ -82,7 +85,7 @@ public record LinkedDirectories(Layout layout) {
 
   /**
    * Deletes a data directory that is not the live one, with its tablespaces and its WAL. Files that
-   * another data directory uses stay, and so does a location that the operator has made.
+   * another data directory uses are kept, and so is a directory that the operator has created.
    */
   public void deleteWith(Path directory) throws IOException {
     Optional<String> mount = RelocatedDirectories.mountIn(files(), directory);
@@ -112,7 +115,8 @@ public record LinkedDirectories(Layout layout) {
     Path location = RelocatedDirectories.end(files(), link);
     Optional<Integer> major = Versions.in(files(), directory);
     for (Path user : users(target -> files().isSameFile(target, location))) {
-      // A tablespace has a subdirectory for each major version.
+      // Data directories of different major versions share no tablespace files, because a
+      // tablespace has a subdirectory for each version.
       Optional<Integer> theirs = Versions.in(files(), user);
       if (!user.equals(directory)
           && (link.endsWith("pg_wal") || theirs.isEmpty() || theirs.equals(major))) {
@@ -135,7 +139,8 @@ public record LinkedDirectories(Layout layout) {
         && files().isDirectory(location)
         && RelocatedDirectories.mountIn(files(), location).isEmpty()
         && usersOf(location).stream().allMatch(directory::equals)
-        // An interrupted rewind can leave a data directory without its version.
+        // The version may be unknown, because an interrupted rewind can leave a data directory
+        // without PG_VERSION.
         && (major.isEmpty()
             || files().list(location, one -> hasName(one, ANY_VERSION)).isEmpty())) {
       files().deleteTree(location);

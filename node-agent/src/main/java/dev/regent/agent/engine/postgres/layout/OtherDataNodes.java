@@ -19,10 +19,10 @@ public final class OtherDataNodes {
   private volatile Predicate<NodeId> isExcluded = _ -> false;
 
   /**
-   * The current list.
+   * The current list of peers.
    *
-   * @param isCertain whether it comes from the ledger and not from this node's file. Only then may
-   *     resources that are kept for unlisted nodes be dropped.
+   * @param isCertain whether the list comes from the ledger and not from this node's configuration
+   *     file. Only then may resources that are kept for unlisted nodes be dropped.
    */
   record Known(List<Peer> peers, boolean isCertain) {}
 

@@ -25,13 +25,14 @@ public final class Passwords {
   /**
    * Replaces the passwords.
    *
-   * @param others the superuser's earlier and next passwords. A standby gets its roles by replay,
-   *     so it can be behind or ahead of its own daemon.
+   * @param others the superuser's previous and next passwords. A standby receives role changes by
+   *     replay, so its server can be behind or ahead of its own daemon.
    */
   public void use(RolePasswords next, List<String> others) {
     List<String> all =
         Stream.concat(Stream.of(next.superuser()), others.stream()).distinct().toList();
-    // The standby may replay the change between two attempts, so the first is also the last.
+    // Try the first password again at the end, because the standby may replay the change between
+    // two attempts.
     superuser =
         all.size() == 1 ? all : Stream.concat(all.stream(), Stream.of(all.getFirst())).toList();
     current = next;

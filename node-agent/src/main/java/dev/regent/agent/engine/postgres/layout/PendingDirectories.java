@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directories for the tablespaces and the WAL of an unfinished copy. A note lists them, because
- * the copy may be interrupted before it links to them.
+ * The directories for the tablespaces and the WAL of an unfinished copy. They are listed in the
+ * file {@code note}, because the copy may be interrupted before it links to them.
  */
 public record PendingDirectories(Layout layout, Path note) {
   /** Creates a directory that is named after the origin, unless its volume is not mounted. */
@@ -36,7 +36,7 @@ public record PendingDirectories(Layout layout, Path note) {
         .toList();
   }
 
-  /** Leaves the directories to the finished copy. */
+  /** Forgets the directories without deleting them, because the finished copy owns them. */
   public void release() throws IOException {
     layout.files().delete(note);
   }

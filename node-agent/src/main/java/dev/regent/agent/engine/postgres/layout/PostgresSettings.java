@@ -84,7 +84,10 @@ public record PostgresSettings(
     extraSettings = caseless;
   }
 
-  /** Returns the settings of another server on this node, which logs into its run directory. */
+  /**
+   * Returns the settings of another server on this node, whose log file is in its own run
+   * directory.
+   */
   public PostgresSettings at(Path data, Path run, int port) {
     return new PostgresSettings(
         database,
@@ -109,8 +112,8 @@ public record PostgresSettings(
   }
 
   /**
-   * Returns the settings of a server of another version on this node, whose peers run beside the
-   * other data nodes' servers. Each one's port is higher by the offset.
+   * Returns the settings of this node's server of another major version. Such a server runs beside
+   * the live one on every data node, on a port that is higher by {@code offset}.
    */
   public PostgresSettings ofVersion(Path programs, Path data, Path run, int offset) {
 
@@ -152,7 +155,7 @@ public record PostgresSettings(
     return security.stream().allMatch(known -> known.isDataNode().test(server));
   }
 
-  /** The only way to this server's files. */
+  /** Returns the accessor through which all of this server's files must be read and written. */
   public PostgresFiles files() {
     return new PostgresFiles(this::account, dataDirectory, runDirectory, logFile);
   }

@@ -61,7 +61,10 @@ public final class RelocatedDirectories {
     return isMountPoint(files, end) ? end : end.resolveSibling(".").normalize();
   }
 
-  /** Returns the path to which a suffix is added to name another version of a linked directory. */
+  /**
+   * Returns the base path for naming a replacement of a linked directory: the link's target without
+   * any suffix that Regent added. If the target is a mount point, the path lies inside it.
+   */
   public static Path origin(PostgresFiles files, Path link) throws IOException {
     String name = String.valueOf(end(files, link).getFileName());
     return around(files, link).resolve(name.replaceFirst("\\.regent_\\w+$", ""));
@@ -88,7 +91,7 @@ public final class RelocatedDirectories {
     return links;
   }
 
-  /** Returns where those links lead. */
+  /** Returns the final targets of the links from {@link #linksIn}. */
   public static List<Path> targetsOf(PostgresFiles files, Path data) throws IOException {
     List<Path> targets = new ArrayList<>();
     for (Path link : linksIn(files, data)) {

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * @param state a directory that survives a reboot, and that PostgreSQL's user cannot write
  * @param names the node's host and the VIPs, which its certificate lists besides the client names
- * @param isDataNode decides by this node's configuration and not the ledger, because a compromised
- *     witness could have written to the ledger
+ * @param isDataNode tests whether an endpoint is a data node. It uses this node's configuration and
+ *     not the ledger, because a compromised witness could have written to the ledger.
  */
 public record ServerSecurity(
     PostgresTls tls,
@@ -34,7 +34,10 @@ public record ServerSecurity(
   private static final String CERTIFICATE = "server.pem";
   private static final String CLIENT_NAMES = "client-names";
 
-  /** The server's key and certificate in PEM; the last ones if new ones cannot be issued. */
+  /**
+   * Returns the server's key and certificate in PEM, after issuing them if necessary. If issuing
+   * fails, it returns the previous ones.
+   */
   public String issueCertificate() throws IOException {
     Path kept = Directories.create(state).resolve(CERTIFICATE);
     AtomicFile.of(rootCertificate()).write(authorities.certificates(), Durability.DURABLE);
@@ -55,8 +58,9 @@ public record ServerSecurity(
   }
 
   /**
-   * Stores the client names of all later certificates, and returns whether they have changed. A
-   * starting daemon needs them before it has read the ledger.
+   * Stores the client names for certificates that are issued later, and returns whether they have
+   * changed. They are kept on disk, because a starting daemon needs them before it has read the
+   * ledger.
    */
   public boolean keepClientNames(List<String> clientNames) throws IOException {
     boolean hasChanged = !clientNames.equals(clientNames());
@@ -78,7 +82,8 @@ public record ServerSecurity(
   }
 
   /**
-   * The authority's certificate for the daemon's own connections, where PostgreSQL cannot swap it.
+   * Returns the file with the authorities' certificates for the daemon's own connections.
+   * PostgreSQL's user cannot replace this file.
    */
   public Path rootCertificate() {
     return state.resolve("authority.crt");

@@ -11,7 +11,7 @@ public final class Versions {
   /** The oldest major version that Regent manages. */
   public static final int OLDEST = 13;
 
-  /** The oldest one that Regent can take over in order to upgrade it. */
+  /** The oldest major version that Regent can take over in order to upgrade it. */
   public static final int OLDEST_TO_UPGRADE = 12;
 
   /** The newest major version that Regent manages. */
@@ -36,7 +36,10 @@ public final class Versions {
     }
   }
 
-  /** PostgreSQL 12 reads {@code primary_conninfo} only when it starts. */
+  /**
+   * Returns whether a reload can change the server's upstream. PostgreSQL 12 reads {@code
+   * primary_conninfo} only when it starts.
+   */
   public static boolean reloadsUpstream(Layout layout) {
     return of(layout) >= OLDEST;
   }

@@ -13,14 +13,17 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Runs a checkpoint. After a promotion, PostgreSQL spreads one over minutes by itself. This job
- * hurries it for the sake of a rewind, and because crash recovery would until then begin at the
- * standby's last restartpoint (docs/internals/postgres.md).
+ * Runs a checkpoint. After a promotion, PostgreSQL starts a checkpoint by itself and spreads it
+ * over minutes. This job speeds that checkpoint up, because a rewind needs it, and because crash
+ * recovery would until then begin at the standby's last restartpoint (docs/internals/postgres.md).
  */
 public record CheckpointJob(ServerContext server) {
   private static final Duration LIMIT = Duration.ofDays(1);
 
-  /** The checkpointer reads no settings once it is hurried, and does not show when it has. */
+  /**
+   * How long the checkpointer gets to reload the settings. It reloads nothing during an immediate
+   * checkpoint, and does not show when it has reloaded.
+   */
   private static final Duration RELOAD_TIME = Duration.ofMillis(200);
 
   private static final String HAS_SPARE_WAL =
@@ -30,7 +33,8 @@ public record CheckpointJob(ServerContext server) {
   public void run(Job.Checkpoint job) throws JobFailed, IOException {
     if (job.afterPromotion()) {
       hurryFirstCheckpoint();
-      // If the job ends early, the next synchronous rule, start or attempt restores the setting.
+      // Turn WAL recycling on again. If the job ends before this point, the next synchronous rule,
+      // start or attempt does so.
       if (server.config().allowRecycling(true)) {
         server.reload();
       }
@@ -48,7 +52,8 @@ public record CheckpointJob(ServerContext server) {
       return;
     }
     TimelineStart start = new TimelineStart(server, Tool.other("timeline-start"));
-    // A former primary that has diverged copies every file in pg_wal, even the recycled ones.
+    // Have the checkpoint remove old segments instead of recycling them. The rewind of a diverged
+    // former primary copies every file in pg_wal, even the recycled ones.
     if (!start.followsShutdown(history, FlushPosition.segmentBytes(session))
         && session.isTrue(HAS_SPARE_WAL)
         && server.config().allowRecycling(false)) {

@@ -3,9 +3,9 @@ package dev.regent.agent.engine.postgres.primary;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The poolers that Regent runs on the data nodes, as a job that stops PostgreSQL sees them. */
+/** The operations on Regent's own poolers that a job needs when it stops PostgreSQL. */
 public interface ManagedPoolers {
-  /** For a server that no daemon has connected to poolers. */
+  /** Does nothing. It is used until the daemon supplies its poolers. */
   ManagedPoolers NONE =
       new ManagedPoolers() {
         @Override

@@ -7,15 +7,16 @@ import dev.regent.protocol.NodeId;
 import java.util.List;
 
 /**
- * The WAL senders that a switchover ends, because a fast shutdown would wait for that of a frozen
- * standby. As many synchronous standbys stay as the last commits need, since those commits cannot
- * be canceled (S6).
+ * The WAL senders that a switchover terminates, because a fast shutdown would wait for the WAL
+ * sender of a frozen standby. As many synchronous standbys stay connected as the last commits need,
+ * since those commits cannot be canceled (S6).
  *
  * @param receivers the standbys that must receive the last WAL
  */
 record OtherWalSenders(SqlSession session, List<NodeId> receivers) {
   /**
-   * Pooled clients are already waiting, so this avoids the slow planning of pg_stat_replication.
+   * Terminates the WAL senders. The query avoids pg_stat_replication, which is slow to plan,
+   * because pooled clients are already waiting.
    */
   void end() throws JobFailed {
     Sql names = Sql.array(receivers);

@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
  * Pauses the PgBouncer instances in front of one server during a switchover or a restart, so that
  * their clients wait instead of getting errors.
  *
- * <p><b>Guarantees.</b> No failover waits for PgBouncer. A node resumes the users' instances when
- * it becomes the primary, or is the primary when its daemon starts.
+ * <p><b>Guarantees.</b> No failover waits for PgBouncer. A node resumes the operator's own
+ * instances when it becomes the primary, or is the primary when its daemon starts.
  *
- * <p><b>Failure modes.</b> An instance that does not answer or obey causes a warning. On the users'
- * instances, transactions that last longer than {@link #PAUSE_LIMIT} fail.
+ * <p><b>Failure modes.</b> An instance that does not answer or obey causes a warning. On the
+ * operator's own instances, transactions that last longer than {@link #PAUSE_LIMIT} fail.
  */
 public final class PgBouncers {
   /** The role that PgBouncer must list in {@code admin_users}. */
@@ -79,9 +79,10 @@ public final class PgBouncers {
   }
 
   /**
-   * Returns when no client is in a transaction and none can begin one, or at the limit.
+   * Pauses all poolers. Returns once no client is in a transaction and none can begin one, or when
+   * the time limit is reached.
    *
-   * @return a transaction that is still open on a managed pooler
+   * @return a description of a transaction that is still open on a managed pooler
    */
   Optional<String> pause() {
     turn.incrementAndGet();
@@ -103,8 +104,9 @@ public final class PgBouncers {
   }
 
   /**
-   * PgBouncer counts a server login that PAUSE interrupts as failed, and after RESUME it then
-   * disconnects clients until a login has succeeded. So its pools are first kept from growing.
+   * Pauses one instance, after limiting its pool size to 1 and waiting for its running server
+   * logins. PgBouncer counts a login that PAUSE interrupts as failed, and after RESUME it would
+   * disconnect clients until a login has succeeded.
    */
   private void pause(PgBouncer one) {
     Optional<String> size = poolSize(one);
@@ -133,7 +135,10 @@ public final class PgBouncers {
     return POOL_SIZE.matcher(configuration).results().findFirst().map(match -> match.group(1));
   }
 
-  /** Pauses before a restart. For a standby, only the managed poolers can have clients here. */
+  /**
+   * Pauses the poolers before a restart. On a standby, only the managed poolers are drained,
+   * because no other instance has clients there.
+   */
   public void pauseForRestart() {
     boolean primary;
     synchronized (this) {
@@ -174,7 +179,10 @@ public final class PgBouncers {
     }
   }
 
-  /** A pool size of 1 is left by a daemon that died during a pause. RELOAD restores the file's. */
+  /**
+   * Resumes one instance, and returns whether that succeeded. A pool size of 1 means that a daemon
+   * died during a pause, so RELOAD then restores the configured size.
+   */
   private boolean resumes(PgBouncer one) {
     String orders = "RECONNECT%1$s;\nRESUME%1$s;\nSHOW CONFIG;\n".formatted(database(one));
     Optional<String> answer = tell(one, orders, RESUME_LIMIT);
@@ -252,7 +260,10 @@ public final class PgBouncers {
     return one.database().map(name -> " " + Quote.name(name)).orElse("");
   }
 
-  /** PgBouncer's console would refuse the options that Regent's other sessions have. */
+  /**
+   * Returns the psql command for PgBouncer's console. It clears {@code options}, because the
+   * console would refuse those of Regent's other sessions.
+   */
   private List<String> psql(PgBouncer one) {
     return List.of(
         server.settings().program("psql"),

@@ -34,10 +34,10 @@ import java.util.Set;
  *   <li>The users' replication slots are recreated, before any client or standby looks for them.
  * </ol>
  *
- * <p>The end-of-recovery LSN in the result is where the new timeline's history says that it leaves
- * its parent: everything that recovery made visible lies before it (R6), so a standby whose flush
- * LSN is at least that has it all. It is in a file, so a daemon that restarts in the middle answers
- * the same.
+ * <p>The end-of-recovery LSN in the result is the point at which the new timeline branches from its
+ * parent. Everything that recovery made visible lies before it (R6), so a standby that has flushed
+ * up to that LSN has all of it. The LSN is read from the history file, so a daemon that restarts
+ * during the job returns the same result.
  */
 public record PromotionJob(ServerContext server, DataDirectory directory, SyncControl sync) {
   private static final Waits.Pace PROMOTING =

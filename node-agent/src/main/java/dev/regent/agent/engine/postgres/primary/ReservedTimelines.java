@@ -50,7 +50,8 @@ public final class ReservedTimelines {
       }
       placed.add(history(free));
     }
-    // In this mode, the archiver starts only after the promotion.
+    // With archive_mode = on, the files can be offered already, because the archiver starts only
+    // after the promotion.
     offerIfArchiving("on");
   }
 
@@ -67,7 +68,8 @@ public final class ReservedTimelines {
    * between their own timeline and the primary's.
    */
   void keep() throws JobFailed, IOException {
-    // In this mode the archiver was already running, so the files could not be offered earlier.
+    // With archive_mode = always, the archiver was already running, so the files could not be
+    // offered before the promotion.
     if (offerIfArchiving("always")) {
       ArchiveMonitor.wakeArchiver(server, server.sql());
     }

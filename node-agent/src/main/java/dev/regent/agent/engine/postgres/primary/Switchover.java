@@ -56,15 +56,20 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   private static final Duration RECEIPT_STEP = Duration.ofMillis(250);
   private static final Duration RECEIPT_LIMIT = Duration.ofSeconds(2);
 
-  /** What a subscriber that takes over needs from the stop. An ordinary switchover has none. */
+  /**
+   * Extra steps around the stop, for a logical subscriber that takes over in an online upgrade. An
+   * ordinary switchover has none.
+   */
   public interface Drain {
     /** Does nothing. */
     Drain NONE = new Drain() {};
 
-    /** Runs when no client is admitted any more. After a failure, the primary keeps serving. */
+    /** Runs once the server admits no more clients. If it fails, the primary keeps serving. */
     default void afterClose() throws JobFailed, IOException {}
 
-    /** Runs when the server has shut down. After a failure, the stop is not reported. */
+    /**
+     * Runs once the server has shut down. If it fails, the job does not report a successful stop.
+     */
     default void afterStop(ControlFile control) throws JobFailed {}
   }
 
@@ -169,7 +174,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       Job.StopForSwitchover job, Optional<Peer> target, ArchiverPause archiver)
       throws JobFailed, IOException {
     boolean isLittleDirty = checkpointWhileMuchIsDirty();
-    // A target at the other site would not write the remaining segments to this site's archive.
+    // Pause a slow archiver only for a target at this site. A target at the other site would not
+    // write the remaining segments to this site's archive.
     if (archiver.drain(job) && target.isPresent() && !job.toOtherSite()) {
       checkpointWhileMuchIsDirty();
       archiver.pause(job);
@@ -178,7 +184,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     if (!isForUpgrade(job) && padding.fill()) {
       // A checkpoint near the end of a segment also creates the next one.
       server.sql().runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
-      // A long restartpoint would still be writing during the promotion.
+      // Request a restartpoint on the target only if few pages are dirty. A long restartpoint would
+      // still be writing during the promotion.
       if (isLittleDirty && target.isPresent()) {
         padding.prepare(target.get());
       }
@@ -189,7 +196,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     return job.target().equals(server.settings().node());
   }
 
-  /** Returns who must receive the last WAL. Cascading standbys get it through these. */
+  /**
+   * Returns the standbys that must receive the last WAL. Cascading standbys get it through them.
+   */
   private List<NodeId> receivers(Job.StopForSwitchover job) throws JobFailed {
     if (!isForUpgrade(job)) {
       return List.of(job.target());
@@ -204,7 +213,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         .toList();
   }
 
-  /** What this machine lacks too is no reason to stay here. */
+  /**
+   * Fails if the target's machine lacks a library or locale that the databases need. Anything that
+   * this machine also lacks is ignored, because the switchover makes it no worse.
+   */
   private void requireTargetAble(Peer target) throws JobFailed {
     List<Finding> lacking;
     try {
@@ -226,7 +238,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     }
   }
 
-  /** A node that is shutting down would end the transaction in any case. */
+  /**
+   * Pauses the poolers, and fails if a transaction stays open. The transaction is ended instead if
+   * the switchover is immediate, or if this node is shutting down and would end it in any case.
+   */
   private void pausePoolers(Job.StopForSwitchover job) throws JobFailed {
     Optional<String> blocker = pgbouncers.pause();
     if (blocker.isEmpty()) {
@@ -245,14 +260,17 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
             + (isForUpgrade(job) ? "" : ", or use --immediate to end it"));
   }
 
-  /** Unless {@code endsClients} is set, open sessions work on until the shutdown ends them. */
+  /**
+   * Stops admitting new clients. Unless {@code endsClients} is set, open sessions continue until
+   * the shutdown ends them.
+   */
   private void turnAway(boolean endsClients) throws JobFailed, IOException {
     try {
       if (endsClients) {
         server.close();
       } else {
-        // The file makes the probes report a closed server. The shutdown itself refuses new
-        // clients.
+        // No reload is needed. The file makes the probes report a closed server, and the shutdown
+        // itself refuses new clients.
         server.config().writeHba(false);
       }
       drain.afterClose();
@@ -263,8 +281,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   /**
-   * A checkpoint that was quick leaves little to write for the one at shutdown. Returns whether the
-   * first one was quick.
+   * Repeats CHECKPOINT a few times until one is quick, which leaves little for the shutdown
+   * checkpoint to write. Returns whether the first one was already quick.
    */
   private boolean checkpointWhileMuchIsDirty() throws JobFailed {
     for (int count = 0; count < CHECKPOINTS_MAX; count++) {

@@ -94,7 +94,10 @@ public record DataProcesses(Layout layout) {
     return account().processesIn(layout.data()).stream().map(ProcessStat::pid).toList();
   }
 
-  /** Signals a process that PostgreSQL named, if it is one of PostgreSQL's user. */
+  /**
+   * Signals a process whose PID PostgreSQL supplied, provided that the process belongs to
+   * PostgreSQL's user.
+   */
   public void signal(long pid, int signal) {
     var _ = account().signal(pid, signal);
   }
@@ -104,7 +107,10 @@ public record DataProcesses(Layout layout) {
     postmaster().ifPresent(postmaster -> signal(postmaster.pid(), signal));
   }
 
-  /** The engine looked the user up when it opened. */
+  /**
+   * Returns PostgreSQL's user. The lookup is not expected to fail, because it succeeded when the
+   * engine was opened.
+   */
   private Account account() {
     try {
       return layout.files().account();

@@ -5,8 +5,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Detects the exit of the postmaster and of the WAL receiver immediately, using a pidfd. The first
- * leads to a failover, and the second shows that a primary has sent the last of its WAL.
+ * Detects the exit of the postmaster and of the WAL receiver immediately, using a pidfd. The
+ * postmaster's exit leads to a failover, and the WAL receiver's exit shows that a primary has sent
+ * the last of its WAL.
  *
  * <p>Each watched process has its own platform thread, because poll(2) would pin the carrier of a
  * virtual thread.

@@ -35,7 +35,10 @@ public final class ProgramEnvironment {
     return !OWN.matcher(name).matches();
   }
 
-  /** Empty if the daemon is not root and runs PostgreSQL as itself, and for a container. */
+  /**
+   * Returns the login of PostgreSQL's user. It is empty if the server runs in a container, or if
+   * the daemon is not root and therefore runs PostgreSQL as its own user.
+   */
   static Optional<Login> login(PostgresSettings settings) throws IOException {
     return Account.isRoot() && settings.container().isEmpty()
         ? Optional.of(Login.of(settings.osUser()))

@@ -29,7 +29,10 @@ public final class SessionOptions {
     }
   }
 
-  /** With other values, a database's owner could refuse, end or stall a session. */
+  /**
+   * The settings that Regent overrides because a database's owner could otherwise use them to
+   * refuse, end or stall a session.
+   */
   private static final List<Pin> PINNED =
       List.of(
           new Pin("role=none"),
@@ -45,7 +48,10 @@ public final class SessionOptions {
           new Pin("default_transaction_deferrable=off"),
           new Pin("default_transaction_isolation=read committed"));
 
-  /** The encoding SQL_ASCII turns conversion off, so every database's text stays as it is. */
+  /**
+   * The settings that affect what Regent's statements and their results mean. The encoding
+   * SQL_ASCII turns conversion off, so every database's text stays as it is.
+   */
   private static final String MEANING =
       " -c search_path=pg_catalog -c row_security=on -c synchronous_commit=local"
           + " -c default_tablespace= -c default_table_access_method=heap"
@@ -74,7 +80,10 @@ public final class SessionOptions {
         + (major >= 19 ? " -c debug_print_raw_parse=off" : "");
   }
 
-  /** Adds English messages, and protection from a library or login trigger that fails. */
+  /**
+   * Returns the options for a superuser. They also select English messages, and disable session
+   * preload libraries and login triggers, which could make the login fail.
+   */
   public static String forSuperuser(int major) {
     return forAnyRole(major)
         + " -c lc_messages=C"

@@ -3,7 +3,7 @@ package dev.regent.agent.engine.postgres.process;
 import dev.regent.protocol.report.ProblemCode;
 
 /**
- * A program that {@link ToolRunner} runs, with the codes of its two ways to fail.
+ * A program that {@link ToolRunner} runs, with the problem codes for its failure and its timeout.
  *
  * @param name names the program in messages and in the name of its log file
  */

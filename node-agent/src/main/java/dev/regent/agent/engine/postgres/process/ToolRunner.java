@@ -79,7 +79,8 @@ public final class ToolRunner {
 
   /**
    * Returns a runner whose {@link #runWhileWorking} and {@link #runWhileRoomLasts} end the program
-   * within a second when the condition fails. They also fail if it does so at the program's exit.
+   * within a second when the condition stops holding. The run also fails if the condition does not
+   * hold when the program exits.
    */
   public ToolRunner onlyWhile(Condition required) {
     return new ToolRunner(this, required);
@@ -123,7 +124,10 @@ public final class ToolRunner {
     return runUntil(tool, command, input, within(tool, limit));
   }
 
-  /** Runs a program for as long as it works, and ends it if it does nothing for the patience. */
+  /**
+   * Runs a program for as long as it makes progress, and ends it if it makes none for {@code
+   * patience}.
+   */
   public String runWhileWorking(Tool tool, List<String> command, Duration patience)
       throws JobFailed, IOException {
     return runUntil(tool, command, "", process -> awaitWhileWorking(tool, process, patience));
@@ -174,7 +178,7 @@ public final class ToolRunner {
 
   /** Records the program of a job, so that the next daemon can end it. */
   public void note(Process process) throws IOException {
-    // No process survives a power loss, so the note need not either.
+    // The file is not synced, because no process survives a power loss either.
     files.replaceIfDifferent(
         layout.helperPid(), process.pid() + " " + startTime(process.pid()) + "\n");
   }

@@ -11,11 +11,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Tells a slow step from a hung one by what its processes do, so that the step needs no time limit.
+ * Distinguishes a slow step from a hung one by the activity of its processes, so that the step
+ * needs no time limit.
  *
  * <p>A second of CPU time, a MiB of disk traffic, and a second of waiting for a disk are one unit
- * of work each. The last kind is all that a long {@code fsync} shows. A process that only polls
- * collects a unit now and then, so it takes several to count as progress.
+ * of work each. Waiting for a disk is the only activity that a long {@code fsync} shows. A process
+ * that only polls collects a unit now and then, so it takes several to count as progress.
  */
 public final class WorkWatch {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -46,15 +47,15 @@ public final class WorkWatch {
   }
 
   /**
-   * Returns whether there has been no progress for the patience. The caller asks at least once a
-   * second, and further calls cost nothing.
+   * Returns whether there has been no progress for the duration {@code patience}. Call this at
+   * least once a second; more frequent calls cost nothing.
    */
   public boolean hasStalled() {
     sampleIfDue();
     return sampledAt - advancedAt >= patience.toNanos();
   }
 
-  /** Returns how often there has been progress. The caller asks about once a second. */
+  /** Returns how many times progress has been observed. Call this about once a second. */
   public long advances() {
     sampleIfDue();
     return advances;

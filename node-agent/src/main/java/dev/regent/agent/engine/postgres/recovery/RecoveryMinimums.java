@@ -85,7 +85,10 @@ public record RecoveryMinimums(ServerContext server) {
     return server.files().list(slots).size();
   }
 
-  /** The same holds for replication origins. Their file has a header that is shorter than one. */
+  /**
+   * Counts the replication origins, which must also fit their limit for the server to start. The
+   * division drops the file's header, which is shorter than one entry.
+   */
   private int originsOnDisk() throws IOException {
     Path file = server.layout().data().resolve("pg_logical/replorigin_checkpoint");
     return server.files().exists(file) ? (int) (server.files().size(file) / ORIGIN_BYTES) : 0;

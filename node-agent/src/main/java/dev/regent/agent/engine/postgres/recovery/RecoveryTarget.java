@@ -28,7 +28,7 @@ public record RecoveryTarget(ServerContext server) {
           "recovery_target_timeline",
           "recovery_target_xid");
 
-  /** Fails the job before it changes anything in such a directory. */
+  /** Fails the job, before it changes anything, if the data directory has a recovery target. */
   public void requireNone() throws JobFailed, IOException {
     Optional<String> refusal = refusal();
     if (refusal.isPresent()) {
@@ -37,7 +37,8 @@ public record RecoveryTarget(ServerContext server) {
   }
 
   /**
-   * Updates the warning. No job runs during a pause, and the warning keeps it from ending.
+   * Updates the warning about a recovery target. No job runs while the cluster is paused, so it is
+   * this warning that keeps the pause from being ended.
    *
    * @return whether the directory has a {@code recovery.signal}
    */

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tells commits that are held up from a busy server, on which some commit is always waiting (Q12).
- * PostgreSQL does not record when a wait began, so the waits are followed from sample to sample.
+ * Distinguishes stalled commits from a busy server, on which some commit is always waiting (Q12).
+ * PostgreSQL does not record when a wait began, so the waits are tracked from sample to sample.
  *
- * @param waits the waits of the last sample, by a key that no later wait has
- * @param longest how long the oldest of them had lasted at least
+ * @param waits the waits of the last sample, each by a key that no later wait reuses
+ * @param longest how long the oldest of those waits had lasted at least
  * @param worst the longest wait since the warning began, or nothing while there is no warning
  */
 public record CommitWaits(
@@ -26,10 +26,11 @@ public record CommitWaits(
   private static final Duration TOLERATED = Duration.ofSeconds(5);
 
   /**
-   * One wait.
+   * One waiting commit.
    *
-   * @param since when it was first seen
-   * @param flushed the end of the primary's WAL at that time, which a standby must confirm at most
+   * @param since when the wait was first seen
+   * @param flushed the end of the primary's WAL at that time. The wait ends at the latest when the
+   *     synchronous standbys confirm this position.
    */
   public record Wait(String key, MonotonicTime since, Lsn flushed) {}
 
@@ -38,7 +39,8 @@ public record CommitWaits(
     NavigableMap<String, Wait> next = new TreeMap<>();
     keys.forEach(key -> next.put(key, waits.getOrDefault(key, new Wait(key, now, flushed))));
     Duration lasted = oldest(next).map(one -> now.since(one.since())).orElse(Duration.ZERO);
-    // The warning outlasts one sample of new waits, so that a series of slow commits is one event.
+    // The warning survives one sample in which all waits are new, so that a series of slow commits
+    // raises a single warning.
     boolean goesOn = !keys.isEmpty() && (lasted.isPositive() || longest.isPositive());
     return new CommitWaits(
         Collections.unmodifiableNavigableMap(next),

@@ -1,4 +1,4 @@
-/** The pure rule that tells commits that are held up from those of a busy server. */
+/** The pure logic that distinguishes stalled commits from those of a busy server. */
 @NullMarked
 package dev.regent.agent.engine.postgres.health.core;
 
