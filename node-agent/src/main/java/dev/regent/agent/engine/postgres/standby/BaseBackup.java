@@ -69,16 +69,16 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Returns whether the data directory was restored from a backup and has not streamed yet. It then
-   * holds nothing that the backup and its archive lack.
+   * Returns whether the data directory was restored from a backup and has not streamed yet. Such a
+   * directory contains nothing that is not also in the backup or the WAL archive.
    */
   boolean isUnprovenBackup() throws IOException {
     return isFresh() && server.files().exists(Layout.restoredMarker(server.layout().data()));
   }
 
   /**
-   * Takes a copy and swaps it in, leaving the server stopped. If a restored backup has just failed
-   * to follow, it is not tried again.
+   * Takes a copy and swaps it in, leaving the server stopped. If the present directory is a
+   * restored backup that could not follow the primary, no backup is used for the new copy.
    */
   void take(UpstreamServer upstream) throws JobFailed, IOException {
     String slot = PostgresSettings.slotOf(server.settings().node());
@@ -89,8 +89,8 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Copies a standby. Nothing there would drop a permanent slot afterwards, so pg_basebackup uses a
-   * temporary one.
+   * Copies a standby. pg_basebackup uses a temporary replication slot, because nothing would drop a
+   * permanent slot on that standby afterwards.
    */
   void takeFromStandby(UpstreamServer source) throws JobFailed, IOException {
     take(source, List.of(), false);
@@ -140,8 +140,8 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Gives a node without data the least that a repair needs: the owner marker, the version, and
-   * empty tablespaces in the places where a base backup would have them.
+   * Creates the minimal data directory that a repair from a backup needs, on a node without data.
+   * It has the owner marker, PG_VERSION, and empty tablespaces where a base backup would put them.
    */
   void createEmpty(UpstreamServer source, CopyVolumes volumes) throws JobFailed, IOException {
     directory.requirePlace();
@@ -160,13 +160,19 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     outside().release();
   }
 
-  /** Deletes the database here, unless a copy of the source would not fit even then. */
+  /**
+   * Deletes this node's database files to make room for a copy of the source. Fails without
+   * deleting them if the copy would not fit even then.
+   */
   void giveUpOld(UpstreamServer source) throws JobFailed, IOException {
     volumes(source).requireRoomInPlace();
     overwrite().empty();
   }
 
-  /** Measures the source. What an interrupted copy has left must not count as used. */
+  /**
+   * Returns the space that a copy of the source needs. The remains of an interrupted copy are
+   * deleted first, so that they do not count as used space.
+   */
   CopyVolumes volumes(UpstreamServer source) throws JobFailed, IOException {
     directory.requirePlaceToOverwrite();
     removeInterrupted();
@@ -180,7 +186,11 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
         && volumes.fitsInPlace();
   }
 
-  /** What a backup has replaced is kept already, and is worth more than the backup. */
+  /**
+   * Returns whether the present data directory is to be kept when it is replaced. A restored backup
+   * that has never streamed is not kept, because it would displace the more valuable directory that
+   * it replaced.
+   */
   private boolean keepsOld() throws IOException {
     return !directory.isAbsent() && !isUnprovenBackup() && !overwrite().isUnderWay();
   }
@@ -217,7 +227,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     server.files().deleteUnsynced(Layout.restoredMarker(side));
   }
 
-  /** A copy beside a directory that is kept ends before it takes that server's last room (F9). */
+  /**
+   * Returns a check of whether the copy must be stopped for lack of space. If the old directory is
+   * kept, the copy must not use so much space that the server's writes would be stopped (F9).
+   */
   private BooleanSupplier isShort(List<Path> places) throws IOException {
     boolean yields = keepsOld();
     return () -> yields && places.stream().anyMatch(place -> Room.beforeStop(place) == 0);
@@ -235,7 +248,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     return new PendingDirectories(server.layout(), server.layout().outsideMarker());
   }
 
-  /** Deletes the older replaced directory, which must stay until the new copy streams (D1). */
+  /**
+   * Deletes the older of the two replaced directories. Call this only once the new copy streams
+   * (D1).
+   */
   void removeOldKept() throws IOException {
     directory.deleteKeptBefore();
   }
@@ -249,7 +265,8 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
       server.kill();
       if (keep) {
         directory.putAside();
-        // Rejoin has kept what the archive needs. The rest expires with the directory.
+        // Rejoin has already saved the WAL that the archive needs. The other files are marked as
+        // archived, so that they expire with the directory.
         Path wal = server.layout().sibling(DataDirectory.KEPT).resolve("pg_wal");
         ArchiveStatus replaced = new ArchiveStatus(wal, server.files());
         replaced.settleAll(replaced.waitingFiles());

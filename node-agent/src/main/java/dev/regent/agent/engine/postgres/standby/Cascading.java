@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * Joining, rewinding and copying always use the primary, so only a standby with a matching history
  * is ever moved.
  *
- * <p>PostgreSQL reconnects by itself once it has read a new connection string. A move never undoes
- * a cut (S2), because a standby without an upstream is left alone, and no job runs during a move.
+ * <p>PostgreSQL reconnects by itself once it has read a new connection string. A move never
+ * reconnects a standby that was disconnected for a failover (S2), because a standby without an
+ * upstream is left alone, and no job runs during a move.
  */
 public final class Cascading {
   private static final Logger LOG = LoggerFactory.getLogger(Cascading.class);
@@ -40,8 +41,10 @@ public final class Cascading {
   private static final Duration CHANGE_OVER = Duration.ofSeconds(1);
 
   /**
-   * An excluded primary that lost its standby before it lost its majority could commit that it is
-   * alone, and no standby could then be promoted (S1). The other voters get a second's head start.
+   * How many consecutive checks must find the upstream excluded before the WAL receiver is stopped.
+   * This gives the other voters a second to apply the exclusion first. An excluded primary that
+   * lost its standby before it lost its majority could commit an empty synchronous set, and no
+   * standby could then be promoted (S1).
    */
   private static final int LOOKS_TO_LEAVE_EXCLUDED = 2;
 
@@ -58,7 +61,10 @@ public final class Cascading {
     this.toStandby = new HeldSession(server.sessions());
   }
 
-  /** Records the last completed job to follow, which names the primary and any upstream standby. */
+  /**
+   * Records the last completed {@link Job.Follow}, which names the primary and any upstream
+   * standby.
+   */
   public void followed(Job.Follow job) {
     followed = Optional.of(job);
   }
@@ -72,8 +78,8 @@ public final class Cascading {
   }
 
   /**
-   * Returns the WAL receiver's new source, if it needs one. The other standby may be slow to
-   * answer, so this runs without the lock of the jobs.
+   * Returns the WAL receiver's new source, if it needs one. The upstream standby may be slow to
+   * answer, so this runs without the {@link JobRunner}'s lock.
    */
   private Optional<Move> look(SqlSession session) throws JobFailed, IOException {
     looksAtExcluded = ExcludedSessions.followsExcluded(server) ? looksAtExcluded + 1 : 0;

@@ -43,7 +43,8 @@ record CheckpointWal(ServerContext server) {
   void keep(UpstreamServer upstream, Lsn fork) throws JobFailed, IOException {
     discard();
     ControlFile control = ControlFile.read(server);
-    // If the last checkpoint came after the fork, only pg_rewind finds the one before it.
+    // If the last checkpoint came after the fork, all segments are kept, because only pg_rewind can
+    // find the last common checkpoint.
     Lsn from = control.checkpoint().isAtLeast(fork) ? Lsn.ZERO : RecoveryWalCheck.redoOf(control);
     TimelineHistory history = upstream.history();
     Set<String> theirs =
@@ -64,14 +65,18 @@ record CheckpointWal(ServerContext server) {
     files().syncDirectoryOf(kept);
   }
 
-  /** Returns what the rewound server needs to its pg_wal. This can be repeated after a crash. */
+  /**
+   * Moves the kept segments that the rewound server needs back into pg_wal. This can be repeated
+   * after a crash.
+   */
   void putBack() throws JobFailed, IOException {
     if (!files().isDirectory(directory())) {
       return;
     }
     Path wal = server.layout().wal();
     List<Path> needed = segmentsIn(directory(), new RecoveryWalCheck(server).beginning());
-    // A segment without a status would be archived again. D3 has kept the unarchived ones.
+    // The segments are marked as archived, because a segment without a status would be archived
+    // again. Unarchived segments were saved before the rewind (D3).
     ArchiveStatus status = new ArchiveStatus(wal, files());
     for (Path segment : needed) {
       status.offer(name(segment));
@@ -129,7 +134,10 @@ record CheckpointWal(ServerContext server) {
     return true;
   }
 
-  /** Returns a place that pg_rewind does not touch, on the volume of pg_wal if there is one. */
+  /**
+   * Returns the directory for the kept segments. It lies where pg_rewind does not touch it, and on
+   * the same volume as pg_wal if possible.
+   */
   private Path directory() throws IOException {
     Path wal = server.layout().wal();
     return files().isSymbolicLink(wal)

@@ -33,7 +33,10 @@ public record Checkpoints(ServerContext server) {
     }
   }
 
-  /** A standby can make a restartpoint only at a checkpoint of the primary. */
+  /**
+   * Requests a checkpoint on the primary and waits until this standby has replayed it. A standby
+   * can make a restartpoint only at a checkpoint record.
+   */
   private void replayOneOf(PostgresSettings.Peer primary, SqlSession own) throws IOException {
     try (SqlSession other = server.sessions().on(primary.endpoint())) {
       other.runWithin(LIMIT, "CHECKPOINT");

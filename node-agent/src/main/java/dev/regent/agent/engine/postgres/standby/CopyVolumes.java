@@ -29,10 +29,16 @@ import org.slf4j.LoggerFactory;
 record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer.Sizes sizes) {
   private static final Logger LOG = LoggerFactory.getLogger(CopyVolumes.class);
 
-  /** The markers must be written before anything is deleted. */
+  /**
+   * The space that an overwrite needs for its marker files, which are written before anything is
+   * deleted.
+   */
   private static final long MARKER_BYTES = 1 << 20;
 
-  /** Returns where a copy is written. Nothing beside a mount point is on the same volume. */
+  /**
+   * Returns the directory into which a copy is written. If the data directory is a mount point, the
+   * copy goes inside it, because a sibling would be on another volume.
+   */
   static Path side(DataDirectory directory) throws IOException {
     return directory.isMountPoint()
         ? directory.layout().place().resolve("pg_regent_new")
@@ -47,7 +53,11 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
         : Optional.empty();
   }
 
-  /** A tablespace stays on the volume where this node has it, and otherwise follows the source. */
+  /**
+   * Returns the path after which a tablespace's new directory is named. A tablespace that this node
+   * has stays on its present volume. For any other, the path is derived from its location on the
+   * source.
+   */
   Path origin(UpstreamServer.Tablespace tablespace) throws IOException {
     Path own = server.layout().data().resolve("pg_tblspc").resolve(tablespace.oid());
     if (server.files().isSymbolicLink(own) && server.files().isDirectory(own)) {
@@ -80,7 +90,10 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
     return lackingInPlace().isEmpty();
   }
 
-  /** Returns the needs of a backup, which is larger than the source if that has shrunk since. */
+  /**
+   * Returns the space requirements for restoring a backup of this size. A backup is larger than the
+   * source if the source has shrunk since the backup was taken.
+   */
   CopyVolumes forBackup(long bytes) {
     long data = sizes.data() + Math.max(0, bytes - sizes.all());
     return new CopyVolumes(
@@ -155,11 +168,13 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
       }
     }
     if (deleted.contains(server.layout().place())) {
-      // Unarchived WAL has a second link outside pg_wal, so its room does not become free (D3).
+      // Deleting pg_wal does not free the space of unarchived WAL, which has a second hard link
+      // elsewhere (D3).
       long held = server.files().sizeOfTree(new UnarchivedWal(server).directory());
       needs.merge(wal, held, Long::sum);
     }
-    // A node that keeps no old directory is of more use with little room than with no data.
+    // If no old directory is kept, the copy need not leave a reserve free, because a node with
+    // little free space is more useful than a node without data.
     return keepsOld ? Room.lacking(needs) : Volumes.tooSmall(needs);
   }
 
@@ -170,7 +185,12 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
             .formatted(missing(need), need.place(), ByteFormat.of(need.usable())));
   }
 
-  /** A member of S may be copied only in protection mode, where commits would wait for it (I14). */
+  /**
+   * Returns the error for a volume that cannot hold both directories. A synchronous standby may be
+   * copied only in protection mode, where commits would wait for it during a copy in place. For
+   * such a node, the message first names the change after which the coordinator accepts the command
+   * (I14).
+   */
   private JobFailed noRoomForTwo(Volumes.Need need, Job.Follow job) {
     String before =
         job.remedy().allowsRewind()

@@ -68,7 +68,10 @@ record DivergedWalBackup(ServerContext server) {
     removeOldest();
   }
 
-  /** The files past the end are recycled segments, of which there can be gigabytes. */
+  /**
+   * Returns the segments from the fork to the end of the WAL. Later files are left out, because
+   * they are recycled segments and can amount to gigabytes.
+   */
   private List<Path> segments(WalFiles wal, WalPosition fork, WalPosition end) throws IOException {
     String last = wal.segmentName(end.timeline(), end.lsn());
     return wal.segmentsFrom(server.files(), end.timeline(), fork.lsn()).stream()
@@ -83,8 +86,9 @@ record DivergedWalBackup(ServerContext server) {
   }
 
   /**
-   * Runs pg_waldump, and returns a remark if it had to be ended. It also fails at a record that a
-   * crash has cut off, but its output then says so itself.
+   * Runs pg_waldump, and returns a note for the list if Regent had to stop the program. An error of
+   * pg_waldump itself, as at a record that a crash has cut off, needs no note, because it appears
+   * in the output.
    */
   private String dumpTransactions(WalFiles wal, WalPosition fork, WalPosition end)
       throws JobFailed, IOException {
@@ -109,7 +113,10 @@ record DivergedWalBackup(ServerContext server) {
     return "";
   }
 
-  /** The output can be larger than the heap. The segments are complete even if it does not fit. */
+  /**
+   * Appends pg_waldump's output to the list, without loading it into the heap. The output is
+   * truncated if the volume is short of space, since the saved segments are complete anyway.
+   */
   private void moveDumpInto(Path list) throws IOException {
     Path dump = server.helpers().output(Tool.PG_WALDUMP);
     try (FileChannel from = server.files().open(dump, StandardOpenOption.READ);

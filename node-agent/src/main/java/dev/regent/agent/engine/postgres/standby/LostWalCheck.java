@@ -16,14 +16,18 @@ import java.util.Optional;
  * at each attempt to follow, so it needs no state and outlasts restarts.
  */
 record LostWalCheck(ServerContext server, UpstreamServer upstream) {
-  /** Copies the primary's list, which this node needs for its own standbys once it is promoted. */
+  /**
+   * Copies the primary's {@link ContinuedTimelines}, which this node needs for its own standbys
+   * once it is promoted.
+   */
   void inherit() throws JobFailed {
     new ContinuedTimelines(server.layout()).add(ContinuedTimelines.of(upstream.session()));
   }
 
   /**
-   * Fails if only an operator may discard this node's diverged WAL. A site that follows the other
-   * one takes no such command. Its nodes take a new copy, and keep the old directory (D1).
+   * Fails if only an operator may discard this node's diverged WAL. The check is skipped in a site
+   * that follows the other site, because such a site accepts no such command from an operator. Its
+   * nodes take a new copy, and keep the old directory (D1).
    */
   void requireNoLoss(Job.Follow job, WalPosition end) throws JobFailed, IOException {
     if (job.toOtherSite()) {

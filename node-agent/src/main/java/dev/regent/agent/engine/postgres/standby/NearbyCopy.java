@@ -10,18 +10,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a new copy from a standby in this node's zone, so that the database need not cross the link
- * between two zones (Z5). Any trouble with that standby leaves the copy to the primary.
+ * Takes a new copy from a standby in this node's zone, so that the data need not cross the link
+ * between two zones (Z5). If no such standby can be copied, the caller copies the primary.
  *
- * @param primary keeps the WAL that follows the copy, in this node's slot
+ * @param primary retains the WAL that is written after the copy, through this node's replication
+ *     slot
  */
 record NearbyCopy(BaseBackup copy, UpstreamServer primary) {
   private static final Logger LOG = LoggerFactory.getLogger(NearbyCopy.class);
 
-  /** The primary may no longer have the WAL that the copy of a standby further behind needs. */
+  /**
+   * The largest replication lag of a standby that is copied. A copy of a standby that is further
+   * behind needs WAL that the primary may no longer have.
+   */
   private static final long MOST_LAG_BYTES = 16L << 20;
 
-  /** Returns whether the copy is in place. The operator's copy-program comes before a standby. */
+  /**
+   * Tries to copy a nearby standby, and returns whether the copy is in place. No standby is tried
+   * if the operator has configured a {@code copy-program}.
+   */
   boolean isTaken() throws JobFailed, IOException {
     if (copy.server().settings().copyProgram().isPresent()) {
       return false;

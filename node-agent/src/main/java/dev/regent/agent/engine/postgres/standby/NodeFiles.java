@@ -43,7 +43,10 @@ public record NodeFiles(DataDirectory directory) {
   private static final Pattern DATABASE =
       Pattern.compile("base|global|pg_(?!log$)[a-z_]+|standby\\.signal");
 
-  /** A name from another node must not lead out of its directory. */
+  /**
+   * Matches a file name that is safe to accept from another node, because it cannot refer to
+   * anything outside its directory.
+   */
   private static final Pattern PLAIN_NAME = Pattern.compile("(?!\\.\\.?$|lost\\+found$)[^/]+");
 
   private static final int MOST_FETCHED_BYTES = 1 << 20;
@@ -66,7 +69,10 @@ public record NodeFiles(DataDirectory directory) {
     save(false);
   }
 
-  /** Also saves the configuration files, of which a backup has outdated ones. */
+  /**
+   * Does the same as {@link #save()}, and also saves the configuration files, because those in a
+   * backup are outdated.
+   */
   void saveWithConfiguration() throws IOException {
     save(true);
   }
@@ -92,8 +98,8 @@ public record NodeFiles(DataDirectory directory) {
   }
 
   /**
-   * Saves the primary's small files for a node that has none of its own. A base backup would bring
-   * them, but a backup has outdated ones, such as an earlier pg_hba.conf.
+   * Saves the primary's small non-database files for a node that has none of its own. pg_basebackup
+   * would copy them, but a restored backup has outdated versions, such as an earlier pg_hba.conf.
    */
   void saveFrom(SqlSession primary) throws JobFailed, IOException {
     Path draft = directory.layout().sibling(SAVED + "_new");
@@ -124,7 +130,10 @@ public record NodeFiles(DataDirectory directory) {
     }
   }
 
-  /** Gives a restored copy these files and the current configuration files in place of its own. */
+  /**
+   * Replaces a restored copy's configuration files with the current ones, and copies the node's own
+   * files into it.
+   */
   public void copyWithConfiguration(Path target) throws IOException {
     if (directory.isAbsent() || !directory.isWhole()) {
       return;

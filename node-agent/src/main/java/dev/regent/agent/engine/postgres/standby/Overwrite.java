@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up a data directory before its replacement exists, so that a volume needs no room for two
- * (D1). The node must not be a member of S.
+ * Deletes or overwrites a data directory before its replacement exists, so that the volume need not
+ * have room for both (D1). The node must not be in the synchronous set.
  *
- * <p>The marker is on disk before anything changes, and stays until a whole copy is in place. So
- * the directory is neither started nor a candidate, even after a reboot (S2). Its links and the
- * node's own files stay, and tell the next attempt which volumes to use.
+ * <p>The not-intact marker is on disk before anything changes, and stays until a complete copy is
+ * in place. The directory is therefore neither started nor a candidate for promotion, even after a
+ * reboot (S2). Its links and the node's own files stay, and tell the next attempt which volumes to
+ * use.
  */
 record Overwrite(ServerContext server, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(Overwrite.class);
@@ -43,7 +44,7 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     if (!directory.isNotIntactFor(EMPTIED)) {
       LOG.warn("Deleting the database in {}, to replace it in place", place);
     }
-    // An unfinished repair may have removed the owner's name.
+    // An unfinished repair may have removed the owner marker.
     directory.mark(place);
     begin(EMPTIED);
     for (Path entry : new LinkedDirectories(server.layout()).ownEntries(place)) {
@@ -57,8 +58,9 @@ record Overwrite(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Gives an emptied mount point the contents of a copy that lies in it. The control file comes
-   * last. After an interruption the directory is still being overwritten, and is copied again.
+   * Moves the contents of a copy up into the emptied mount point that contains it. The directory
+   * with the control file is moved last. After an interruption the data directory still counts as
+   * being overwritten, and a new copy is taken.
    */
   void moveUp(Path copy) throws IOException {
     PostgresFiles files = server.files();
@@ -81,7 +83,10 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     files.delete(copy);
   }
 
-  /** Removes only what pgBackRest cannot handle, because it reuses the files that are equal. */
+  /**
+   * Prepares the data directory for a delta restore. Only what pgBackRest cannot handle is removed,
+   * because it reuses the files that match the backup.
+   */
   void prepareRepair() throws JobFailed, IOException {
     begin(DataDirectory.BEING_REPAIRED);
     server.files().deleteUnsynced(server.layout().postmasterPid());
@@ -95,8 +100,9 @@ record Overwrite(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Empties a linked pg_wal, and hides it from pgBackRest. That would delete everything else at the
-   * top of the volume, such as unarchived WAL (D3).
+   * Empties a linked pg_wal and removes the link. pgBackRest would otherwise delete everything else
+   * in the link's target, which at the top of a volume includes the unarchived WAL that Regent
+   * keeps (D3).
    */
   void unlinkWal() throws IOException {
     Path wal = server.layout().wal();
@@ -126,7 +132,10 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     return server.layout().sibling("wal_link");
   }
 
-  /** Without its control file, the directory cannot be started by hand either. */
+  /**
+   * Marks the directory as not intact, kills the server, and deletes the control file, so that the
+   * directory cannot be started by hand either.
+   */
   private void begin(String marker) throws JobFailed, IOException {
     directory.markNotIntact(marker);
     server.kill();
@@ -138,7 +147,10 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     server.files().write(orderNote(), order.toString());
   }
 
-  /** Returns whether this order's copy is in place, which a repeated job must not delete again. */
+  /**
+   * Returns whether the copy for this operator's order is already in place. A repeated job must not
+   * delete that copy again.
+   */
   boolean hasReplacedFor(Revision order) throws IOException {
     return server.files().read(orderNote()).equals(Optional.of(order.toString()))
         && !isUnderWay()

@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Checks that the WAL exists with which the next recovery begins. Without it, PostgreSQL starts as
- * a standby, waits for that file forever, and accepts no session that could find out why.
+ * Checks that the WAL from which the next recovery starts exists. Without it, PostgreSQL starts as
+ * a standby and waits for the file forever. It accepts no connections meanwhile, so no query can
+ * find the cause.
  */
 record RecoveryWalCheck(ServerContext server) {
   /** A segment's name has 8 digits for its timeline, followed by 16 for its position. */
@@ -26,7 +27,10 @@ record RecoveryWalCheck(ServerContext server) {
     return Lsn.parse(control.fields().getOrDefault(REDO, "0/0"));
   }
 
-  /** Returns where recovery begins. Its start moves that from the label to the control file. */
+  /**
+   * Returns the LSN at which recovery begins. It is read from backup_label, or from the control
+   * file once PostgreSQL has started and consumed the label.
+   */
   Lsn beginning() throws JobFailed, IOException {
     Path label = server.layout().data().resolve("backup_label");
     Matcher start = LABEL_START.matcher(server.files().read(label).orElse(""));
@@ -60,7 +64,10 @@ record RecoveryWalCheck(ServerContext server) {
     return !first.isEmpty() && !isHere(first);
   }
 
-  /** Accepts any timeline, because recovery takes the newest segment for a position. */
+  /**
+   * Returns whether pg_wal has this segment on any timeline. Recovery reads a segment from the
+   * newest timeline that has it.
+   */
   private boolean isHere(String name) throws IOException {
     String place = name.substring(TIMELINE_DIGITS);
     return server.files().list(server.layout().wal()).stream()

@@ -36,7 +36,10 @@ record Reinitialization(Rejoin rejoin, Job.CopyAnew job) {
     }
   }
 
-  /** Deletes nothing until the primary and the source of the copy have both answered (D1). */
+  /**
+   * Deletes the old database files, but only after the primary and the source of the copy have both
+   * answered (D1).
+   */
   private void giveUpOld(BaseBackup copy) throws JobFailed, IOException {
     Job.Upstream primary = job.follow().upstream();
     try (UpstreamServer upstream = connect(primary);

@@ -27,18 +27,30 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds a backup from which a standby is known to reach its primary. It changes no data. */
+/**
+ * Finds a backup from which a standby can recover far enough to stream from its primary. It changes
+ * no data.
+ */
 record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServer.Sizes sizes) {
-  /** The status cannot name the other remedy while a repository does not answer. */
+  /**
+   * How long to wait for a repository. The wait is limited because the status cannot suggest
+   * another remedy until the search has ended.
+   */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** A search that is only to save time must not delay the copy for long. */
+  /**
+   * The shorter limit for a search whose only purpose is to save time, and which therefore must not
+   * delay the copy for long.
+   */
   private static final Duration OPTIONAL_LIMIT = Duration.ofSeconds(20);
 
-  /** Replaying a byte of WAL is taken to last as long as copying this many bytes. */
+  /** Replaying one byte of WAL is assumed to take as long as copying this many bytes. */
   private static final int REPLAY_COST = 4;
 
-  /** Returns false for a database so small that a backup's own WAL segment outweighs it. */
+  /**
+   * Returns whether restoring a backup can be faster than copying the primary. It cannot if the
+   * copy takes less time than replaying a single WAL segment.
+   */
   boolean canBeFaster() throws JobFailed {
     return isWorthReplaying(FlushPosition.segmentBytes(upstream.session()));
   }
@@ -59,13 +71,17 @@ record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServe
     return restore;
   }
 
-  /** Returns the newest such backup in the first repository that has one, or fails with why. */
+  /**
+   * Returns the newest usable backup in the first repository that has one. If there is none, the
+   * exception gives the reason for each repository.
+   */
   DeltaRestore choose() throws BackupFailed, JobFailed, IOException {
     return chooseWithin(LIMIT);
   }
 
   private DeltaRestore chooseWithin(Duration limit) throws BackupFailed, JobFailed, IOException {
-    // From here on, the primary keeps the WAL that follows the archive.
+    // From here on, the slot makes the primary retain the WAL that is needed after the end of the
+    // archive.
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
     List<String> reasons = new ArrayList<>();
     String stored =

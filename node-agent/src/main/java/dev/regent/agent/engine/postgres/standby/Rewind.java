@@ -50,7 +50,7 @@ record Rewind(ServerContext server, DataDirectory directory) {
   private static final String BEGUN = "rewind";
   private static final String DONE = "rewound";
 
-  /** How long pg_rewind may do nothing. It may work for any length of time. */
+  /** How long pg_rewind may go without doing any work. Its total running time is not limited. */
   private static final Duration PATIENCE = Duration.ofHours(1);
 
   /** Returns whether the directory was rewound. If not, it must be reinitialized. */
@@ -148,7 +148,10 @@ record Rewind(ServerContext server, DataDirectory directory) {
         .map("pg_rewind would have deleted %s, which belongs to a copy"::formatted);
   }
 
-  /** pg_rewind also copies the source's .ready files, and the copies on the source's volumes. */
+  /**
+   * Removes what pg_rewind has copied but belongs only to the source: its .ready files, and
+   * Regent's directories inside its tablespaces and WAL directory.
+   */
   private void dropSourcesOwn(LinkedDirectories linked) throws IOException {
     ArchiveStatus copied = new ArchiveStatus(server.layout().wal(), server.files());
     copied.settleAll(copied.waitingFiles());
@@ -160,8 +163,9 @@ record Rewind(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * After a restore the fork can be far back, and its WAL only in the archive. pg_rewind reads that
-   * WAL before it changes anything, so it can be run again with the archive.
+   * Runs pg_rewind, and runs it again with the WAL archive if it could not read a WAL record. After
+   * a restore, the fork can be so far back that its WAL is only in the archive. The second run is
+   * safe, because pg_rewind reads that WAL before it changes anything.
    */
   private String runWithArchive(ToolRunner tools, List<String> command)
       throws JobFailed, IOException {
@@ -178,7 +182,8 @@ record Rewind(ServerContext server, DataDirectory directory) {
 
   private String runFromArchive(ToolRunner tools, List<String> command, String repository)
       throws JobFailed, IOException {
-    // pg_rewind replaces this file with the source's.
+    // The added setting need not be removed afterwards, because pg_rewind replaces this file with
+    // the source's.
     Path auto = server.layout().data().resolve("postgresql.auto.conf");
     try {
       PgBackRest tool =
@@ -196,7 +201,10 @@ record Rewind(ServerContext server, DataDirectory directory) {
     return tools.runWhileWorking(Tool.PG_REWIND, fetching, PATIENCE);
   }
 
-  /** Whether pg_rewind began and left nothing that can be started. */
+  /**
+   * Returns whether pg_rewind was started but did not succeed, so that the directory cannot be
+   * started.
+   */
   boolean isUnfinished() throws IOException {
     return directory.isNotIntactFor(BEGUN);
   }

@@ -24,7 +24,10 @@ record SegmentRequest(Sessions sessions, Endpoint source, WalPosition start) {
   private static final Duration SILENCE = Duration.ofSeconds(30);
   private static final String UNDEFINED_FILE = "58P01";
 
-  /** The type of the message, its start, the server's end of WAL, and the server's clock. */
+  /**
+   * The size of an XLogData header: the message type, the start LSN, the server's end of WAL, and
+   * the server's clock.
+   */
   private static final int HEADER_BYTES = 25;
 
   /** Returns false if the server answers that it has removed the segment. */

@@ -11,7 +11,10 @@ package dev.regent.agent.engine.postgres.standby;
 record SourceChoice(boolean isThrough, int against) {
   static final SourceChoice PRIMARY = new SourceChoice(false, 0);
 
-  /** A number of consecutive checks, which run about once a second. */
+  /**
+   * How many consecutive checks must agree before the standby leaves its upstream standby. Checks
+   * run about once a second.
+   */
   static final int TO_LEAVE = 2;
 
   static final int TO_RETURN = 4;

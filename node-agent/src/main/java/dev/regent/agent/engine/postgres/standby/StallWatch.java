@@ -17,17 +17,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the next stronger remedy for a standby that is stuck for a reason that no check knows.
+ * Escalates the remedies for a standby that is stuck for a reason that no specific check detects.
  *
  * <p>A standby is stalled while every attempt to follow a serving primary fails at the same
  * position: its recovery does no work, dies, or waits for WAL that does not come. Any other failure
- * ends the stall, so an unreachable primary causes none. Neither does a replay that is slow,
- * paused, delayed, or waiting for a query.
+ * ends the stall, so an unreachable primary does not count as a stall. Neither does a replay that
+ * is slow, paused, delayed, or waiting for a query.
  *
  * <p>The first remedy is a restart, after which {@link Rejoin} compares the histories again and
  * rewinds the node if it has diverged. The second is a new copy, if the ledger permits one (S2).
  * Until the standby streams again, only one such copy is put in place, so the directory that it
- * replaces is never deleted (D1). A note beside the data directory keeps that count over restarts.
+ * replaces is never deleted (D1). A file beside the data directory keeps the number of copies
+ * across restarts.
  */
 public final class StallWatch implements PeriodicChecks.Check {
   /** How long a standby must be stalled before each remedy. */
@@ -39,7 +40,10 @@ public final class StallWatch implements PeriodicChecks.Check {
   private static final Duration STEP = Duration.ofMillis(50);
   private static final Duration SAMPLING = Duration.ofSeconds(1);
 
-  /** The startup process has replayed all that it has, and nobody has paused it. */
+  /**
+   * Tests whether the startup process has replayed all available WAL and waits for more, with
+   * replay not paused.
+   */
   private static final String WAITS_FOR_WAL =
       "SELECT NOT pg_is_wal_replay_paused() AND EXISTS (SELECT FROM pg_stat_activity"
           + " WHERE backend_type = 'startup' AND wait_event IN"
@@ -53,11 +57,12 @@ public final class StallWatch implements PeriodicChecks.Check {
   }
 
   /**
-   * Failed attempts in a row.
+   * A series of consecutive failed attempts to follow the primary.
    *
-   * @param position the furthest position at which one of them has failed
-   * @param since when the first one failed, or when the last remedy began
-   * @param isDue whether one has failed after the patience was over
+   * @param position the furthest position at which an attempt has failed
+   * @param since when the first attempt failed, or when the last remedy began
+   * @param isDue whether an attempt has failed at least {@link StallWatch#PATIENCE} after {@code
+   *     since}
    */
   private record Stall(
       Job.Upstream primary, Lsn position, long since, boolean isDue, boolean isRestarted) {}
@@ -70,7 +75,10 @@ public final class StallWatch implements PeriodicChecks.Check {
     this.server = server;
   }
 
-  /** Connects to the primary for an attempt. The time in which that fails does not count. */
+  /**
+   * Connects to the primary for an attempt. A failure to connect ends the stall, so that an
+   * unreachable primary does not count against the standby.
+   */
   UpstreamServer connect(Job.Upstream primary) throws JobFailed {
     try {
       return UpstreamServer.connect(server.sessions(), primary);
@@ -83,7 +91,8 @@ public final class StallWatch implements PeriodicChecks.Check {
   /**
    * Records a failed attempt.
    *
-   * @param upstream the session from the attempt's start, which a lost primary would have broken
+   * @param upstream the session that was opened when the attempt began. If it still works, the
+   *     primary was not lost during the attempt.
    */
   void failed(JobFailed failure, UpstreamServer upstream) throws IOException {
     Optional<Lsn> position = stalledAt(failure, upstream);
@@ -142,7 +151,7 @@ public final class StallWatch implements PeriodicChecks.Check {
     server.files().delete(note());
   }
 
-  /** Forgets the stall, but not the copies that were made for it. */
+  /** Forgets the stall and clears its warning. The stored number of copies stays. */
   private void end() {
     stall = Optional.empty();
     if (isWarning) {
@@ -188,7 +197,10 @@ public final class StallWatch implements PeriodicChecks.Check {
             && String.valueOf(failure.getMessage()).contains("startup process (PID"));
   }
 
-  /** Returns what the standby has replayed or, before it answers, what it has received. */
+  /**
+   * Returns the standby's replay LSN or, if it accepts no connections yet, the flush LSN that the
+   * primary shows for it.
+   */
   private Lsn position(UpstreamServer upstream) throws JobFailed {
     try {
       return server.lsn("pg_last_wal_replay_lsn()");

@@ -79,7 +79,8 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
   }
 
   private boolean follows(Upstream upstream, Lsn target) throws JobFailed, IOException {
-    // The received LSN alone does not move while the stream repeats WAL that is here already.
+    // The final check also uses latest_end_lsn, because the received LSN does not advance while the
+    // stream repeats WAL that is here already.
     if (RegentSettings.isDelayed(server.layout())) {
       return isReceiving(upstream) || DelayedReplay.appliesFirst(server, server.sql());
     }

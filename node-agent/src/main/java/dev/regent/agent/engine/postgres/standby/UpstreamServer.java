@@ -68,9 +68,9 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
   }
 
   /**
-   * Writes one WAL record. A rewound server is consistent only at the insert position that
-   * pg_rewind read here. At the start of a page, that lies beyond all WAL until another record is
-   * written.
+   * Writes one WAL record on the primary. A rewound server becomes consistent only at the insert
+   * LSN that pg_rewind read from the primary. If that LSN is at the start of a page, it lies beyond
+   * the end of the WAL until another record is written.
    */
   void writeRecord() throws JobFailed {
     session.run("SELECT pg_logical_emit_message(true, 'regent', '')");
@@ -97,10 +97,11 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
   }
 
   /**
-   * Returns the role for pg_rewind, which cannot use a WAL sender. If clients are close to taking
-   * all connections, only the superuser can count on getting one, from the reserved ones. The
-   * database's own connection limit does not apply to a superuser either. Regent's rewind role has
-   * its privileges only in the database postgres.
+   * Returns the role with which pg_rewind connects. pg_rewind cannot use a WAL sender, so it needs
+   * an ordinary connection. The superuser is chosen in place of Regent's rewind role in three
+   * cases: if clients use most connections, so that only the reserved ones are certain to be free;
+   * if the database has a connection limit, which does not apply to a superuser; and if the
+   * database is not postgres, the only one in which the rewind role has privileges.
    */
   String rewindRole() throws JobFailed {
     boolean crowded =
@@ -144,13 +145,19 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
    * @param data the size of the data directory without pg_wal
    */
   record Sizes(long data, long wal, List<Tablespace> tablespaces) {
-    /** Returns what pg_basebackup writes, which includes little of the WAL. */
+    /**
+     * Returns the size of the data directory and the tablespaces. The WAL is left out, because
+     * pg_basebackup copies little of it.
+     */
     long all() {
       return data + tablespaces.stream().mapToLong(Tablespace::bytes).sum();
     }
   }
 
-  /** The server reads the size of every file for this, which takes long if there are many. */
+  /**
+   * Measures the space that a copy of this server needs. The server reads the size of every file,
+   * which takes long if there are many.
+   */
   Sizes sizes() throws JobFailed {
     long data = 0;
     List<Tablespace> tablespaces = new ArrayList<>();

@@ -47,7 +47,11 @@ record WalSupply(
     return new WalSupply(server, upstream, upstream.history(), upstream.flushed());
   }
 
-  /** Returns whether a standby can go on from this position, which is in the primary's history. */
+  /**
+   * Returns whether a standby can get the WAL from this position on, which must be in the primary's
+   * history. A segment that the primary refuses to send is fetched from a newer timeline if
+   * possible.
+   */
   boolean ensureFrom(Lsn from) throws JobFailed, IOException {
     for (WalPosition request : requests(from)) {
       if (!isBeingWritten(request)
@@ -82,7 +86,10 @@ record WalSupply(
     return requests.stream().distinct().toList();
   }
 
-  /** The primary is writing the file that serves this request, so a role change need not ask. */
+  /**
+   * Returns whether the primary is still writing the file that serves this request. The file then
+   * certainly exists, which saves a request during a role change.
+   */
   private boolean isBeingWritten(WalPosition request) throws JobFailed {
     List<WalPosition> forks = history.lineage();
     return request.lsn().equals(startOf(flushed))
@@ -90,7 +97,10 @@ record WalSupply(
             || request.timeline().equals(forks.getLast().timeline()));
   }
 
-  /** Returns whether pg_wal has the refused segment from a newer timeline afterwards. */
+  /**
+   * Fetches a newer timeline's file for a segment that the primary has refused, and returns whether
+   * pg_wal has that file afterwards.
+   */
   private boolean fetchNewest(WalPosition refused) throws JobFailed, IOException {
     WalPosition segment = newest(refused.lsn());
     return !segment.equals(refused) && (isHere(segment) || fetch(segment));
@@ -104,7 +114,8 @@ record WalSupply(
       if (!download(segment, draft)) {
         return false;
       }
-      // Without its history, the file would make this node's position look newer than it is (S2).
+      // Without the timeline's history file, the segment would make this node's position look newer
+      // than it is (S2).
       fetchHistories(segment.timeline());
       markAsArchived(fileOf(segment));
       files.rename(draft, fileOf(segment));
@@ -133,7 +144,10 @@ record WalSupply(
     }
   }
 
-  /** The newest comes first, because recovery hangs if the newest history file is empty. */
+  /**
+   * Fetches the missing timeline history files. The newest is fetched first, because recovery hangs
+   * if the newest history file is empty.
+   */
   private void fetchHistories(TimelineId newest) throws JobFailed, IOException {
     for (int number = newest.number(); number > 1; number--) {
       String name = TimelineHistory.fileName(new TimelineId(number));
@@ -147,7 +161,7 @@ record WalSupply(
     }
   }
 
-  /** The primary archives these files, and a WAL receiver would mark them in the same way. */
+  /** Marks a fetched file as archived, as a WAL receiver would, because the primary archives it. */
   private void markAsArchived(Path file) throws IOException {
     ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
     String name = String.valueOf(file.getFileName());
@@ -156,7 +170,10 @@ record WalSupply(
     }
   }
 
-  /** Returns the segment on the timeline from whose file recovery reads it. */
+  /**
+   * Returns the segment's position on the newest timeline that contains part of it. Recovery reads
+   * that timeline's file.
+   */
   private WalPosition newest(Lsn segment) throws JobFailed {
     return new WalPosition(history.ownerOf(endOf(segment)), segment);
   }

@@ -29,7 +29,10 @@ public record Aftercare(ServerContext server) {
     return report.stream().map(Quote::forMessage).toList();
   }
 
-  /** Returns what was done, and what the operator has to do, one sentence for each. */
+  /**
+   * Updates the extensions and the statistics. Returns a report with one sentence for each thing
+   * that was done or that the operator has to do.
+   */
   public List<String> run() throws JobFailed {
     List<String> report = new ArrayList<>();
     List<String> databases = new Databases(server).names();
@@ -68,7 +71,10 @@ public record Aftercare(ServerContext server) {
     }
   }
 
-  /** Returns why the server refused a statement. The loss of the server ends all the work. */
+  /**
+   * Runs a statement, and returns the server's error message if it failed. A lost connection is
+   * thrown instead, and ends all remaining work.
+   */
   private Optional<String> failure(String database, Sql statement) throws JobFailed {
     try (SqlSession session = new Databases(server).open(database)) {
       session.run("SET statement_timeout = 0; SET lock_timeout = ?", LOCK_LIMIT.toMillis());

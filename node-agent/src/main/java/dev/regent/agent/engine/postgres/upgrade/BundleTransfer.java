@@ -16,16 +16,20 @@ import java.time.Duration;
 import java.util.Base64;
 
 /**
- * Carries the bundle from the source to a standby over PostgreSQL's own port, with the login and
- * the TLS that the data nodes use among themselves. The source's old server runs in recovery
- * meanwhile, closed to clients.
+ * Transfers the bundle, the ZIP file with the upgraded catalogs, from the node that ran pg_upgrade
+ * to a standby. The transfer uses PostgreSQL's own port, with the login and the TLS that the data
+ * nodes use among themselves. The source's old server runs in recovery meanwhile, closed to
+ * clients.
  */
 record BundleTransfer(Workspace space) {
   static final int CHUNK_BYTES = 1 << 20;
   private static final String LINK = "upgrade.zip";
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** The other node's run directory is the one that holds its pg_hba.conf. */
+  /**
+   * Reads one chunk of the bundle. The link to the bundle is in the source's run directory, which
+   * is found as the directory of its pg_hba.conf.
+   */
   private static final String READ =
       "SELECT encode(pg_read_binary_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?),"
           + " ?::bigint, ?::bigint), 'base64')";

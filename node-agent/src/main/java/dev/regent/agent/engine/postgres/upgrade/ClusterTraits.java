@@ -58,7 +58,10 @@ record ClusterTraits(
     }
   }
 
-  /** Returns whether the same max_locks_per_transaction gives that version half as many locks. */
+  /**
+   * Returns whether version {@code major} gets only half as many locks as the live server from the
+   * same max_locks_per_transaction.
+   */
   static boolean needsTwiceTheLocks(ServerContext live, int major) {
     return Versions.of(live.layout()) < FIRST_WITH_FIXED_LOCK_TABLE
         && major >= FIRST_WITH_FIXED_LOCK_TABLE;

@@ -30,7 +30,10 @@ import java.util.stream.Stream;
  * original directory is only read, and stays usable whatever happens here (U3).
  */
 final class Conversion {
-  /** The operator can abort an upgrade, and nobody else knows how long is too long. */
+  /**
+   * The time limit of each program. It is very long, because only the operator can judge when an
+   * upgrade has taken too long, and can abort it.
+   */
   private static final Duration LIMIT = Duration.ofDays(7);
 
   private static final int FIRST_WITH_NO_SYNC = 15;
@@ -46,7 +49,7 @@ final class Conversion {
   private final ScratchCluster next;
   private final ClusterTraits traits;
 
-  /** The new cluster has been created already. */
+  /** Creates a conversion into {@code next}, on which initdb must have been run already. */
   Conversion(ScratchCluster next, int from, ClusterTraits traits) throws IOException {
     this.space = next.space();
     this.files = space.server().files();
@@ -150,7 +153,8 @@ final class Conversion {
     options.add("--socketdir=" + space.run());
     int jobs = Math.min(MAX_JOBS, Runtime.getRuntime().availableProcessors());
     options.add("--jobs=" + jobs);
-    // Each job dumps one database, and locks all of its tables.
+    // Each job dumps one database and locks all of its tables, so the old server needs a larger
+    // lock table.
     options.add("--old-options=-c max_locks_per_transaction=" + (jobs + 1) * traits.locks());
     if (next.major() >= FIRST_WITH_NO_SYNC) {
       options.add("--no-sync");
@@ -166,7 +170,10 @@ final class Conversion {
     }
   }
 
-  /** Writes the bundle: the new catalogs and WAL, and what to link for the rest. */
+  /**
+   * Writes the bundle: a ZIP file with the new catalogs and WAL, and a {@link Manifest} that says
+   * which of a node's own files to link for the other relations.
+   */
   void pack(ControlFile control, Relations relations) throws JobFailed, IOException {
     Relations converted = new Relations(space, "new");
     DatabaseFiles tree = readResult(relations, converted);
@@ -200,7 +207,10 @@ final class Conversion {
                 .filter(file -> one.link().isEmpty() || file.getKey().endsWith("_init")));
   }
 
-  /** Lists the new cluster's files, and links each relation whose file is one of the empty ones. */
+  /**
+   * Lists the new cluster's files in {@code converted}. For each relation that shares its inode
+   * with an empty placeholder file, it records the relation's old path.
+   */
   private DatabaseFiles readResult(Relations relations, Relations converted)
       throws JobFailed, IOException {
     DiskMultimap byInode = new DiskMultimap(space.server(), space.root().resolve("inodes.list"));

@@ -32,7 +32,10 @@ public record CopyConversion(ServerContext server) {
     return space().oldCatalogs();
   }
 
-  /** Returns whether the preparation is there and unused. pg_upgrade can use it only once. */
+  /**
+   * Returns whether the cluster that {@link #prepare} created exists and is unused. pg_upgrade can
+   * use it only once.
+   */
   public boolean isPrepared() throws IOException {
     return server.files().isDirectory(space().newCatalogs()) && !server.files().exists(backup());
   }
@@ -49,7 +52,8 @@ public record CopyConversion(ServerContext server) {
     ScratchCluster next = new ScratchCluster(space(), space().newCatalogs(), binaries, plan.to());
     new Conversion(next, plan.from(), traits).upgrade();
     if (!hasPostgres) {
-      // initdb has created it, but the copy must have the same databases as the live server.
+      // initdb has created the database postgres, but the copy must have the same databases as the
+      // live server.
       next.control("start");
       value(next, traits, "DROP DATABASE postgres");
       next.control("stop");
@@ -57,7 +61,8 @@ public record CopyConversion(ServerContext server) {
     for (Path part : DatabaseFiles.inTablespaces(server.files(), backup(), plan.from())) {
       server.files().deleteTree(part);
     }
-    // PostgreSQL's user may have no right to rename an entry beside the data directory.
+    // The entries are moved one by one, because PostgreSQL's user may have no right to rename a
+    // directory beside the data directory.
 
     List<String> move = new ArrayList<>(List.of("mv", "--target-directory=" + target));
     server.files().list(next.directory()).forEach(entry -> move.add(entry.toString()));
@@ -66,7 +71,10 @@ public record CopyConversion(ServerContext server) {
     return end;
   }
 
-  /** Crash recovery replays exactly the WAL in the backup, and needs no new timeline. */
+  /**
+   * Starts the backup in crash recovery, which replays exactly the WAL in the backup and needs no
+   * new timeline.
+   */
   private void recover(ScratchCluster old, ClusterTraits traits) throws JobFailed, IOException {
     server.files().delete(backup().resolve(Layout.SIGNAL));
     server.files().delete(Layout.recoverySignal(backup()));

@@ -111,7 +111,10 @@ public record DatabaseFiles(List<String> directories, List<String> tablespaces) 
     return found;
   }
 
-  /** A setting can name a directory in the data directory, as an archive_command often does. */
+  /**
+   * Links the operator's own subdirectories of the data directory into the target. A setting can
+   * refer to such a directory, as an archive_command often does.
+   */
   public static void linkOperatorsDirectories(PostgresFiles access, Path data, Path target)
       throws IOException {
     for (Path entry : access.list(data)) {

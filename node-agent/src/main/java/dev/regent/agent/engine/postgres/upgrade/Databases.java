@@ -33,12 +33,12 @@ public record Databases(ServerContext server) {
         "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
   }
 
-  /** Opens a session for what all databases share, in the {@link MaintenanceDatabase}. */
+  /** Opens a session for queries of the shared catalogs, in the {@link MaintenanceDatabase}. */
   public SqlSession open() throws JobFailed {
     return MaintenanceDatabase.open(server.sessions().maintenanceDatabase(), this::open);
   }
 
-  /** Opens a session that is patient enough for large catalogs. */
+  /** Opens a session whose timeouts are long enough for large catalogs. */
   public SqlSession open(String database) throws JobFailed {
     return open(database, Sql.of(""));
   }
@@ -62,7 +62,7 @@ public record Databases(ServerContext server) {
     return open(database, Sql.of("SET session_replication_role = replica"));
   }
 
-  /** Returns the first column of a query about what all databases share. */
+  /** Returns the first column of a query of the shared catalogs. */
   public List<String> column(@CompileTimeConstant String query) throws JobFailed {
     try (SqlSession session = open()) {
       return session.rows(query).stream().map(List::getFirst).toList();
@@ -76,7 +76,10 @@ public record Databases(ServerContext server) {
     }
   }
 
-  /** Returns the few rows of a query in all databases, one after the other. */
+  /**
+   * Runs a query in every database, and returns all of its rows. The result is held in memory, so
+   * it must be small.
+   */
   public List<List<String>> rows(@CompileTimeConstant String query) throws JobFailed {
     List<List<String>> rows = new ArrayList<>();
     for (String database : names()) {

@@ -15,7 +15,10 @@ import java.util.Optional;
  * generated column, a partition key or extended statistics use them. None of them is run here.
  */
 public record FunctionChecks(ServerContext server) {
-  /** Lists those functions, and whether a mere restore of the schema plans their calls. */
+  /**
+   * Lists the functions that these objects use, and for each whether merely restoring the schema
+   * makes PostgreSQL plan a call of it.
+   */
   private static final String USED =
       """
       SELECT DISTINCT coalesce(oprcode::oid, refobjid),
@@ -29,7 +32,8 @@ public record FunctionChecks(ServerContext server) {
       """;
 
   /**
-   * A restore evaluates immutable functions with constant arguments. It also checks a domain's
+   * Lists the functions and domain constraints of non-superusers that a restore of the schema can
+   * run. A restore evaluates immutable functions with constant arguments. It also checks a domain's
    * constraints for each literal of an array or a row that contains the domain.
    */
   private static final String OF_ORDINARY_ROLES =
@@ -45,7 +49,10 @@ public record FunctionChecks(ServerContext server) {
   private static final String COMMENTS_AND_STRINGS = "--[^\\n]*|/[*]([^*]|[*]+[^*/])*[*]+/|'[^']*'";
   private static final String NAME = "(\"[^\"]+\"|[[:alpha:]_][\\w$]*)";
 
-  /** Matches what announces a table or a type, a schema, a name, and the parenthesis of a call. */
+  /**
+   * Matches a name in a function's body. The groups are a preceding {@code ::}, FROM or JOIN, the
+   * schema, the name, and the opening parenthesis of a call.
+   */
   private static final String REFERENCE =
       "(?:(::|\\m(?:from|join)\\M)\\s*)?(?:" + NAME + "\\s*[.]\\s*)?" + NAME + "\\s*([(])?";
 
@@ -59,8 +66,9 @@ public record FunctionChecks(ServerContext server) {
       """;
 
   /**
-   * Follows the calls from the used functions until one sets its own search path. It lists those
-   * that name, without a schema, an object that exists only outside pg_catalog.
+   * Lists the functions that name, without a schema, an object that exists only outside pg_catalog.
+   * The search starts at the functions of {@link #USED} and follows their calls, but stops at any
+   * function that sets its own search_path.
    */
   private static final String UNQUALIFIED =
       """
@@ -90,7 +98,10 @@ public record FunctionChecks(ServerContext server) {
     return unqualified(true, "pg_upgrade would fail");
   }
 
-  /** Returns the other functions that would fail in an apply worker. */
+  /**
+   * Returns the functions that pg_upgrade accepts, but that would fail in a logical replication
+   * apply worker.
+   */
   public List<String> obstaclesToReplication() throws JobFailed {
     return unqualified(false, "the copy could not apply changes to their tables");
   }

@@ -42,10 +42,13 @@ public final class MajorUpgrade {
   private volatile Optional<StagedUpgrade> staged;
   private Optional<Inventory> inventory = Optional.empty();
 
-  /** The upgrade whose new directory has its configuration and nothing else yet. */
+  /** The upgrade whose new directory contains only its configuration files so far. */
   private Optional<UpgradePlan> begun = Optional.empty();
 
-  /** What the primary read just before it stopped. A relation that is newer is copied instead. */
+  /**
+   * The cluster's traits and relations, as the primary read them just before it stopped. A relation
+   * that was created later is copied instead of linked.
+   */
   private record Inventory(UpgradePlan plan, ClusterTraits traits, Relations relations) {}
 
   public MajorUpgrade(ServerContext server) throws IOException {
@@ -78,7 +81,7 @@ public final class MajorUpgrade {
               ? systemId.get()
               : new ScratchCluster(space, space.newCatalogs(), binaries, to)
                   .create(ClusterTraits.read(server));
-      // Whatever is written now need not be written while clients wait.
+      // A checkpoint and a sync now leave less to write while clients wait.
       checkpoint();
       NewDirectory.sync(server, List.of(space.root()));
       store(
@@ -90,7 +93,7 @@ public final class MajorUpgrade {
     }
   }
 
-  /** Removes a preparation for which the ledger has asked nothing. */
+  /** Removes this node's preparation, unless a step of the upgrade has already begun here. */
   public void cancel(SystemId systemId) throws IOException {
     lock.lock();
     try {
@@ -144,7 +147,7 @@ public final class MajorUpgrade {
     new UpgradeSwap(server).undo(upgrade, own);
   }
 
-  /** Provides what starts the old version's server. */
+  /** Provides the {@link Starter} of the old version's server. */
   public interface Starters {
     Starter get() throws JobFailed, IOException;
   }
@@ -167,7 +170,10 @@ public final class MajorUpgrade {
     inventory = Optional.of(new Inventory(own.plan(), ClusterTraits.read(server), relations));
   }
 
-  /** The old server starts in recovery meanwhile, to serve the bundle or to be promoted again. */
+  /**
+   * Runs pg_upgrade and offers the resulting bundle to the standbys. The old server is started in
+   * recovery meanwhile, so that it can serve the bundle or be promoted again.
+   */
   private void convert(StagedUpgrade own, Starter starter) throws JobFailed, IOException {
     Inventory known =
         inventory
@@ -191,7 +197,8 @@ public final class MajorUpgrade {
         beginDirectory(own);
         await(packed);
       } finally {
-        // This kills pg_upgrade after a failure or an abort, and closing waits for its end.
+        // After a failure or an abort, this kills pg_upgrade. Closing the executor then waits until
+        // it has ended.
         beside.shutdownNow();
       }
     }
@@ -222,7 +229,10 @@ public final class MajorUpgrade {
     begun = Optional.of(own.plan());
   }
 
-  /** Readers are disconnected only if they hold up the replay. */
+  /**
+   * Replays all received WAL and makes a restartpoint. Readers are disconnected only if they hold
+   * up the replay.
+   */
   private void flush(Starter starter) throws JobFailed, IOException {
     starter.startAlone();
     Replay replay = new Replay(server);
@@ -253,7 +263,10 @@ public final class MajorUpgrade {
     store(own.at(Progress.LINKED));
   }
 
-  /** Returns whether {@link #tidy} has anything to wait for. */
+  /**
+   * Returns whether this node has a prepared or unfinished upgrade, which {@link #tidy} may have to
+   * clean up.
+   */
   public boolean isStaged() {
     return staged.isPresent();
   }

@@ -119,7 +119,11 @@ public final class NewConfiguration {
             .orElse("");
   }
 
-  /** A line that moves into another file must name its include by an absolute path. */
+  /**
+   * Returns the text that replaces an include directive: the migrated contents of the included
+   * files if they have a removed setting, or else the directive. A nested directive gets an
+   * absolute path, because it may be copied into another file.
+   */
   private String included(Matcher line, Path named, int depth) throws IOException {
     boolean isDirectory = line.group(1).equalsIgnoreCase("include_dir");
     if (isDirectory) {
@@ -140,7 +144,10 @@ public final class NewConfiguration {
     return depth == 0 ? line.group() : line.group(1) + " = " + Quote.setting(named.toString());
   }
 
-  /** The program reads every file, and fails on an unknown name or an invalid value. */
+  /**
+   * Runs the new version's {@code postgres -C}, which reads every configuration file and fails on
+   * an unknown name or an invalid value.
+   */
   private void validate(Path target, Path run) throws JobFailed, IOException {
     files.replaceIfDifferent(target.resolve("PG_VERSION"), major + "\n");
     ServerContext trial = live.beside(target, run, live.settings().endpoint().port());

@@ -40,7 +40,7 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     delete();
     files().makeDirectory(path());
     new NewConfiguration(server, staged.binaries(), staged.plan().to()).write(path(), space.run());
-    // The check needed this file, and the bundle brings it again.
+    // The validation needed this file. It is deleted because the bundle contains it too.
     files().deleteUnsynced(path().resolve("PG_VERSION"));
     DatabaseFiles.linkOperatorsDirectories(files(), live().data(), path());
     DataDirectory.of(server).mark(path());
@@ -66,14 +66,17 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     }
   }
 
-  /** One call for each file system is much faster than one for each file. */
+  /** Syncs the file systems of these paths, which is much faster than syncing each file. */
   static void sync(ServerContext server, List<Path> volumes) throws JobFailed, IOException {
     List<String> command = new ArrayList<>(List.of("sync", "--file-system"));
     volumes.forEach(volume -> command.add(volume.toString()));
     server.helpers().runBeside(Tool.other("sync"), command, "", SYNC_LIMIT);
   }
 
-  /** Files that lacked a change would pass every later check, and hold wrong rows (U2). */
+  /**
+   * Fails unless this node's data is the same as the data from which the bundle was made. Files
+   * that lacked a change would pass every later check, and hold wrong rows (U2).
+   */
   private void requireSameData(Manifest manifest) throws JobFailed, IOException {
     ControlFile own = ControlFile.read(server);
     if (!manifest.systemId().equals(staged.plan().systemId())) {

@@ -41,7 +41,10 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
           "psql",
           "vacuumdb");
 
-  /** The primary has two copies of the catalogs, the bundle and the new directory. */
+  /**
+   * How many times the size of the catalogs the primary needs: for the old and the new catalogs in
+   * the workspace, the bundle, and the new directory.
+   */
   private static final int CATALOG_COPIES = 4;
 
   private static final long SPARE_BYTES = 256L << 20;
@@ -75,7 +78,7 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
                 .formatted(binaries, version, to));
   }
 
-  /** Returns what else stands in the way, each with its remedy. */
+  /** Returns the obstacles to the upgrade other than wrong binaries, each with its remedy. */
   List<String> obstacles() throws JobFailed, IOException {
     return Stream.of(
             extensions(),
@@ -90,7 +93,10 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
         .toList();
   }
 
-  /** The new version starts another archive, which would never take these files (D3). */
+  /**
+   * Reports WAL that is still waiting to be archived. The new version starts a new archive, which
+   * would never receive these files (D3).
+   */
   private Optional<String> unarchivedWal() {
     return server.files().exists(server.layout().unarchivedNote())
         ? Optional.of("WAL from before a role change is not archived yet; see regent status")

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 record PgUpgradeFailure(Workspace space, int to) {
   private static final int QUOTED_BYTES = 600;
 
-  /** In a log, the failed statement follows its error, and can be long. */
+  /**
+   * How much of the end of a log is searched for the error. The failed statement is logged after
+   * its error, and can be long.
+   */
   private static final int SEARCHED_BYTES = 1 << 20;
 
   private static final Pattern REPORT = Pattern.compile("[^\\s\"]+\\.(txt|log)");
@@ -65,7 +68,10 @@ record PgUpgradeFailure(Workspace space, int to) {
         .orElse("");
   }
 
-  /** A minor release can add a parameter, which older releases of later major versions lack. */
+  /**
+   * Returns the advice for an error. An unknown parameter may have been added in a minor release,
+   * so that older minor releases of the new major version lack it.
+   */
   private String remedy(String error) {
     return error.matches(".*unrecognized (configuration )?parameter.*")
         ? ("install the newest minor release of PostgreSQL %d, and reset the parameter"

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Finds what the databases hold that an upgrade would lose, or that pg_upgrade refuses. */
 public record PrimaryChecks(ServerContext server) {
-  /** Returns what stands in the way, each with its remedy. */
+  /** Returns the obstacles to an upgrade, each with its remedy. */
   public List<String> obstacles() throws JobFailed {
     List<String> found = new ArrayList<>();
     named(
@@ -46,7 +46,10 @@ public record PrimaryChecks(ServerContext server) {
     return found;
   }
 
-  /** The rehearsal creates its own databases, so it would show none of these. */
+  /**
+   * Returns the obstacles in pg_database. The rehearsal would find none of them, because it creates
+   * its own databases.
+   */
   private List<String> ofDatabases() throws JobFailed {
     List<String> found = new ArrayList<>();
     named(
@@ -57,7 +60,8 @@ public record PrimaryChecks(ServerContext server) {
                 "only template0 must refuse connections, which is not so for %s; change that with"
                         .formatted(names)
                     + " ALTER DATABASE ... ALLOW_CONNECTIONS, or drop a database that is invalid"));
-    // From PostgreSQL 15 on, initdb gives postgres this OID, and pg_upgrade keeps each database's.
+    // From PostgreSQL 15 on, initdb gives the database postgres the OID 5, and pg_upgrade preserves
+    // each database's OID.
     named("SELECT datname FROM pg_database WHERE oid = 5 AND datname <> 'postgres'")
         .ifPresent(name ->
             found.add(
@@ -79,7 +83,10 @@ public record PrimaryChecks(ServerContext server) {
     }
   }
 
-  /** The rehearsal's dump must not fill the live server's lock table, which clients need too. */
+  /**
+   * Returns an obstacle if the live server's lock table is too small for the rehearsal's pg_dump.
+   * The dump must not fill that table, because clients need it too.
+   */
   Optional<String> lackOfLocks() throws JobFailed {
     return new Databases(server)
             .rows(

@@ -24,15 +24,16 @@ record Rehearsal(Workspace space, ScratchCluster next, ClusterTraits traits) {
   private static final int FIRST_WITH_PARSED_BODIES = 14;
 
   /**
-   * The steps that are not rehearsed: the stop, the ledger's entries, the transfer, the start and
-   * the promotion.
+   * The time allowed for the steps that are not rehearsed: the stop, the ledger's entries, the
+   * transfer, the start and the promotion.
    */
   private static final Duration RESTART = Duration.ofSeconds(3);
 
   /**
-   * A restore runs as a superuser, and evaluates immutable functions and domain constraints. This
-   * trigger empties both as soon as they are created, except those of extensions. No other function
-   * can then be called, so the others keep their bodies for pg_upgrade to check.
+   * An event trigger that keeps users' code from running during the rehearsal. A restore runs as a
+   * superuser, and evaluates immutable functions and domain constraints. The trigger replaces both
+   * with empty code as soon as they are created, except those of extensions. No other function can
+   * then be called, so the others keep their bodies for pg_upgrade to check.
    */
   private static final String EMPTYING_TRIGGER =
       """
@@ -88,7 +89,10 @@ record Rehearsal(Workspace space, ScratchCluster next, ClusterTraits traits) {
     return Duration.ofNanos(server.waits().now() - start).plus(RESTART);
   }
 
-  /** The dump creates its other databases from template0. */
+  /**
+   * Installs {@link #EMPTYING_TRIGGER} in the initial databases. The databases that the dump
+   * creates inherit it from template0.
+   */
   private void keepUsersCodeOut(ScratchCluster schema) throws JobFailed, IOException {
     String trigger =
         Sql.of(

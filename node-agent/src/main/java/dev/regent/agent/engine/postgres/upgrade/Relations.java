@@ -88,7 +88,10 @@ final class Relations {
     return new Relation(group.getKey(), link, sizes);
   }
 
-  /** Links every fork and segment that this node has of the bundle's relations into the target. */
+  /**
+   * Creates a hard link in the target for every fork and segment that this node has of the
+   * relations that the bundle lists.
+   */
   static void linkOwnFiles(Workspace space, int from, Path target) throws JobFailed, IOException {
     PostgresFiles files = space.server().files();
     Path data = space.server().layout().data();

@@ -50,7 +50,7 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
     settings.put("fsync", "off");
     settings.put("jit", "off");
     settings.put("restart_after_crash", "off");
-    // pg_rewind looks for it in the control file.
+    // pg_rewind requires this setting, and reads it from the control file.
     settings.put("wal_log_hints", "on");
     if (ClusterTraits.needsTwiceTheLocks(space.server(), major)) {
       settings.put("max_locks_per_transaction", Long.toString(2 * traits.locks()));
@@ -85,7 +85,7 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
     }
   }
 
-  /** Runs psql as the superuser. Any settings take the place of those in PGOPTIONS. */
+  /** Runs psql as the superuser. If {@code settings} is not empty, it replaces PGOPTIONS. */
   String psql(ClusterTraits traits, Map<String, String> settings, List<String> arguments)
       throws JobFailed, IOException {
     StringBuilder options = new StringBuilder();

@@ -10,9 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What this node has been prepared for by an administrator. It is stored beside the data directory.
+ * The upgrade for which an administrator has prepared this node. It is stored beside the data
+ * directory.
  *
- * @param binaries the directory of the new version's programs
+ * @param binaries the directory of the new version's binaries
  */
 record StagedUpgrade(UpgradePlan plan, Path binaries, Progress progress) {
   private static final Pattern TEXT =
@@ -20,7 +21,7 @@ record StagedUpgrade(UpgradePlan plan, Path binaries, Progress progress) {
 
   /** How far the node has come. */
   enum Progress {
-    /** The ledger has asked for nothing yet, so another preparation may replace this one. */
+    /** No step of the upgrade has begun, so another preparation may replace this one. */
     PREPARED,
     /** The node has begun its part. */
     STARTED,

@@ -17,12 +17,17 @@ public record Statistics(ServerContext server, String database) {
       "SELECT oid, oid::regclass FROM pg_class WHERE relkind IN ('r', 'm', 'p')"
           + " AND relpersistence <> 't' ORDER BY 1";
 
-  /** Collects rough statistics, which takes seconds. {@link #collect} reports the failures. */
+  /**
+   * Collects rough statistics, which takes seconds. Failures are ignored, because {@link #collect}
+   * reports them later.
+   */
   void collectRoughly() throws JobFailed {
     var _ = analyze(Sql.of("SET default_statistics_target = 1; SET lock_timeout = '10ms'"));
   }
 
-  /** Returns what the operator has to do, if any table could not be analyzed. */
+  /**
+   * Analyzes the database, and returns advice for the operator if any table could not be analyzed.
+   */
   public Optional<String> collect() throws JobFailed {
     return analyze(Sql.of("SET lock_timeout = '2s'"));
   }
@@ -49,7 +54,10 @@ public record Statistics(ServerContext server, String database) {
     }
   }
 
-  /** The server supplies the name, which need not be UTF-8. The table may have been dropped. */
+  /**
+   * Returns a statement that analyzes the table with this OID, unless it has been dropped. The
+   * server looks up the name itself, because the name need not be valid UTF-8.
+   */
   private static Sql analyzeTable(String oid) {
     return Sql.of(
         "DO ?",

@@ -21,11 +21,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Has an empty server of another version load this node's libraries and read its pg_hba.conf. A
- * mistake in either would show only after the point of no return, and would lock the clients out.
+ * Tests this node's libraries and pg_hba.conf on an empty server of another version. Without this
+ * test, a problem with either would show only after the point of no return, and would lock the
+ * clients out.
  */
 public final class TrialServer {
-  /** Returns where each setting is made, its name, its value, and the library path there. */
+  /**
+   * Lists the settings that name libraries: where each is set, its name, its value, and the
+   * dynamic_library_path that is set in the same place.
+   */
   private static final String SETTINGS =
       """
       SELECT min(place), name, left(value, 4096), path FROM (
@@ -42,7 +46,10 @@ public final class TrialServer {
         'oauth_validator_libraries') AND value <> '' GROUP BY 2, 3, 4 ORDER BY 1, 2
       """;
 
-  /** A rule that can never match, such as hostssl without TLS, has an error but also a type. */
+  /**
+   * Finds the first rule that the server cannot parse. It tests the type and not the error, because
+   * a valid rule that can never match, such as hostssl without TLS, has an error too.
+   */
   private static final String REJECTED_RULE =
       "SELECT 'rule', line_number, error FROM pg_hba_file_rules WHERE type IS NULL"
           + " ORDER BY 2 LIMIT 1";
@@ -98,7 +105,9 @@ public final class TrialServer {
     }
     String name = setting.get(1);
     Map<String, String> options = new TreeMap<>();
-    // Any role can set local_preload_libraries, so that setting must keep its restrictions.
+    // Libraries are tested through session_preload_libraries, except those of
+    // local_preload_libraries. Any role can set that parameter, so its restrictions must still
+    // apply.
     options.put(
         name.startsWith("local") ? name : "session_preload_libraries",
         name.endsWith("libraries") ? setting.get(2) : Quote.name(setting.get(2)));
@@ -123,10 +132,15 @@ public final class TrialServer {
     }
   }
 
-  /** The view reads the file, while the server keeps the rules that it was started with. */
+  /**
+   * Returns whether the server rejects one of these rules, and records the obstacle if so. The view
+   * pg_hba_file_rules reads the new file, while the server keeps using the rules that it was
+   * started with.
+   */
   private boolean rejects(HbaRules rules) throws JobFailed, IOException {
     live.files().replaceIfDifferent(cluster.directory().resolve("pg_hba.conf"), rules.text());
-    // This replaces PGOPTIONS, which may be too new for the version of a switch back.
+    // Passing an option replaces PGOPTIONS. When switching back, PGOPTIONS may name settings that
+    // the older version does not know.
     Map<String, String> options = Map.of("lc_messages", "C");
     Matcher found =
         REJECTION.matcher(cluster.psql(traits, options, List.of("--command=" + REJECTED_RULE)));
@@ -140,7 +154,9 @@ public final class TrialServer {
     return true;
   }
 
-  /** PostgreSQL gives no reason for some invalid options. */
+  /**
+   * Returns why a rule was rejected. PostgreSQL itself gives no reason for some invalid options.
+   */
   private static String reason(HbaRules.Rule rule, String error) {
     if (rule.text().matches(".*clientcert=\"?(0|1|no-verify)\\b.*")) {
       return "clientcert must be verify-ca in place of 1, and be left out in place of 0"

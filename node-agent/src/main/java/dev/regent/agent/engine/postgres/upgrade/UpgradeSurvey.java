@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one data node has found about an upgrade. The survey leaves nothing behind.
+ * The results of one data node's checks before an upgrade. The checks leave no files behind.
  *
- * @param obstacles what stands in the way, each with its remedy
+ * @param obstacles what prevents the upgrade, each with its remedy
  * @param notes what the upgrade would change or lose
- * @param pause what a rehearsal predicts
+ * @param pause how long writes would pause, if a rehearsal has measured it
  */
 public record UpgradeSurvey(
     boolean checksums, List<String> obstacles, List<String> notes, Optional<Duration> pause) {

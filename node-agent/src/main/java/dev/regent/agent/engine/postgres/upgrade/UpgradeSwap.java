@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 record UpgradeSwap(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeSwap.class);
 
-  /** A node without a complete new directory is left with none, and then takes a base backup. */
+  /**
+   * Sets the old data directory aside and moves the new one in. A node without a complete new
+   * directory is left without a data directory, and then takes a base backup.
+   */
   void run(Upgrade upgrade, Optional<StagedUpgrade> staged) throws JobFailed, IOException {
     DataDirectory directory = DataDirectory.of(server);
     if (ControlFile.systemIdOf(files(), layout().data()).filter(upgrade::hasReplaced).isPresent()) {
@@ -88,7 +91,10 @@ record UpgradeSwap(ServerContext server) {
     }
   }
 
-  /** Names the old directory and its binaries, until the upgrade has been cleaned up. */
+  /**
+   * Returns the file that names the old directory and its binaries. It exists until the upgrade has
+   * been cleaned up.
+   */
   Path undoNote() throws IOException {
     return layout().sibling("upgrade_undo");
   }
@@ -101,7 +107,11 @@ record UpgradeSwap(ServerContext server) {
     }
   }
 
-  /** This also keeps a false report of an upgrade from setting a current directory aside. */
+  /**
+   * Fails unless the data directory is older than the new version and the configured binaries are
+   * of that version. This also keeps a false report of an upgrade from setting a current directory
+   * aside.
+   */
   private void requireNewBinaries(UpgradePlan plan) throws JobFailed, IOException {
     if (Versions.of(layout()) >= plan.to() || ProgramVersion.majorOf(server) != plan.to()) {
       throw MajorUpgrade.failed(

@@ -9,12 +9,12 @@ import java.util.List;
 /** A directory beside the data directory, in which pg_upgrade and its temporary servers work. */
 record Workspace(ServerContext server, String name) {
 
-  /** The one for the upgrade itself. */
+  /** Returns the workspace for the upgrade itself. */
   static Workspace forUpgrade(ServerContext server) {
     return new Workspace(server, "upgrade");
   }
 
-  /** The one for checks and rehearsals. */
+  /** Returns the workspace for checks and rehearsals. */
   static Workspace forCheck(ServerContext server) {
     return new Workspace(server, "upgrade_check");
   }
@@ -42,12 +42,14 @@ record Workspace(ServerContext server, String name) {
     return root().resolve("catalogs.zip");
   }
 
-  /** Only PostgreSQL's user can reach the sockets in it. */
+  /**
+   * Returns the directory for the temporary servers' sockets. Only PostgreSQL's user can access it.
+   */
   Path run() {
     return server.layout().run().resolve(name);
   }
 
-  /** Makes it empty. */
+  /** Creates an empty workspace, after deleting any existing one. */
   void create() throws IOException {
     delete();
     server.files().makeDirectory(root());

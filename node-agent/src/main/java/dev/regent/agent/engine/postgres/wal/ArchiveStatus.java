@@ -19,7 +19,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
   /** Queues a file for archiving, unless it is already queued or archived. */
   public void offer(String file) throws IOException {
     if (!isKnown(file)) {
-      // The server may offer it at the same moment.
+      // PostgreSQL may create the same marker at this moment.
       files.createIfMissing(of(file, READY));
     }
   }
@@ -44,7 +44,10 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     files.rename(of(file, READY), of(file, DONE));
   }
 
-  /** Makes those of the files that wait count as archived, with one sync for all of them. */
+  /**
+   * Marks those of these files that are waiting in the queue as archived, with one sync for all of
+   * them.
+   */
   public void settleAll(List<String> names) throws IOException {
     List<String> waiting = names.stream().filter(this::isWaiting).toList();
     for (String name : waiting) {
@@ -63,17 +66,22 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
     return files.exists(of(file, READY));
   }
 
-  /** Checks for {@code .done} twice, since the archiver may rename the marker in between. */
+  /**
+   * Returns whether a file is queued or archived. It checks for {@code .done} twice, because the
+   * archiver may rename the marker in between.
+   */
   boolean isKnown(String file) {
     return files.exists(of(file, DONE)) || isWaiting(file) || files.exists(of(file, DONE));
   }
 
-  /** Returns the whole segments that wait, oldest first. */
+  /** Returns the whole segments that are waiting to be archived, oldest first. */
   public List<String> waitingSegments() throws IOException {
     return waitingFiles().stream().filter(WalFiles::isSegment).toList();
   }
 
-  /** Returns the segments and history files that exist and wait, oldest first. */
+  /**
+   * Returns the segments and history files that exist and are waiting to be archived, oldest first.
+   */
   public List<String> waitingFiles() throws IOException {
     if (files.notExists(directory())) {
       return List.of();

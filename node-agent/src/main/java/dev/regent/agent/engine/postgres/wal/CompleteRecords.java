@@ -71,7 +71,10 @@ record CompleteRecords(PostgresFiles files, WalFiles wal, TimelineId timeline) {
     private static final int OVERWRITES = 0x0004;
     private static final int OVERWRITES_UNTIL_18 = 0x0008;
 
-    /** Each page begins with a number that grows with PostgreSQL's version. */
+    /**
+     * PostgreSQL 18's XLOG_PAGE_MAGIC. Each page begins with this number, which is higher in each
+     * later version.
+     */
     private static final int MAGIC_OF_18 = 0xD118;
 
     /** Returns whether the page is neither blank nor left over from a recycled segment. */

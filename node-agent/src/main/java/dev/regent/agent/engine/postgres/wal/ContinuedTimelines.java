@@ -62,9 +62,10 @@ public record ContinuedTimelines(Layout layout) {
   }
 
   /**
-   * Returns where the primary's history lacks WAL that its own writer had sent to a standby.
+   * Returns the fork at which the primary's history lacks WAL that an earlier run of the same
+   * primary had sent to a standby, if there is one.
    *
-   * @param continued the primary's list
+   * @param continued the primary's list of continued timelines
    * @param standby the history of the timeline on which the standby's WAL ends
    * @param end the end of the standby's last whole record
    */
@@ -111,7 +112,11 @@ public record ContinuedTimelines(Layout layout) {
     return fork.filter(_ -> isWhole);
   }
 
-  /** Returns nothing if the old timeline's last segment is gone. Archiving renames that file. */
+  /**
+   * Returns the end of the record that begins at a fork on the old timeline, or empty if that
+   * timeline's last segment is gone. With archiving on, PostgreSQL renames that segment to {@code
+   * .partial}.
+   */
   private Optional<Lsn> endOfRecordAt(WalPosition fork, long segmentBytes) throws IOException {
     WalFiles wal = new WalFiles(layout.wal(), segmentBytes);
     String segment = wal.segmentName(fork.timeline(), fork.lsn());

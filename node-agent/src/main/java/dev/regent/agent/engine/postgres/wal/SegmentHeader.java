@@ -20,7 +20,10 @@ public record SegmentHeader(SystemId systemId, Lsn start, long segmentBytes) {
   private static final int SEGMENT_BYTES = 32;
   private static final int LENGTH = 36;
 
-  /** Returns nothing if the file is truncated, or is not the segment that its name says. */
+  /**
+   * Reads a segment's header. Returns empty if the file is truncated, or is not the segment that
+   * its name says.
+   */
   public static Optional<SegmentHeader> of(PostgresFiles files, Path segment) throws IOException {
     ByteBuffer bytes = files.readAt(segment, 0, LENGTH).order(ByteOrder.nativeOrder());
     if (bytes.limit() < LENGTH || bytes.getInt(SEGMENT_BYTES) != files.size(segment)) {

@@ -25,7 +25,10 @@ public record SetAsideWal(Layout layout) {
     }
   }
 
-  /** Moves a file here. Two major versions may use the same name, so a second one is numbered. */
+  /**
+   * Moves a file into the directory. Two major versions may use the same file name, so a duplicate
+   * gets a number as a suffix.
+   */
   public void take(Path file) throws IOException {
     PostgresFiles files = layout.files();
     String name = String.valueOf(file.getFileName());
@@ -35,7 +38,8 @@ public record SetAsideWal(Layout layout) {
     for (int number = 2; files.exists(target); number++) {
       target = directory().resolve(name + "." + number);
     }
-    // The file may be on another volume, or be a hard link to one that PostgreSQL will recycle.
+    // The file is copied and not renamed, because it may be on another volume, or be a hard link to
+    // a segment that PostgreSQL will recycle.
     files.copy(file, target);
     files.delete(file);
   }

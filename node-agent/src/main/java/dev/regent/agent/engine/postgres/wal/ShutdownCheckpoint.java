@@ -28,7 +28,8 @@ public record ShutdownCheckpoint(TimelineId timeline, Lsn start) {
   private static final int DB_SHUTDOWNED = 1;
 
   /**
-   * Returns nothing if the control file has another state, an unknown version or a wrong checksum.
+   * Reads the checkpoint from the control file. Returns empty if the server was not shut down
+   * cleanly, or if the file has an unknown version or a wrong checksum.
    */
   public static Optional<ShutdownCheckpoint> read(PostgresFiles files, Path data)
       throws IOException {
@@ -50,7 +51,10 @@ public record ShutdownCheckpoint(TimelineId timeline, Lsn start) {
         : Optional.empty();
   }
 
-  /** The checksum's offset depends on the version, but only zeros follow it. */
+  /**
+   * Returns whether the control file's checksum is valid. Its offset depends on the version, so it
+   * is found as the last nonzero word, which only zeros follow.
+   */
   private static boolean hasChecksum(ByteBuffer bytes) {
     int offset = MAX_BYTES - Integer.BYTES;
     while (offset > TIMELINE && bytes.getInt(offset) == 0) {

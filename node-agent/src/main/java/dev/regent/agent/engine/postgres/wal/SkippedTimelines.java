@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  * Manages the empty history files in pg_wal, which stand for timeline numbers that a promotion
  * skipped ({@link ReservedTimelines}).
  *
- * <p>The files below a real history file must be archived. The archive may already have such a
- * name, from a node that used the number and died before the others learned of it. Most archives
- * refuse a second file with the same name, so the archiver would retry forever and archive nothing
- * else.
+ * <p>The empty files with lower numbers than a real history file must be archived. The archive may
+ * already have such a name, from a node that used the number and died before the others learned of
+ * it. Most archives refuse a second file with the same name, so the archiver would retry forever
+ * and archive nothing else.
  *
  * <p>A refused file is therefore withdrawn from the queue. Once another file has been archived,
- * which proves that the archive works, it gets a second attempt. If it is refused again, it is
- * assumed to be in the archive.
+ * which proves that the archive works, the refused file gets a second attempt. If it is refused
+ * again, it is assumed to be in the archive.
  */
 public final class SkippedTimelines {
   private static final Logger LOG = LoggerFactory.getLogger(SkippedTimelines.class);
@@ -46,9 +46,9 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Removes the empty files above the newest real one, which a promotion that never happened has
-   * left. In a test, recovery chose the highest as its target and waited for it forever. Empty
-   * files below a real one stay, since standbys fetch all of them.
+   * Removes the empty files with higher numbers than the newest real history file. They were left
+   * by a promotion that never happened, and recovery would choose the highest as its target and
+   * wait for it forever. Empty files with lower numbers stay, because standbys fetch all of them.
    */
   public void removeUnused() throws IOException {
     for (Path history : histories()) {
@@ -61,8 +61,8 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Queues the empty files that the archiver does not know, as after a promotion by another
-   * release.
+   * Queues the empty files that have no archive status yet, as after a promotion by another release
+   * of Regent.
    */
   public void offer() throws IOException {
     boolean isBelowFull = false;

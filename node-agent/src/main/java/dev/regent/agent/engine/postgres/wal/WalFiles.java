@@ -30,7 +30,10 @@ public record WalFiles(Path directory, long segmentBytes) {
     return SEGMENT.matcher(name).matches();
   }
 
-  /** Recovery reads segments and history files, but no .partial or .backup files. */
+  /**
+   * Returns whether the name is that of a segment or a history file. Recovery reads no .partial or
+   * .backup files.
+   */
   public static boolean isReadByRecovery(String name) {
     return isSegment(name) || HISTORY.matcher(name).matches();
   }

@@ -7,7 +7,10 @@ import java.util.List;
 
 /** Reads the result of a query in batches. */
 public final class Cursors {
-  /** A batch of settings of 4 KiB each stays below the limit of {@link SqlSession}. */
+  /**
+   * The number of rows per fetch. Even with rows of 4 KiB, such as long settings, a batch stays
+   * below the result size limit of {@link SqlSession}.
+   */
   private static final int BATCH = 500;
 
   private Cursors() {}

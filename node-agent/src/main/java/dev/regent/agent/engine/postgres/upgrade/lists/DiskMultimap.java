@@ -18,7 +18,7 @@ import java.util.Map;
 
 /**
  * Groups values by key in a file, because the names of a database's files do not fit into the
- * daemon's heap. Both are ASCII without line breaks, and a key contains no space.
+ * daemon's heap. Keys and values are ASCII without line breaks, and a key contains no space.
  */
 public final class DiskMultimap {
   private static final Duration SORT_LIMIT = Duration.ofHours(1);

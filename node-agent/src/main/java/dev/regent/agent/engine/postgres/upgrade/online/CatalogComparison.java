@@ -22,8 +22,9 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
           + " privilege_type, is_grantable), ',') FROM aclexplode";
 
   /**
-   * The objects that belong to no database. No event trigger sees a change of these. The {@link
-   * TextSettings} of Regent's role differ on purpose, and its comment follows the slots.
+   * Lists the objects that belong to no database. No event trigger sees changes to them. Two
+   * properties of Regent's own role are left out: its {@link TextSettings}, which differ on
+   * purpose, and its comment, which stores the list of logical replication slots.
    */
   private static final String SHARED =
       """
@@ -92,8 +93,9 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
       """;
 
   /**
-   * This leaves out what pg_upgrade does not reproduce: the owners of extensions, of undefined
-   * operators and of implicit objects, and the information schema.
+   * Lists the owner of each object and the roles of each policy. It leaves out what pg_upgrade does
+   * not reproduce: the owners of extensions, of undefined operators and of implicit objects, and
+   * the information schema.
    */
   private static final String OWNERS =
       "SELECT format('the %s %s in %s (%s)', type, identity, current_database(),"
@@ -111,7 +113,10 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
           WHERE identity !~ '(^| )(pg_temp|pg_toast|information_schema)'
           """;
 
-  /** Gives the copy's roles the passwords that have been set on the live server since. */
+  /**
+   * Gives the copy's roles the passwords that have been set on the live server since the copy was
+   * made.
+   */
   void copyPasswords() throws JobFailed {
     SortedRows originals = passwords(live);
     SortedRows copies = passwords(copy);
@@ -170,8 +175,8 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
   }
 
   /**
-   * Returns a checksum that changes when a statement gets past the event triggers in the live
-   * database. It is much quicker than {@link #ofLocalObjects}.
+   * Returns a checksum of the live database's objects. It changes if a statement that the event
+   * triggers do not catch has altered them. It is much quicker than {@link #ofLocalObjects}.
    */
   String checksumOfLocalObjects() throws JobFailed {
     return live.value(
@@ -202,7 +207,10 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
     return List.copyOf(names);
   }
 
-  /** The versions differ in which names they quote, and which they qualify with pg_catalog. */
+  /**
+   * Returns the hash and the name of each object, sorted by hash. Quotes and {@code pg_catalog.}
+   * are removed first, because the versions differ in which names they quote and qualify.
+   */
   private static SortedRows hashed(SqlSession session, Sql objects) throws JobFailed {
     String spelling = "\"|pg_catalog[.]";
     session.run(

@@ -18,7 +18,11 @@ import java.util.List;
 record ComparedTable(
     String name, boolean isView, String relation, String columns, String key, String plannedAs) {
 
-  /** A bytea can be too large to print, and PostgreSQL 15 changed how a "char" is printed. */
+  /**
+   * Declares a cursor that lists the tables to compare. A bytea column is hashed, because it can be
+   * too large to print. A "char" column is converted to an integer, because PostgreSQL 15 changed
+   * how it is printed.
+   */
   private static final String LIST =
       """
       SET LOCAL quote_all_identifiers = on;

@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares the rows of the live server and its copy while clients write and the copy applies (U11).
+ * Compares the rows of the live server and its copy while clients write and the copy applies their
+ * changes (U11).
  *
  * <p>The two servers have no common snapshot. Checksums first find the buckets of a table that are
- * unequal, perhaps only because of replication lag. The rows in those buckets are then judged from
- * four moments in the order of commits: on the copy, the live server, the copy, and the live
- * server. A row version that one server has at both of its moments must be on the other server in
- * between. Lag can therefore never look like a difference, and only rows that are written between
- * the first moment and the last go unjudged.
+ * unequal, perhaps only because of replication lag. The rows in those buckets are then examined at
+ * four points in commit order: on the copy, the live server, the copy again, and the live server
+ * again. A row version that one server has at both of its points must be on the other server at the
+ * point in between. Lag can therefore never look like a difference. Only rows that are written
+ * between the first point and the last are not checked.
  */
 record ContentComparison(
     ReplicationBarrier barrier, TableReader live, TableReader copy, TableReader liveLater) {
@@ -75,7 +76,8 @@ record ContentComparison(
 
   private boolean differs(ComparedTable table) throws JobFailed, IOException {
     for (BitSet buckets : unequalBuckets(table)) {
-      // Of two identical rows, the copy may delete the other one, which can mislead one attempt.
+      // A table without a key is checked twice. Of two identical rows, the copy may delete a
+      // different one than the live server, which can make one check report a false difference.
       if (rowsDiffer(table, buckets) && (!table.key().isEmpty() || rowsDiffer(table, buckets))) {
         return true;
       }
@@ -109,7 +111,7 @@ record ContentComparison(
   }
 
   private boolean rowsDiffer(ComparedTable table, BitSet buckets) throws JobFailed, IOException {
-    // The less the copy lags, the closer together the four moments are.
+    // The less the copy lags, the closer together the four points of the comparison are.
     barrier.awaitCopy();
     live.begin(table);
     liveLater.begin(table);
@@ -129,7 +131,10 @@ record ContentComparison(
     return differs;
   }
 
-  /** Consumes the rows with the next hash. A table without a key can have many of them. */
+  /**
+   * Consumes the rows with the next hash, and returns whether they prove a difference. A table
+   * without a key can have many rows with the same hash.
+   */
   private static boolean nextValueDiffers(SortedRows before, SortedRows copies, SortedRows after)
       throws JobFailed {
     long hash = SortedRows.nextKey(before, copies);

@@ -38,7 +38,8 @@ record CopyBuilder(CopyServer copy) {
     publisher.install();
     publisher.createSlots(0);
     publisher.awaitConcurrentStatements();
-    // The slots have turned the event triggers on, so the schema now stays as this check finds it.
+    // Creating the slots has activated the event triggers that block DDL, so the schema cannot
+    // change after this check.
     OnlineUpgrade.requireNone(new ReplicationChecks(live).ofDatabases());
     try (SqlSession source = live.sessions().fresh()) {
       backUp(

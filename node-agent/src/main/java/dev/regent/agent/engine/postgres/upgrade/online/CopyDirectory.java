@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 record CopyDirectory(ServerContext live, int major) {
   private static final Duration SYNC_LIMIT = Duration.ofHours(12);
 
-  /** The live server and the copy both write WAL, and must not find a volume full. */
+  /**
+   * The extra free space that a copy requires, because the live server and the copy both write WAL
+   * and must not fill the volume.
+   */
   private static final long SPARE_BYTES = 1L << 30;
 
   Path path() throws IOException {

@@ -23,7 +23,7 @@ final class CopyKeeper {
 
   private final CopyServer copy;
 
-  /** The stage for which the running server has been set up. */
+  /** The revision of the upgrade stage for which the copy's running server has been set up. */
   private Optional<Revision> connectedFor = Optional.empty();
 
   private int databases;
@@ -39,9 +39,12 @@ final class CopyKeeper {
     return copy;
   }
 
-  /** Returns whether this node is the source, and has found all copies synchronized. */
+  /**
+   * Builds, starts or checks the copy as needed. Returns true if this node is the source and has
+   * found all copies synchronized.
+   */
   boolean maintain(Upgrade upgrade) throws JobFailed, IOException {
-    // After a switch, the copy is the way back, which only the operator may give up.
+    // After a switch, the copy is needed to switch back, so only the operator may give it up.
     if (upgrade.switches() == 0 && copy.live().needsRoom().get() && copy.directory().exists()) {
       throw OnlineUpgrade.failed(
           "the copy was given up, because this node is short of disk space; free some space, and"
@@ -133,7 +136,10 @@ final class CopyKeeper {
             .formatted(upgrade.source(), copy.server().settings().logFile()));
   }
 
-  /** Returns false while the source is still making its own copy. */
+  /**
+   * Copies the source's copy to this node. Returns false while the source is still making its own
+   * copy.
+   */
   private boolean cloneSource(Job.Upstream upstream, Upgrade upgrade)
       throws JobFailed, IOException {
     try (SqlSession source = copy.server().sessions().on(upstream.endpoint())) {
@@ -160,7 +166,10 @@ final class CopyKeeper {
     }
   }
 
-  /** pg_upgrade uses up the preparation, so the source cannot try a second time. */
+  /**
+   * Makes the source's copy. Any failure ends the upgrade, because pg_upgrade can use the prepared
+   * cluster only once.
+   */
   private void makeFirstCopy(Upgrade upgrade) throws JobFailed {
     try {
       new CopyBuilder(copy).fromLiveServer(upgrade.plan());
@@ -169,7 +178,10 @@ final class CopyKeeper {
     }
   }
 
-  /** No failure of a standby ends the upgrade. It pauses, because each attempt loads both nodes. */
+  /**
+   * Takes a base backup of the source's copy. A failure does not end the upgrade, but the next
+   * attempt waits for {@link #RETRY}, because each attempt puts load on both nodes.
+   */
   private void copyFrom(Job.Upstream upstream, SqlSession source) throws JobFailed, IOException {
     Waits waits = copy.server().waits();
     if (lastAttempt.filter(last -> !waits.passed(last.endedAt(), RETRY)).isEmpty()) {

@@ -119,7 +119,10 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
     }
   }
 
-  /** Drops the unused replication slots that a server keeps only while it serves, except these. */
+  /**
+   * Drops Regent's inactive replication slots on the copy, except those in {@code wanted}. A server
+   * needs the others only while it serves clients.
+   */
   void dropSlotsBut(List<String> wanted) throws JobFailed {
     try (SqlSession session = new Databases(server).open()) {
       session.run(

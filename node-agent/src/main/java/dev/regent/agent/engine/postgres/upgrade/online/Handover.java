@@ -47,7 +47,10 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   /** The checksum of each database's objects from just before they were compared. */
   private final Map<String, String> compared = new TreeMap<>();
 
-  /** The transaction ID that comes next if nothing was written after the last markers. */
+  /**
+   * The live server's next transaction ID, provided that nothing was written after the last {@link
+   * #sendMarkers}.
+   */
   private OptionalLong nextTransaction = OptionalLong.empty();
 
   Handover(CopyServer copy, int switches, SessionPairs databases) {
@@ -61,7 +64,10 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     return new Handover(copy, switches, new SessionPairs(copy, Runtime.getRuntime().maxMemory()));
   }
 
-  /** Returns why the copies are behind, unless a new change reaches all of them quickly. */
+  /**
+   * Writes a test change, and returns why the copies are behind unless it reaches all of them
+   * quickly.
+   */
   Optional<String> lag() throws JobFailed, IOException {
     return sendMarkers(false) ? unflushed() : Optional.of(behind());
   }
@@ -71,7 +77,7 @@ final class Handover implements Switchover.Drain, AutoCloseable {
         .formatted(DurationFormat.of(PATIENCE), copy.server().settings().logFile());
   }
 
-  /** Returns what stands in the way of a switch, each with its remedy. */
+  /** Returns the obstacles to a switch, each with its remedy. */
   List<String> obstacles() throws JobFailed, IOException {
     List<String> found = new ArrayList<>(new PrimaryChecks(copy.live()).obstacles());
     found.addAll(new ReplicationChecks(copy.live()).ofDatabases());
@@ -111,16 +117,20 @@ final class Handover implements Switchover.Drain, AutoCloseable {
                     Quote.forMessage(MessageText.few(differences, ", ")), copy.psqlCommand()));
   }
 
-  /** Does what need not be done while clients wait. The slots are for the way back. */
+  /**
+   * Does the work of a switch that can be done before clients have to wait. It creates the
+   * replication slots on the copy that a later switch back needs.
+   */
   void prepare() throws JobFailed, IOException {
     Publisher next = new Publisher(copy.server());
     next.dropSlots();
     next.createSlots(switches + 1);
-    // This would leave a held session with a deadline that is too short for many sequences.
+    // The checkpoint gets its own session, because runWithin would leave a held session with a
+    // timeout that is too short for many sequences.
     try (SqlSession session = copy.server().sessions().fresh()) {
       session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }
-    // This also loads what the markers need while clients wait.
+    // This also warms the caches for the markers that are sent while clients wait.
     if (!sendMarkers(true)) {
       throw OnlineUpgrade.failed(behind());
     }
@@ -180,7 +190,10 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     nextTransaction = OptionalLong.of(first + databases.names().size());
   }
 
-  /** Commits one transaction in each database, and returns whether all of them reach the copy. */
+  /**
+   * Commits a random marker value in each database of the live server, and returns whether all
+   * markers reach the copy in time.
+   */
   private boolean sendMarkers(boolean withSequences) throws JobFailed, IOException {
     String marker = UUID.randomUUID().toString();
     for (String name : databases.names()) {
@@ -210,7 +223,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   }
 
   /**
-   * Returns which standbys' copies do not flush, within a short time, what this copy has flushed.
+   * Waits briefly until the standbys' copies have flushed all WAL that this copy has flushed.
+   * Returns a message that names those that have not.
    */
   private Optional<String> unflushed() throws JobFailed, IOException {
     SqlSession own = shared().copy();
@@ -235,7 +249,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   }
 
   /**
-   * Every transaction that writes takes an ID, so the count shows any that followed the markers.
+   * Fails if any transaction wrote after the last markers. Every transaction that writes takes an
+   * ID, so the control file's next transaction ID reveals such a write.
    */
   @Override
   public void afterStop(ControlFile control) throws JobFailed {

@@ -38,7 +38,7 @@ record KeptVersion(Layout layout, int major) {
       new FileTrees(files()).move(entry, to.resolve(entry.getFileName()));
     }
     files().link(link, to);
-    // A location that the operator made stays.
+    // Only a directory that Regent created is deleted, not a location that the operator made.
     if (name.endsWith(".regent_" + Layout.versionSuffix(major)) && files().list(from).isEmpty()) {
       files().delete(from);
     }

@@ -41,7 +41,10 @@ public final class OnlineUpgrade {
   private Optional<CopyKeeper> keeper = Optional.empty();
   private volatile Optional<Handover> handover = Optional.empty();
 
-  /** The last stage in which a job has taken the copy over. This node's ledger may be behind it. */
+  /**
+   * The revision of the last stage in which a switch took control of the copy. {@link #maintain}
+   * does nothing until this node's ledger shows a later stage.
+   */
   private Revision heldAt = Revision.NONE;
 
   private volatile boolean isPreparedForSwitch;
@@ -92,7 +95,7 @@ public final class OnlineUpgrade {
     }
   }
 
-  /** Removes a preparation that the ledger has not started. */
+  /** Removes this node's preparation, unless the work on the copy has already begun. */
   public void cancel(SystemId systemId) throws JobFailed, IOException {
     try (var _ = locked()) {
       if (keeper.isEmpty()
@@ -128,7 +131,8 @@ public final class OnlineUpgrade {
   }
 
   private boolean isInPlace(OnlinePlan own, Upgrade upgrade) {
-    // A node takes no part in undoing a switch that it has not carried out.
+    // This node's count of switches can be lower than the ledger's, because a node takes no part in
+    // undoing a switch that it has not carried out.
     return own.switches() <= upgrade.switches()
         && ControlFile.systemIdOf(server.files(), server.layout().data())
             .equals(Optional.of(upgrade.activeSystemId()));
@@ -221,7 +225,9 @@ public final class OnlineUpgrade {
     handover.get().prepare();
   }
 
-  /** Returns what this stop must do for the copy. */
+  /**
+   * Returns the steps that this stop of the primary must take so that the copy has every change.
+   */
   public Switchover.Drain drain(Job.StopForSwitchover stop) throws JobFailed {
     if (!stop.drainsCopy()) {
       return Switchover.Drain.NONE;
@@ -269,7 +275,7 @@ public final class OnlineUpgrade {
   private void setAside(int major) throws JobFailed, IOException {
     DataDirectory.of(server).requireOurs();
     server.kill();
-    // These describe that version's slots and archive.
+    // These files describe the replication slots and the archive of the version that is set aside.
     server.files().deleteUnsynced(server.layout().slotNotes());
     server.files().deleteUnsynced(server.layout().archivedNote());
     server.files().rename(server.layout().place(), new CopyDirectory(server, major).path());
@@ -280,7 +286,8 @@ public final class OnlineUpgrade {
    */
   public void uninstall() throws JobFailed, IOException {
     Publisher publisher = new Publisher(server);
-    // This also ends a build that is waiting for a new slot.
+    // Dropping the slots also ends a build of the copy that holds the lock while it waits for a new
+    // slot.
     publisher.dropSlots();
     try (var _ = locked()) {
       if (!server.waits().until(publisher::dropSlots, Duration.ofMillis(50), LOCK_LIMIT)) {
@@ -290,14 +297,18 @@ public final class OnlineUpgrade {
     }
   }
 
-  /** Returns whether {@link #tidy} has anything to wait for. */
+  /**
+   * Returns whether this node has a prepared or unfinished upgrade, which {@link #tidy} may have to
+   * clean up.
+   */
   public boolean isStaged() {
     return staged.isPresent();
   }
 
   /**
-   * Deletes the copy once the ledger has given it up. One that has served is kept aside instead,
-   * unless an operator gave it up (U9). Call this only while the live server is in use (D1).
+   * Deletes the copy once the upgrade has ended or is finishing. A copy that has served clients is
+   * kept aside instead, unless an operator gave it up (U9). Call this only while the live server is
+   * in use (D1).
    */
   public void tidy(Upgrade upgrade) throws JobFailed, IOException {
     boolean hasEnded = !upgrade.isRunning() || upgrade.stage() == Upgrade.Stage.FINISHING;

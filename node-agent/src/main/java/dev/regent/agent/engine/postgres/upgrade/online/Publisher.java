@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What an online upgrade keeps in each database of a server: a publication of all tables, event
- * triggers that block changes of the schema, and one row that travels with the changes. The copy
- * inherits all of them, so either version can publish.
+ * Manages the objects that an online upgrade keeps in each database of a server: a publication of
+ * all tables, event triggers that block schema changes, and a one-row table that carries markers
+ * and sequence values to the copy. The copy inherits all of them, so either version can publish.
  */
 record Publisher(ServerContext server) {
   /** Creating a slot waits for every transaction that is running. */
@@ -27,7 +27,8 @@ record Publisher(ServerContext server) {
   private static final Duration STEP = Duration.ofMillis(200);
 
   /**
-   * The triggers act only beside the upgrade's slots, so they never block a restored backup.
+   * Creates the upgrade's objects in one database. The triggers act only while the upgrade's
+   * replication slots exist, so they never block DDL on a restored backup.
    *
    * <p>Most statements are refused at their end, when it is known whether their objects are
    * temporary. A rollback cannot undo a statement that commits in steps or acts on another server,
@@ -89,7 +90,10 @@ record Publisher(ServerContext server) {
       CREATE PUBLICATION regent_upgrade FOR ALL TABLES
       """;
 
-  /** Returns the name of a database's slot, which serves from this switch until the next one. */
+  /**
+   * Returns the name of the replication slot that a database uses from switch number {@code
+   * switches} until the next switch.
+   */
   static String slot(int switches, String database) {
     return UserSlot.OF_UPGRADE
         + switches
@@ -119,7 +123,7 @@ record Publisher(ServerContext server) {
     }
   }
 
-  /** Creates the slots that serve after this switch. */
+  /** Creates the replication slots that are used after switch number {@code switches}. */
   void createSlots(int switches) throws JobFailed {
     for (String database : databases().names()) {
       try (SqlSession session = databases().open(database)) {
@@ -157,7 +161,7 @@ record Publisher(ServerContext server) {
     }
   }
 
-  /** Notes the position after which a new subscription needs the changes. */
+  /** Records the LSN from which a new subscription must receive changes. */
   void startAt(Lsn position) throws JobFailed {
     for (String database : databases().names()) {
       try (SqlSession session = databases().open(database)) {
@@ -167,7 +171,8 @@ record Publisher(ServerContext server) {
   }
 
   /**
-   * Returns how many of the slots after this switch still have their WAL, and how many are used.
+   * Counts the replication slots for switch number {@code switches} that still have their WAL, and
+   * those among them that are active.
    */
   SlotCount slots(int switches) throws JobFailed {
     try (SqlSession session = server.sessions().fresh()) {
@@ -207,7 +212,7 @@ record Publisher(ServerContext server) {
         if (session.isTrue(
             "SELECT count(*) > 0 FROM pg_namespace WHERE nspname = 'regent_upgrade'"
                 + " AND nspowner = session_user::text::regrole")) {
-          // The standbys must have this before the ledger says that the upgrade has ended.
+          // The standbys must have this commit before the ledger says that the upgrade has ended.
           session.run(
               "SET synchronous_commit = on; DROP PUBLICATION IF EXISTS regent_upgrade;"
                   + " DROP SCHEMA regent_upgrade CASCADE");

@@ -13,7 +13,10 @@ record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
   private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
-  /** A transaction that stays busy for this long is running a statement, and is not committing. */
+  /**
+   * A transaction that stays busy for this long is assumed to be running a statement, and not to be
+   * committing.
+   */
   private static final Duration LONGEST_COMMIT = Duration.ofSeconds(3);
 
   private static final String BUSY =
@@ -22,7 +25,9 @@ record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
   private static final String NONE_LEFT =
       "SELECT count(*) = 0" + BUSY + " AND backend_xid = ANY (?::xid[])";
 
-  /** Waits until the copy shows every transaction that the live server shows now. */
+  /**
+   * Waits until every transaction that is visible on the live server now is visible on the copy.
+   */
   void awaitCopy() throws JobFailed, IOException {
     String marker = UUID.randomUUID().toString();
     live.run("UPDATE regent_upgrade.state SET marker = ?", marker);
@@ -35,8 +40,9 @@ record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
   }
 
   /**
-   * Waits until the live server shows every transaction that the copy shows now. The copy can be
-   * ahead, because a commit is sent before the synchronous standby has confirmed it.
+   * Waits until every transaction that is visible on the copy now is visible on the live server.
+   * The copy can be ahead, because a commit is sent to it before the synchronous standby has
+   * confirmed that commit.
    */
   void awaitLive() throws JobFailed, IOException {
     String busy = live.value("SELECT coalesce(array_agg(backend_xid), '{}')" + BUSY);

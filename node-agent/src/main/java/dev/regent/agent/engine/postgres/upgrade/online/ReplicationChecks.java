@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds what logical replication cannot carry completely, and what it lacks on this node. */
+/**
+ * Finds the obstacles to an online upgrade: objects that logical replication cannot carry
+ * completely, and settings or resources that this node lacks for it.
+ */
 public record ReplicationChecks(ServerContext server) {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
   private static final int FIRST_THAT_APPLIES_AS_OWNER = 16;
@@ -71,7 +74,10 @@ public record ReplicationChecks(ServerContext server) {
     return found;
   }
 
-  /** The two versions give their WAL files the same names, and recovery would mix them up. */
+  /**
+   * Returns an obstacle if restore_command is set. The two versions give their WAL files the same
+   * names, so recovery could fetch the wrong version's file.
+   */
   Optional<String> restoreCommand() throws JobFailed {
     return databases().column("SHOW restore_command").stream()
         .filter(command -> !command.isEmpty())
@@ -81,7 +87,10 @@ public record ReplicationChecks(ServerContext server) {
                 + " upgrade has ended");
   }
 
-  /** Nothing listens there yet, so a refusal shows that no firewall drops the packets. */
+  /**
+   * Returns an obstacle if the port of a peer's copy cannot be reached. Nothing listens there yet,
+   * so a refused connection counts as success: it shows that no firewall drops the packets.
+   */
   private static Optional<String> blockedPort(PostgresSettings.Peer peer) {
     Endpoint copy = PostgresSettings.shifted(peer.endpoint(), CopyServer.PORT_OFFSET);
     try (Socket socket = new Socket()) {
@@ -209,7 +218,10 @@ public record ReplicationChecks(ServerContext server) {
         .toList();
   }
 
-  /** Without a key, the subscriber finds a row by comparing all of its columns. */
+  /**
+   * Lists the tables without a key that have a column without an equality operator. In such a
+   * table, the subscriber would have to find a row by comparing all of its columns.
+   */
   private static Optional<String> incomparable(SqlSession session) throws JobFailed {
     FewNames found = new FewNames();
     Sql tables =

@@ -14,7 +14,10 @@ import java.util.Optional;
 final class SortedRows {
   private static final int BATCH = 2000;
 
-  /** So many rows of 240 KB stay below the limit that {@link SqlSession} sets for a result. */
+  /**
+   * The batch size for long rows. With rows of 240 KB, a batch stays below the result size limit of
+   * {@link SqlSession}.
+   */
   private static final int BATCH_OF_LONG_ROWS = 16;
 
   private final SqlSession session;

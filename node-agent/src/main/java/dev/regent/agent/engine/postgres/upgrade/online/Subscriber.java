@@ -13,9 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions with which the source's copy follows the live server, one for each database.
+ * Manages the subscriptions with which the source's copy follows the live server, one for each
+ * database.
  *
- * @param switches the number of the switch since which they serve
+ * @param switches the number of switches so far. Each switch gets new subscriptions.
  */
 record Subscriber(CopyServer copy, int switches) {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
@@ -45,7 +46,10 @@ record Subscriber(CopyServer copy, int switches) {
     }
   }
 
-  /** Lets a WAL sender start again in a database whose owner has named libraries since. */
+  /**
+   * Overrides local_preload_libraries for the WAL senders of each database whose owner has set it
+   * since the subscription was created. Those libraries can keep a WAL sender from starting.
+   */
   void overrideLibraries() throws JobFailed {
     Databases live = new Databases(copy.live());
     for (String database : live.column("postgres", TextSettings.WITH_LIBRARIES)) {
@@ -55,7 +59,10 @@ record Subscriber(CopyServer copy, int switches) {
     }
   }
 
-  /** A subscription that is already running reads the settings only when it connects again. */
+  /**
+   * Stores the {@link TextSettings} on both servers, and restarts the apply worker if they have
+   * changed. A running subscription reads them only when it reconnects.
+   */
   private static void pinSettings(SqlSession live, SqlSession own) throws JobFailed {
     boolean hasSenderChanged = TextSettings.pinSender(live);
     if (TextSettings.pinReceiver(own) || hasSenderChanged) {
@@ -66,7 +73,10 @@ record Subscriber(CopyServer copy, int switches) {
     }
   }
 
-  /** The copy has every transaction that was committed before the start, and no later one. */
+  /**
+   * Creates a disabled subscription that begins at the LSN {@code start}. The copy has every
+   * transaction that was committed before that LSN, and no later one.
+   */
   private void create(SqlSession own, String database, String start) throws JobFailed {
     if (switches == 0) {
       new Statistics(copy.server(), database)
@@ -90,7 +100,8 @@ record Subscriber(CopyServer copy, int switches) {
   }
 
   /**
-   * Drops the upgrade's other subscriptions in one database, and returns whether this one exists.
+   * Drops the upgrade's subscriptions in one database except {@code kept}, and returns whether
+   * {@code kept} exists.
    */
   static boolean dropAllBut(SqlSession session, String kept) throws JobFailed {
     List<String> names = session.rows("SELECT subname" + OWN).stream().map(List::getFirst).toList();

@@ -20,7 +20,10 @@ final class TableReader implements AutoCloseable {
 
   private static final Duration SCAN_LIMIT = Duration.ofDays(7);
 
-  /** A user can define a cast for a table's row type, but not for an anonymous row. */
+  /**
+   * Hashes a row. It uses an anonymous row, because a user can define a cast to text for a table's
+   * row type.
+   */
   private static final String HASH = "hashtextextended(ROW(%2$s)::text COLLATE \"C\", 0)";
 
   private static final String BUCKET = "hashtext(ROW(%3$s)::text COLLATE \"C\") & " + (BUCKETS - 1);
@@ -48,10 +51,12 @@ final class TableReader implements AutoCloseable {
   }
 
   /**
-   * Begins the transaction for one query. Its lock keeps TRUNCATE away, which ignores snapshots.
+   * Begins the transaction for one query. It locks the table against TRUNCATE, which is not
+   * MVCC-safe.
    *
    * <p>The planner evaluates constant parts of index and statistics expressions. It must do so with
-   * the rights of the table's owner, and only a SECURITY DEFINER function prevents RESET ROLE.
+   * the rights of the table's owner, so such a query is declared in a SECURITY DEFINER function.
+   * With SET ROLE, the owner's code could run RESET ROLE.
    */
   void begin(ComparedTable table) throws JobFailed {
     if (!table.plannedAs().isEmpty()) {

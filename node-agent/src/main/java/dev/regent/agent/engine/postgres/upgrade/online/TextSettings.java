@@ -18,13 +18,17 @@ import java.util.stream.Stream;
  */
 final class TextSettings {
   /**
-   * These decide how the sender's text is read. The receiver keeps the user's other settings, such
-   * as the time zone, because it evaluates constraints and generated columns with them.
+   * The apply worker's settings, which decide how the sender's text is parsed. The receiver keeps
+   * the user's other settings, such as the time zone, because it evaluates constraints and
+   * generated columns with them.
    */
   private static final List<String> RECEIVER =
       List.of("IntervalStyle=postgres", "lc_monetary=C", "array_nulls=on", "xmloption=content");
 
-  /** PostgreSQL itself empties the search path on both sides. */
+  /**
+   * The WAL sender's settings, which decide how values are printed. The list lacks search_path,
+   * because PostgreSQL itself empties it on both sides.
+   */
   private static final List<String> SENDER =
       List.of(
           "IntervalStyle=postgres",
@@ -34,7 +38,10 @@ final class TextSettings {
           "extra_float_digits=3",
           "bytea_output=hex");
 
-  /** With other values, a database's owner could stop either side. It covers all versions. */
+  /**
+   * The settings with which a database's owner could otherwise stop the sender or the receiver. The
+   * list covers all versions of PostgreSQL.
+   */
   private static final List<String> SESSION =
       Stream.concat(
               SessionOptions.pinned(Integer.MAX_VALUE).stream(),
@@ -82,7 +89,10 @@ final class TextSettings {
     }
   }
 
-  /** Adds those settings of the session that an owner can set in this version of PostgreSQL. */
+  /**
+   * Returns {@code settings} together with those of {@link #SESSION} that an owner can set in this
+   * version of PostgreSQL.
+   */
   private static List<String> withSession(SqlSession session, List<String> settings)
       throws JobFailed {
     List<List<String>> known =
@@ -131,7 +141,8 @@ final class TextSettings {
 
   private static Sql assignment(String setting) {
     if (setting.equals(NO_LIBRARIES)) {
-      // SET would take '' as the name of one library. Regent's own sessions have the empty list.
+      // SET would take '' as the name of one library. The value is therefore taken from Regent's
+      // own session, which has the empty list.
       return Sql.of("SET ? FROM CURRENT", name(setting));
     }
     return Sql.of("SET ? = ?", name(setting), setting.substring(setting.indexOf('=') + 1));
