@@ -116,7 +116,10 @@ public interface Guard extends AutoCloseable {
     /** The guard has carried out the request. */
     record Done() implements Answer {}
 
-    /** The guard refused the request and did nothing. */
+    /**
+     * The guard refused the request or could not complete it. A refused {@link Guard#kill} may
+     * already have killed some processes.
+     */
     record Refused(String reason) implements Answer {}
   }
 

@@ -4,7 +4,10 @@ package dev.regent.agent.guard;
 public enum ServerKind {
   POSTGRESQL("standby.signal", "promote", 16),
 
-  /** See readRecoveryCommandFile and CheckPromoteSignal in xlog.cpp, and pg_control.h. */
+  /**
+   * The values come from openGauss's readRecoveryCommandFile and CheckPromoteSignal in xlog.cpp,
+   * and from its pg_control.h.
+   */
   OPENGAUSS("recovery.conf", "failover", 20);
 
   private final String recoveryFile;

@@ -99,7 +99,7 @@ public final class Quote {
     return value.replace("\\", "\\\\").replace(":", "\\:");
   }
 
-  /** Returns a name for a message: on one line, and without characters that a terminal obeys. */
+  /** Returns a name for a message, on one line and with control characters escaped. */
   public static String forMessage(String name) {
     StringBuilder shown = new StringBuilder();
     name.codePoints()

@@ -49,7 +49,8 @@ final class Connection implements AutoCloseable {
   CompletableFuture<Answer> ask(LongFunction<ByteBuffer> framing) throws IOException {
     long request = requests.incrementAndGet();
     ByteBuffer frame = framing.apply(request);
-    // The guard would close the connection, and the daemon would end.
+    // An oversized frame is refused here. If it were sent, the guard would close the connection,
+    // and the daemon would exit.
     if (frame.remaining() > Wire.HEADER_BYTES + Wire.MAX_BODY_BYTES) {
       return CompletableFuture.completedFuture(
           new Answer.Refused(

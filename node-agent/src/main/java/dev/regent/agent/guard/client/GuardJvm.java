@@ -40,7 +40,9 @@ final class GuardJvm {
 
   private GuardJvm() {}
 
-  /** Returns when the guard has detached. It opens its socket a little later. */
+  /**
+   * Starts the guard, and returns when it has detached. The guard opens its socket a little later.
+   */
   static void start(GuardFiles files) throws IOException {
     List<String> command = new ArrayList<>(files.settings().launcher());
     command.add(ChildJvm.program("java"));

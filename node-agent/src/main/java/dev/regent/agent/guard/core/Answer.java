@@ -7,9 +7,15 @@ public sealed interface Answer {
   /** The command has been carried out. */
   record Done() implements Answer {}
 
-  /** The command was refused, and nothing was done. */
+  /**
+   * The guard refused the command or could not complete it. A refused kill may already have killed
+   * some processes.
+   */
   record Refused(String reason) implements Answer {}
 
-  /** The answer to {@link GuardCommand.AskRenewal}. It is empty unless a live token has a plan. */
+  /**
+   * The answer to {@link GuardCommand.AskRenewal}. It is empty unless the guard has a {@link
+   * RenewalPlan} for a live token.
+   */
   record Renewing(Optional<RenewalStatus> status) implements Answer {}
 }

@@ -18,7 +18,7 @@ public sealed interface GuardEffect {
   /** Sends a new daemon the {@link GuardState} as of the end of the step. */
   record Welcome(long connection) implements GuardEffect {}
 
-  /** Closes the pipe of an older daemon. */
+  /** Closes the connection of an older daemon. */
   record ClosePipe(long connection) implements GuardEffect {}
 
   /** Tells the daemon that its PostgreSQL server has exited. */

@@ -19,14 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads, verifies and replays the store's WAL in batches that fit on the standby's volume (N5).
- * Every batch but the last ends with a segment, so after any failure the standby has a longer
- * prefix of the same history, from which the next attempt continues.
+ * Downloads, verifies and replays the witness's WAL in batches that fit on the standby's volume
+ * (N5). Every batch but the last ends at a segment boundary. After any failure, the standby
+ * therefore has a longer prefix of the same history, from which the next attempt continues.
  */
 final class BatchedFetch {
   private static final Logger LOG = LoggerFactory.getLogger(BatchedFetch.class);
 
-  /** A fetch of this size is over in a moment, and {@code wal_keep_size} keeps its segments. */
+  /**
+   * A fetch up to this size is done in one step, without holding its segments for the archive. It
+   * takes only a moment, and {@code wal_keep_size} retains its segments.
+   */
   private static final long SMALL_BYTES = 64 << 20;
 
   private final ServerContext server;
@@ -90,7 +93,8 @@ final class BatchedFetch {
       try (var _ = source.store()) {
         download(segments, from, end);
       } catch (IOException failed) {
-        // Otherwise a link that fails now and then could keep a large batch from ever arriving.
+        // The whole segments that have arrived are replayed anyway. Otherwise a network link that
+        // fails now and then could keep a large batch from ever being completed.
         WalPosition arrived = endAt(segmentOf(downloaded));
         if (!Thread.currentThread().isInterrupted() && isNew(from, arrived)) {
           replay(segments, arrived);
@@ -101,7 +105,10 @@ final class BatchedFetch {
     }
   }
 
-  /** A store that always fails at the same place must not restart the server at each attempt. */
+  /**
+   * Returns whether the WAL up to {@code end} includes any that pg_wal lacks. A replay restarts the
+   * server, which must not happen at each attempt if the download always fails at the same place.
+   */
   private boolean isNew(Lsn from, WalPosition end) throws IOException {
     Lsn lastByte = new Lsn(end.lsn().value() - 1);
     return !from.isAtLeast(end.lsn()) && !wal.hasPageAt(server.files(), lineage.at(lastByte));
@@ -144,7 +151,10 @@ final class BatchedFetch {
     segments.finish();
   }
 
-  /** A running server could recycle a file over a fetched one, and would misreport its position. */
+  /**
+   * Stops the server, installs the segments, and starts the server to replay them. A running server
+   * could recycle an old segment over a fetched one, and would misreport its position.
+   */
   private void replay(FetchedSegments segments, WalPosition end) throws JobFailed, IOException {
     FastShutdown.stopOrKill(server);
     segments.install(end.timeline());
@@ -159,7 +169,10 @@ final class BatchedFetch {
     }
   }
 
-  /** Keeps the segments of the store's history that end at or before a position (D3). */
+  /**
+   * If archiving is on, keeps for the archive those segments of the store's history that end at or
+   * before a position (D3).
+   */
   private void holdBefore(Lsn limit) throws IOException {
     if (!holdsForArchive) {
       return;

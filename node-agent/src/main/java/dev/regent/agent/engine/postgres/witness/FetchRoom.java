@@ -29,9 +29,10 @@ record FetchRoom(ServerContext server, WalFiles wal) {
   private static final String TIMED_OUT = "57014";
 
   /**
-   * Returns the size of a batch in whole segments. The other half is for the tables' growth. A
-   * batch goes beyond the point at which writes stop only if the promotion cannot be reached
-   * otherwise.
+   * Returns the size of a batch in bytes, rounded down to whole segments. A batch takes at most
+   * half of the free space, which leaves the other half for the tables to grow during replay. It
+   * crosses the threshold at which Regent stops writes only if not even one segment fits below that
+   * threshold.
    */
   long batchBytes() {
     long half = Volumes.room(wal.directory(), RESERVE_BYTES) / 2;
@@ -39,7 +40,10 @@ record FetchRoom(ServerContext server, WalFiles wal) {
     return (harmless < wal.segmentBytes() ? half : Math.min(half, harmless)) & -wal.segmentBytes();
   }
 
-  /** Returns the size of the next batch, after making room unless {@code wanted} bytes fit. */
+  /**
+   * Returns the size of the next batch. If {@code wanted} bytes do not fit, replayed WAL is removed
+   * first.
+   */
   long makeFor(long wanted) throws JobFailed, IOException {
     if (batchBytes() >= wanted) {
       return batchBytes();
@@ -60,7 +64,8 @@ record FetchRoom(ServerContext server, WalFiles wal) {
       }
       removeReplayed(redo);
     }
-    // A small volume may still reach the next checkpoint record, one segment at a time.
+    // One segment is enough to go on, because a small volume may still reach the next checkpoint
+    // record one segment at a time.
     if (Volumes.room(wal.directory(), RESERVE_BYTES) < wal.segmentBytes()) {
       throw new IOException(
           ("the volume of %s has no room for more WAL, although all that recovery no longer needs"
@@ -70,7 +75,10 @@ record FetchRoom(ServerContext server, WalFiles wal) {
     return Math.max(wal.segmentBytes(), batchBytes());
   }
 
-  /** Makes a restartpoint, however long that takes, and returns its first segment's position. */
+  /**
+   * Makes a restartpoint, however long that takes, and returns the start of the segment that
+   * contains its redo LSN.
+   */
   private Lsn restartpoint() throws JobFailed {
     while (true) {
       try {
@@ -80,13 +88,17 @@ record FetchRoom(ServerContext server, WalFiles wal) {
         if (!failed.state().equals(TIMED_OUT)) {
           throw failed;
         }
-        // The checkpointer goes on. The pause lets a canceled job end.
+        // The restartpoint continues after the timeout. The pause lets this thread notice that its
+        // job was canceled.
         Waits.pause(Duration.ofMillis(1));
       }
     }
   }
 
-  /** Leaves out the slots that PostgreSQL synchronizes, which a standby cannot drop. */
+  /**
+   * Returns the inactive replication slots that retain WAL before a position. Slots that PostgreSQL
+   * synchronizes are left out, because a standby cannot drop them.
+   */
   private List<String> slotsBefore(Lsn position) throws JobFailed {
     return server
         .sql()
@@ -99,7 +111,10 @@ record FetchRoom(ServerContext server, WalFiles wal) {
         .toList();
   }
 
-  /** A physical slot is created again, because an advance might not survive the next restart. */
+  /**
+   * Releases the WAL that a replication slot retains, by dropping the slot. A physical slot is then
+   * created again. It is not just advanced, because that might not survive the next restart.
+   */
   private void giveUp(String slot) throws JobFailed {
     String type =
         server

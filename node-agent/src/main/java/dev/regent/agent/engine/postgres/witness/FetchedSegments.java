@@ -43,7 +43,8 @@ final class FetchedSegments implements Closeable {
   }
 
   /**
-   * Takes the bytes from {@code next} on that belong to the history and lie before {@code end}.
+   * Writes those of the bytes that lie between {@code next} and {@code end} and belong to the
+   * history.
    *
    * @return the position that is needed next
    */

@@ -6,7 +6,10 @@ import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.protocol.TimelineId;
 import java.io.IOException;
 
-/** The text of a timeline's history file, from which its ancestors' files follow. */
+/**
+ * The text of a timeline's history file, from which the history files of its ancestors can be
+ * derived.
+ */
 record HistoryFile(TimelineId timeline, String text) {
 
   static HistoryFile read(Layout layout, TimelineId timeline) throws IOException {

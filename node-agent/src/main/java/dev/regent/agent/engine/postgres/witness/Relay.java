@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the WAL of one promotion to the witness. One thread streams, and reconnects after a
- * failure. Another watches the standbys, and ends a connection that makes no progress.
+ * Sends the primary's WAL to the witness, for as long as one promotion lasts. One thread streams,
+ * and reconnects after a failure. Another watches the standbys, and ends a connection that makes no
+ * progress.
  */
 final class Relay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -74,7 +75,10 @@ final class Relay implements AutoCloseable {
     return relay;
   }
 
-  /** Takes a newer order, unless it needs another relay. */
+  /**
+   * Adopts a newer order and returns true, unless that order is for another promotion or endpoint
+   * and so needs a new relay.
+   */
   boolean follow(WitnessOrder next) {
     boolean isSame = next.relay().equals(order.relay()) && next.endpoint().equals(order.endpoint());
     order = isSame ? next : order;
@@ -93,7 +97,10 @@ final class Relay implements AutoCloseable {
     return order.relay().orElseThrow();
   }
 
-  /** Returns whether the standbys confirm all commits. */
+  /**
+   * Returns whether no commit waits for the witness, because the synchronous standbys confirm all
+   * of them.
+   */
   boolean isUnneeded() {
     return order.counted().isEmpty()
         && !order.synchronous().isEmpty()
@@ -232,7 +239,7 @@ final class Relay implements AutoCloseable {
       disconnect();
     }
     if (stored.isPresent() && meter.needsSamples() && !isWaiting && server.config().isOpen()) {
-      // An idle primary would give the meter nothing to measure.
+      // An idle primary would give the meter no flush to measure, so a WAL record is written.
       session.run("SELECT pg_logical_emit_message(false, 'regent', '')");
     }
   }

@@ -33,12 +33,18 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection of the relay: it finds where the store continues, and then feeds it. */
+/**
+ * One connection from the relay to the witness. It finds the position at which the store continues,
+ * and then sends WAL from there.
+ */
 final class RelayConnection {
   private static final Logger LOG = LoggerFactory.getLogger(RelayConnection.class);
   private static final long BATCH_BYTES = 4L << 20;
 
-  /** While no commit waits for the witness, one flush serves all commits of this time. */
+  /**
+   * How long WAL is collected before it is sent while no commit waits for the witness, so that one
+   * flush covers all commits of that period.
+   */
   private static final Duration GATHERING = Duration.ofMillis(50);
 
   private static final long OVERTAKEN_BYTES = 64L << 20;
@@ -91,7 +97,8 @@ final class RelayConnection {
   }
 
   /**
-   * Returns when the store should be replaced. Otherwise it ends only by a failure.
+   * Streams WAL to the store. It returns only if the store should be replaced, and otherwise ends
+   * with an exception.
    *
    * @param stall how the previous connection failed, if the store answered and had room
    */
@@ -127,7 +134,10 @@ final class RelayConnection {
     }
   }
 
-  /** A new store is no remedy for other errors, such as a refused login or a shutdown. */
+  /**
+   * Returns the cause of a stall if PostgreSQL could not read the WAL. Other errors, such as a
+   * refused login or a shutdown, return empty, because a new store would not help.
+   */
   private static Optional<Stall.Cause> causeOf(JobFailed.Sql failed) {
     return switch (failed.state()) {
       // undefined_file
@@ -196,14 +206,21 @@ final class RelayConnection {
     return target;
   }
 
-  /** After a burst that was too fast for the relay, it skips the WAL that the standbys have. */
+  /**
+   * Returns whether the store should be replaced, because it needs a new key or has fallen far
+   * behind the standbys. After a burst that was too fast for the relay, a new store skips the WAL
+   * that the standbys already have.
+   */
   private boolean needsNewStore(WalPosition flushed) {
     return needsNewKey()
         || (relay.order().counted().isEmpty()
             && segmentStart(relay.needed()).bytesSince(flushed.lsn()) > OVERTAKEN_BYTES);
   }
 
-  /** A store on which commits depend keeps its key. */
+  /**
+   * Returns whether the store's key is outdated and may be replaced. A store on which commits
+   * depend keeps its key.
+   */
   private boolean needsNewKey() {
     return relay.order().counted().isEmpty()
         && (hasFormerKey || !passwords.equals(server.settings().secrets()));

@@ -33,7 +33,7 @@ final class RelayMeter {
     confirmed = position;
   }
 
-  /** Takes the store's position, and returns whether it has advanced or no WAL is waiting. */
+  /** Records the store's position, and returns whether it has advanced or no WAL is waiting. */
   synchronized boolean confirmed(Lsn position, long nanos) {
     boolean isProgress = !confirmed.isAtLeast(position) || position.isAtLeast(written);
     confirmed = position;
@@ -51,7 +51,10 @@ final class RelayMeter {
     }
   }
 
-  /** Takes the primary's position. The rate covers the last one to two minutes. */
+  /**
+   * Records the primary's position, and updates the WAL rate, which covers the last one to two
+   * minutes.
+   */
   synchronized void written(Lsn position, MonotonicTime now) {
     written = position;
     if (periods.isEmpty() || now.since(periods.getLast().at()).compareTo(PERIOD) >= 0) {

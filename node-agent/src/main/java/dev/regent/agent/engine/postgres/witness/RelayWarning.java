@@ -6,7 +6,10 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 
-/** Maintains the primary's warning about the witness's WAL. A failure hides an earlier gap. */
+/**
+ * Maintains the primary's warning about the witness's WAL. While the relay fails, that failure is
+ * shown in place of a warning about a gap in the store.
+ */
 final class RelayWarning implements AutoCloseable {
   private final Warnings warnings;
   private final NodeId witness;

@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * A fetch's connection to the store, which is opened again when it is used after {@link #close}.
- * The witness ends a connection that stays silent for as long as a replay can take.
+ * The fetch closes it during a replay, which can take longer than the witness keeps a silent
+ * connection open.
  */
 final class StoreConnection implements Closeable {
   private final WitnessLink link;

@@ -21,7 +21,8 @@ final class StoreProbe implements AutoCloseable {
   private volatile boolean isClosed;
   private int failures;
 
-  // The first probe waits, because a node becomes a standby in the middle of a role change.
+  // The first probe is delayed by one step, so that it does not run in the middle of the role
+  // change that made this node a standby.
   private int stepsLeft = 1;
 
   private StoreProbe(Warnings warnings, WitnessLink link, WitnessOrder order) {

@@ -4,11 +4,14 @@ import dev.regent.agent.engine.postgres.archive.HeldSegments;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import java.io.IOException;
 
-/** What a fetch in batches leaves in pg_wal if it fails, or if its daemon is killed. */
+/** Cleans up what a fetch in batches leaves in pg_wal if it fails, or if its daemon is killed. */
 public final class UnfinishedFetch {
   private UnfinishedFetch() {}
 
-  /** Must be called before the server follows a primary or is promoted. */
+  /**
+   * Deletes temporary segments and puts back those that were held for the archive. This must be
+   * called before the server follows a primary or is promoted.
+   */
   public static void cleanUp(ServerContext server) throws IOException {
     HeldSegments held = new HeldSegments(server);
     if (held.exists()) {

@@ -55,8 +55,8 @@ final class WalCipher {
   }
 
   /**
-   * Draws a nonce and initializes the cipher for a small frame that begins here. A caller can do
-   * this early, while no commit waits for it.
+   * Draws a nonce and initializes the cipher for a small frame that begins at {@code start}. A
+   * caller can do this in advance, while no commit is waiting.
    */
   void prepareFor(WalPosition start) {
     beginEncryption(small, start);
@@ -104,7 +104,10 @@ final class WalCipher {
     }
   }
 
-  /** No WAL has timeline 0, so a history cannot be taken for a frame. */
+  /**
+   * Encrypts a timeline history like a frame on timeline 0. No WAL has that timeline, so the
+   * history cannot be mistaken for WAL.
+   */
   String encrypt(HistoryFile history) {
     ByteBuffer text =
         ByteBuffer.wrap(RawText.encode(history.timeline().number() + "\n" + history.text()));

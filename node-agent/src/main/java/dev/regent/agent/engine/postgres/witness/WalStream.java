@@ -22,11 +22,14 @@ import org.postgresql.copy.CopyDual;
 /**
  * A physical replication connection to the local server, under the witness's name.
  *
- * <p>The driver's own stream cannot choose a timeline, and may confirm WAL by itself.
+ * <p>The JDBC driver's own replication stream is not used, because it cannot choose a timeline, and
+ * may confirm WAL by itself.
  */
 final class WalStream implements AutoCloseable {
   /**
-   * An idle WAL sender asks for a reply after half of this, which paces the checks of the witness.
+   * The session's wal_sender_timeout. An idle WAL sender sends a keepalive after half of this time,
+   * so {@link #next} returns regularly and the relay can check the witness even when no WAL is
+   * written.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
@@ -48,8 +51,9 @@ final class WalStream implements AutoCloseable {
   private WalStream(SqlSession session, Lineage.Stretch stretch) throws JobFailed {
     this.session = session;
     this.stretch = stretch;
-    // The WAL sender may be unable to open the segment that follows a stretch. An unaligned read
-    // would span both segments, and the end of the stretch would be lost with it.
+    // A stretch with a known end is read from an aligned position. The WAL sender may be unable to
+    // open the segment that follows the stretch. An unaligned read would span both segments, and
+    // the end of the stretch would be lost when that read fails.
     this.received =
         stretch.until().isPresent() ? stretch.from().roundDown(ALIGNMENT_BYTES) : stretch.from();
     this.copy = session.startReplication(new WalPosition(stretch.source(), received));
@@ -111,8 +115,9 @@ final class WalStream implements AutoCloseable {
   }
 
   /**
-   * Returns whether another message is known to have arrived. The driver needs a millisecond to
-   * find that there is none, so it is asked only if the last message had to wait.
+   * Returns whether another message is known to have arrived. Polling the JDBC driver takes a
+   * millisecond when no message is there. It is therefore polled only if the server sent the last
+   * WAL message more than {@link #BACKLOG} ago, which suggests that more are queued.
    */
   boolean hasNext() throws JobFailed {
     if (stretch.until().isPresent()) {

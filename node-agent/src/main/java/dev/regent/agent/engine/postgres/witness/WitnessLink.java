@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** A data node's dealings with a witness that keeps WAL. Without an order, it does nothing. */
+/**
+ * Connects a data node to a witness that keeps WAL. A primary relays its WAL there, and a standby
+ * probes the store or fetches from it. Without a {@link WitnessOrder}, it does nothing.
+ */
 public final class WitnessLink {
   private final ServerContext server;
   private final Runnable changed;
@@ -32,12 +35,18 @@ public final class WitnessLink {
     this.keys = new StoreKeys(server);
   }
 
-  /** In a secured cluster, this must precede the first order. */
+  /**
+   * Sets this node's TLS credentials. In a secured cluster, this must be called before {@link
+   * #obey}.
+   */
   public void secure(MemberTls own) {
     tls = Optional.of(own);
   }
 
-  /** Limits where WAL is sent, and judges the present order again (W3). */
+  /**
+   * Sets the condition that a witness must meet to receive WAL, and applies it to the current order
+   * (W3).
+   */
   public synchronized void relayOnlyIf(Predicate<WitnessPlan> condition) {
     isAllowed = condition;
     obey(ordered);
@@ -63,7 +72,10 @@ public final class WitnessLink {
     return relay.map(Relay::report);
   }
 
-  /** Every failure is retried, because the witness may come back or be repaired. */
+  /**
+   * Fetches and replays the WAL that only the witness has. An I/O failure is retried, because the
+   * witness may come back or be repaired.
+   */
   public void fetch(Job.FetchWal job, Starter starter) throws JobFailed {
     try (var store = new StoreConnection(this, job.witness())) {
       new WalFetch(server, store, starter).run(job, keys);

@@ -13,7 +13,10 @@ import dev.regent.protocol.witness.StoreId;
  */
 public record Extent(StoreId id, Token writer, Lsn start, WalPosition end) {
 
-  /** A later timeline may begin before the end. It then replaces the WAL past the fork (N7). */
+  /**
+   * Returns whether WAL that begins at {@code next} continues this WAL without a gap. A later
+   * timeline may begin before the end, and then replaces the WAL past the fork (N7).
+   */
   public boolean isContinuedBy(WalPosition next) {
     return next.equals(end)
         || (next.timeline().compareTo(end.timeline()) > 0

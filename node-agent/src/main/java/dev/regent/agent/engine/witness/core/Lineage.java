@@ -13,7 +13,10 @@ import java.util.Optional;
  */
 public record Lineage(TimelineId timeline, List<WalPosition> forks) {
 
-  /** Returns the part of this WAL that belongs to the history, unless its timeline is foreign. */
+  /**
+   * Returns {@code end}, or the fork at which the history leaves its timeline if that comes
+   * earlier. Returns empty if the timeline is not in the history.
+   */
   public Optional<WalPosition> clip(WalPosition end) {
     return end.timeline().equals(timeline)
         ? Optional.of(end)

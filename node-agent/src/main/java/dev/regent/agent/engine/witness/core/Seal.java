@@ -3,7 +3,7 @@ package dev.regent.agent.engine.witness.core;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 
-/** The revision below which a store refuses every token (N3). It never falls. */
+/** The revision below which a store refuses every fencing token (N3). It never decreases. */
 public record Seal(Revision revision) {
   public static final Seal NONE = new Seal(Revision.NONE);
 

@@ -27,7 +27,10 @@ public record Stall(StoreMark at, Cause cause, MonotonicTime since) {
     NOT_STORED
   }
 
-  /** Keeps the time of an earlier stall, unless the store has advanced since. */
+  /**
+   * Returns this stall with the start time of an earlier one, unless the store has advanced in
+   * between.
+   */
   public Stall after(Optional<Stall> earlier) {
     return earlier
         .filter(one -> one.at().equals(at))
@@ -36,8 +39,9 @@ public record Stall(StoreMark at, Cause cause, MonotonicTime since) {
   }
 
   /**
-   * Returns whether a new store may be the remedy. A counted store may have the only second copy of
-   * acknowledged commits, so it is given up only if PostgreSQL says that it cannot be continued.
+   * Returns whether a new store may be the remedy. A store in the synchronous set may have the only
+   * second copy of acknowledged commits, so it is given up only if PostgreSQL cannot send the WAL
+   * that continues it.
    */
   public boolean allowsNewStore(WitnessOrder order) {
     return cause != Cause.NOT_STORED || order.counted().isEmpty();

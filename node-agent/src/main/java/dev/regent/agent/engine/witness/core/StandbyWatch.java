@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Follows the flush positions of the standbys, to notice silence sooner than the reports do (N2).
+ * Tracks the standbys' flush positions on the primary, to notice a silent standby sooner than the
+ * agents' reports do (N2).
  *
- * @param confirmed the highest position of a data node in S
+ * @param confirmed the highest position of a data node in the synchronous set
  * @param waitingSince since when WAL has waited while that position has not advanced
- * @param troubledAt when they were last silent, or S last had no data node
+ * @param troubledAt when the synchronous standbys were last silent, or the synchronous set last had
+ *     no data node
  * @param needed the position before which no standby needs the store (N9)
  */
 public record StandbyWatch(
@@ -34,7 +36,10 @@ public record StandbyWatch(
         Lsn.ZERO, Optional.empty(), now, RelayReport.Standbys.RECOVERING, Lsn.ZERO);
   }
 
-  /** Takes the primary's flush position, and that of each standby that is connected. */
+  /**
+   * Returns the state after a new reading of the flush positions of the primary and of each
+   * connected standby.
+   */
   public StandbyWatch seen(
       WitnessOrder order, Lsn written, Map<NodeId, Lsn> flushed, MonotonicTime now) {
     Lsn best =

@@ -28,8 +28,9 @@ public final class StoreRules {
   }
 
   /**
-   * Returns whether the relay runs. It stays out of the way of a promotion, unless R6 admits
-   * clients only after a confirmation, which the witness may have to give in place of a standby.
+   * Returns whether the relay may run. It does not run until the new primary admits clients, so
+   * that it does not delay a promotion. The exception is a primary that admits clients only after a
+   * confirmation (R6), which the witness may have to give in place of a standby.
    */
   public static boolean mayRelay(WitnessOrder order, boolean admitsClients) {
     return admitsClients || order.counted().isPresent() || !order.synchronous().isEmpty();
@@ -37,7 +38,8 @@ public final class StoreRules {
 
   /**
    * Returns where the relay continues the store, or nothing if it must begin a new one. A store
-   * outlives its token only while S names it (N11).
+   * that was written under an earlier fencing token is continued only if it is in the synchronous
+   * set (N11).
    *
    * @param needed the position before which no standby needs the store
    */
@@ -52,18 +54,20 @@ public final class StoreRules {
         .filter(next -> isOurs && next.lsn().isAtLeast(needed) && store.isContinuedBy(next));
   }
 
-  /** Returns whether this is the store that S names, and has not been rolled back (N6). */
+  /**
+   * Returns whether this is the store in the synchronous set, and has not been rolled back (N6).
+   */
   public static boolean isCounted(Extent store, StoreMark counted) {
     return store.id().equals(counted.id()) && store.end().compareTo(counted.flushed()) >= 0;
   }
 
   /** How a standby's WAL relates to the store's (N5). */
   public enum Fit {
-    /** It has everything already. */
+    /** The standby already has all of the store's WAL. */
     COMPLETE,
-    /** Its WAL is a prefix of the store's history. */
+    /** The standby's WAL is a prefix of the store's history. */
     BEHIND,
-    /** It has WAL that is not in that history. */
+    /** The standby has WAL that is not in the store's history. */
     DIVERGED
   }
 
@@ -75,8 +79,9 @@ public final class StoreRules {
   public record Standby(WalPosition end, Lineage lineage, boolean wasGranted) {}
 
   /**
-   * A timeline that the store does not know may come from a manual promotion. It counts only if it
-   * forks after the store's end, or if the node was granted and therefore had every commit (S4).
+   * Compares a standby's WAL with the store's. A standby on a later timeline than the store may
+   * have been promoted by hand. It counts as complete only if that timeline forks after the store's
+   * end, or if the node was granted the primary role and therefore had every commit (S4).
    */
   public static Fit fit(Standby standby, WalPosition storeEnd, Lineage lineage) {
     WalPosition own = standby.end();

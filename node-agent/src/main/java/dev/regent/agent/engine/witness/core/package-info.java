@@ -1,4 +1,4 @@
-/** The rules of the witness's WAL store and of its users. This package is pure. */
+/** The rules of the witness's WAL store and of its users. This package does no I/O. */
 @NullMarked
 package dev.regent.agent.engine.witness.core;
 

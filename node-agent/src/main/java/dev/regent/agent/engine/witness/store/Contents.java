@@ -11,7 +11,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * What a store says about itself.
+ * The description of a store: the WAL that it holds, and the history to which that WAL belongs.
  *
  * @param history the primary's timeline history, encrypted and encoded as Base64
  */

@@ -31,8 +31,9 @@ import java.util.Optional;
 /**
  * The files of one store. Frames are only ever appended, and a reader discards those past a fork.
  *
- * <p>A mark beside the directory has the last flushed position. It is written before that position
- * is confirmed, and is never forced to disk. Files that end before it have lost confirmed WAL (N6).
+ * <p>A mark file beside the directory holds the last flushed position. It is written before that
+ * position is confirmed, and its updates are not forced to disk. If the files end before that
+ * position, they have lost confirmed WAL (N6).
  */
 final class FrameLog implements Closeable {
   private static final long FILE_BYTES = 16L << 20;

@@ -19,8 +19,9 @@ import java.util.zip.CRC32C;
 /**
  * Appends frames to the newest file of a store.
  *
- * <p>A flush of a file that has grown must also write the file system's metadata. A small frame
- * that extends the file is therefore followed by zeros, which the next frames overwrite.
+ * <p>A flush of a file that has grown must also write the file system's metadata. To avoid that, a
+ * small frame that extends the file is followed by a padding of zeros, which the next frames
+ * overwrite.
  */
 final class FrameWriter implements Closeable {
   private static final int PADDING_BYTES = 1 << 20;
@@ -59,7 +60,8 @@ final class FrameWriter implements Closeable {
       overwrittenSum.update(encoded);
       overwrittenBytes += frame.size();
     } else {
-      // This write would restore the size of a file that has been truncated.
+      // The size is checked first, because this write would hide a truncation of the file by
+      // restoring its size.
       requireUnchanged();
       overwrittenSum.reset();
       overwrittenBytes = 0;
@@ -88,8 +90,9 @@ final class FrameWriter implements Closeable {
   }
 
   /**
-   * Reports a failure once, as Linux does. A later flush does not make up for it, so the caller
-   * must abandon the store.
+   * Waits for the background flush, and throws if it has failed. As with fsync on Linux, a failure
+   * is reported only once. A later flush does not make up for it, so the caller must abandon the
+   * store.
    */
   private void awaitEarlyFlush() throws IOException {
     try {
@@ -110,7 +113,10 @@ final class FrameWriter implements Closeable {
     }
   }
 
-  /** Writes page by page, because the kernel may cache and flush one large write as a unit. */
+  /**
+   * Extends the file with zeros. They are written page by page, because the kernel may cache and
+   * flush one large write as a unit.
+   */
   private void pad() throws IOException {
     ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
     for (int padded = 0; padded < PADDING_BYTES; padded += PAGE_BYTES) {
@@ -129,7 +135,8 @@ final class FrameWriter implements Closeable {
   }
 
   /**
-   * An older copy of the file has either another size, or zeros in place of the newest frames (N6).
+   * Fails if the file has been truncated or replaced by an older copy (N6). An older copy has
+   * either another size, or zeros in place of the newest frames.
    */
   void requireUnchanged() throws IOException {
     FrameFile.requireSize(path, size);
@@ -145,7 +152,7 @@ final class FrameWriter implements Closeable {
     }
   }
 
-  /** Removes the zeros durably, because a restart expects them only in the newest file. */
+  /** Removes the padding durably, because a restart expects padding only in the newest file. */
   void finish() throws IOException {
     requireUnchanged();
     if (size > end) {

@@ -26,7 +26,10 @@ public final class StoreClient implements Closeable {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
-  /** Holds more than a whole frame, whose header would otherwise take a TLS record of its own. */
+  /**
+   * The buffer holds more than a whole frame. With a smaller one, the frame's header would be sent
+   * in a TLS record of its own.
+   */
   private static final int WRITER_BUFFER_BYTES = 2 * Frame.MOST_WAL_BYTES;
 
   private final Socket plain;
@@ -77,7 +80,10 @@ public final class StoreClient implements Closeable {
     return reply().readBoolean() ? Optional.of(Contents.read(in)) : Optional.empty();
   }
 
-  /** Continues the store that has this identity, or replaces it with an empty one. */
+  /**
+   * Continues the store if it has the ID in {@code contents}, and otherwise replaces it with an
+   * empty one.
+   */
   public void begin(Contents contents) throws IOException {
     out.write(StoreWire.Request.BEGIN.letter());
     contents.write(out);

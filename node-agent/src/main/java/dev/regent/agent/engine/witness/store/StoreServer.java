@@ -25,7 +25,10 @@ public final class StoreServer implements Closeable {
   private final Deque<Socket> strangers = new ConcurrentLinkedDeque<>();
   private final Deque<Socket> admitted = new ConcurrentLinkedDeque<>();
 
-  /** The thread of a closed connection lives on until its part of a handshake is computed. */
+  /**
+   * Limits the number of threads. It allows more threads than connections, because the thread of a
+   * closed connection runs until it has finished computing its part of a TLS handshake.
+   */
   private final Semaphore threads = new Semaphore(3 * MOST_CONNECTIONS);
 
   private final Thread acceptor =
@@ -81,7 +84,10 @@ public final class StoreServer implements Closeable {
     }
   }
 
-  /** The oldest connection makes room, so that idle ones cannot keep a data node out. */
+  /**
+   * Adds a connection, and closes the oldest one if there are too many, so that idle connections
+   * cannot keep a data node out.
+   */
   private static void enter(Deque<Socket> connections, Socket socket) throws IOException {
     connections.add(socket);
     Socket oldest = connections.size() > MOST_CONNECTIONS ? connections.poll() : null;
@@ -108,7 +114,10 @@ public final class StoreServer implements Closeable {
     }
   }
 
-  /** The port stays in use, and a connection can still arrive, until the call to accept returns. */
+  /**
+   * Waits for the accepting thread to end. Until its call to accept returns, the port stays in use
+   * and a connection can still arrive.
+   */
   private void awaitAcceptor() {
     try {
       acceptor.join();

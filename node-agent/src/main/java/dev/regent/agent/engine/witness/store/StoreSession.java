@@ -35,7 +35,10 @@ final class StoreSession {
     this.out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
   }
 
-  /** Returns when the other side has closed the connection, or has been told of a failure. */
+  /**
+   * Answers requests until the other side closes the connection, or until a failure has been
+   * reported to it.
+   */
   void serve() throws IOException {
     DatabaseName database = access.database();
     try {
@@ -57,12 +60,16 @@ final class StoreSession {
     answer(request);
     out.flush();
     if (request == StoreWire.Request.FLUSH) {
-      // The primary is busy with the answer now, so a check that is due soon delays no commit.
+      // An admission check that is due soon is made now. The primary is still processing the
+      // answer, so the check delays no commit.
       admitIfOlderThan(EARLY_ADMISSION);
     }
   }
 
-  /** The commits of a busy writer share one check, because each check adds to their latency. */
+  /**
+   * Checks that the caller is still admitted. Appends and flushes reuse a recent check, because
+   * each check adds to the latency of commits.
+   */
   private void admit(StoreWire.Request request) throws IOException {
     boolean isCommit = request == StoreWire.Request.APPEND || request == StoreWire.Request.FLUSH;
     admitIfOlderThan(isCommit ? ADMISSION : Duration.ZERO);

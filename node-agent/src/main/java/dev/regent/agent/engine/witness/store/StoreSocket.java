@@ -36,7 +36,7 @@ final class StoreSocket extends Socket {
     this.readTimeout = readTimeout;
   }
 
-  /** The timeout must not be longer than that of a read. */
+  /** Connects with a timeout, which must not be longer than the read timeout. */
   void connectWithin(Duration timeout, SocketAddress address) throws IOException {
     expireAfter(timeout);
     timer.start();
@@ -72,7 +72,8 @@ final class StoreSocket extends Socket {
 
   private InputStream timed(InputStream blocking) {
     return new FilterInputStream(blocking) {
-      // The buffer asks after a partial read, and a true answer would cost a system call.
+      // BufferedInputStream calls this after a partial read. An accurate answer would cost a system
+      // call.
       @Override
       public int available() {
         return 0;

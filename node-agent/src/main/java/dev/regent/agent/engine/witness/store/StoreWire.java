@@ -23,7 +23,7 @@ final class StoreWire {
     PING,
     OPEN,
     BEGIN,
-    /** It has no reply. The next flush reports its failure. */
+    /** This request has no reply. If it fails, the reply to the next flush reports that. */
     APPEND,
     FLUSH,
     SEAL,

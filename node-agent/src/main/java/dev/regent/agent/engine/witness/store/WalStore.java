@@ -94,7 +94,10 @@ public final class WalStore implements Closeable {
     return log.map(FrameLog::contents);
   }
 
-  /** Continues the store with that identity, or else replaces the present one. */
+  /**
+   * Continues the present store if it has the ID in {@code wanted}. Otherwise replaces it with an
+   * empty store, provided that {@code wanted} describes an empty one.
+   */
   synchronized void begin(Writer writer, Contents wanted) throws IOException {
     require(writer);
     Optional<Extent> same =
@@ -138,14 +141,20 @@ public final class WalStore implements Closeable {
     return new Receipt(usable().bytes(), room, took);
   }
 
-  /** Durably refuses every older token, and then says what it has (N3). */
+  /**
+   * Durably refuses every token older than the revision from here on, and returns the store's
+   * contents (N3).
+   */
   synchronized Contents seal(Revision revision) throws IOException {
     raise(revision);
     change(FrameLog::flush);
     return usable().contents();
   }
 
-  /** Reads the frames from the file that has {@code from} on, without holding up a writer. */
+  /**
+   * Reads all frames, beginning with the file that contains {@code from}. It does not block a
+   * writer.
+   */
   void read(Lsn from, FrameFile.Visitor visitor) throws IOException {
     List<FrameFile> files = files();
     int first = files.size() - 1;
@@ -167,7 +176,12 @@ public final class WalStore implements Closeable {
     }
   }
 
-  /** Verifies one file, which the number selects in turn, and that the next file continues it. */
+  /**
+   * Verifies the frames of one file, and that the next file continues it. The store is abandoned if
+   * it is damaged.
+   *
+   * @param turn a counter that selects the files in rotation
+   */
   public void verify(int turn) throws IOException {
     List<FrameFile> files;
     Optional<FrameLog> checked;
@@ -199,7 +213,10 @@ public final class WalStore implements Closeable {
     return usable().files();
   }
 
-  /** Commits wait for this, so a volume with ample space is not measured for each of them. */
+  /**
+   * Updates the remaining room. Commits wait for this, so a volume with ample space is measured at
+   * most once per {@link #MEASUREMENT}.
+   */
   private void measureRoom() throws IOException {
     long now = System.nanoTime();
     if (volumeRoom < AMPLE_BYTES || now - measuredAt > MEASUREMENT.toNanos()) {
@@ -226,7 +243,10 @@ public final class WalStore implements Closeable {
     return log.orElseThrow(() -> new IOException(absence));
   }
 
-  /** After a failed write or fsync, the state of the files is unknown. */
+  /**
+   * Applies a change, and abandons the store if it fails. After a failed write or fsync, the state
+   * of the files is unknown.
+   */
   private void change(Change change) throws IOException {
     FrameLog open = usable();
     try {
@@ -257,7 +277,10 @@ public final class WalStore implements Closeable {
         .write(formation.hash() + " " + next.revision(), Durability.DURABLE);
   }
 
-  /** The seal of another formation says nothing about this one's tokens. */
+  /**
+   * Reads the stored seal. A seal from another formation of the cluster is ignored, because its
+   * revision cannot be compared with this formation's tokens.
+   */
   private Optional<Seal> readSeal() throws IOException {
     try (InputStream in = Files.newInputStream(sealOf(directory))) {
       String prefix = formation.hash() + " ";
