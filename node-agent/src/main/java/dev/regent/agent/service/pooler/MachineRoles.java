@@ -32,8 +32,9 @@ public final class MachineRoles {
   /**
    * Creates the role of a machine, with a password that is valid for an hour and for one machine.
    *
-   * @param roles those that may log in through the machine's pooler
-   * @return nothing if the machine has joined already, in which case only its roles are replaced
+   * @param roles the roles that may log in through the machine's pooler
+   * @return the invitation, or nothing if the machine has joined already, in which case only its
+   *     list of roles is replaced
    */
   public static Optional<MachineKey> invite(
       PostgresSettings local, Endpoint primary, String name, List<String> roles)
@@ -124,7 +125,10 @@ public final class MachineRoles {
     return unconfirmed;
   }
 
-  /** Ends the sessions of a dropped role, which would outlive it. */
+  /**
+   * Ends the sessions of a dropped role, which PostgreSQL leaves running. Returns whether both the
+   * role and its sessions are gone from this server.
+   */
   private static boolean isGone(SqlSession sql, String oid) throws JobFailed {
     return sql.isTrue(
         "SELECT count(pg_terminate_backend(pid)) = 0"
@@ -134,7 +138,10 @@ public final class MachineRoles {
         oid);
   }
 
-  /** These changes wait for the synchronous standby, so that a failover cannot undo them. */
+  /**
+   * Opens a session whose commits wait for the synchronous standby, so that a failover cannot undo
+   * them.
+   */
   private static SqlSession connect(PostgresSettings local, Endpoint server) throws JobFailed {
     Sessions sessions = new Sessions(local);
     SqlSession sql = sessions.on(server.equals(local.endpoint()) ? sessions.own() : server);
@@ -176,7 +183,10 @@ public final class MachineRoles {
             + String.join("; ", failures));
   }
 
-  /** The token stays valid if this machine cannot run a pooler or store its key. */
+  /**
+   * Stores the new key and replaces the invitation's password with it. The change is committed
+   * last, so the token stays valid if this machine cannot run a pooler or store its key.
+   */
   private static void accept(SqlSession sql, MachineKey key, RouteNotice notice, Path file)
       throws JobFailed, IOException {
     for (PoolerPort kind : PoolerPort.values()) {

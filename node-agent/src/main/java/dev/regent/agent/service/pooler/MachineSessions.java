@@ -18,7 +18,10 @@ final class MachineSessions implements AutoCloseable {
   private final Sessions sessions;
   private final HeldSession session;
 
-  /** A machine that has joined. It has no state if it has not called within two seconds. */
+  /**
+   * A machine that has joined. It has no state if it has not queried this server in the last two
+   * seconds.
+   */
   record Machine(String name, String address, Optional<MachineState> state) {
     boolean hasAnswered(long drain) {
       return state.flatMap(MachineState::answered).equals(Optional.of(drain));
@@ -49,7 +52,10 @@ final class MachineSessions implements AutoCloseable {
     this.session = new HeldSession(sessions);
   }
 
-  /** Returns nothing if the server does not answer, which the agent reports. */
+  /**
+   * Lists the machines that have joined. The result is empty if the server does not answer, which
+   * the agent reports separately.
+   */
   synchronized Optional<List<Machine>> list() {
     try {
       List<List<String>> rows =

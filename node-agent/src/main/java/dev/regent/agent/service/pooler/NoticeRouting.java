@@ -10,10 +10,11 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * Decides where each port of an application machine's pooler sends its statements. It is pure.
+ * Decides where each port of an application machine's pooler sends its statements. It has no side
+ * effects.
  *
- * @param notices those of the servers that have answered recently, by their timelines and then the
- *     newest first
+ * @param notices the notices of the servers that have answered recently, with the highest timeline
+ *     first, and the newest first within a timeline
  */
 record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Routes {
   @Override

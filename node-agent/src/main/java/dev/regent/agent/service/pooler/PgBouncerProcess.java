@@ -27,8 +27,9 @@ final class PgBouncerProcess implements AutoCloseable {
   private static final Duration PAUSE_LIMIT = Duration.ofSeconds(2);
 
   /**
-   * The states of a server connection that neither a pause nor a reload ends. One that awaits the
-   * answer to PgBouncer's own query has no client, but keeps its place in the pool.
+   * The states of a server connection that neither a pause nor a reload ends. They include a
+   * connection that awaits the answer to PgBouncer's own query, which has no client but still
+   * occupies a place in the pool.
    */
   private static final Set<String> BUSY =
       Set.of("active", "tested", "active_cancel", "being_canceled");
@@ -71,7 +72,8 @@ final class PgBouncerProcess implements AutoCloseable {
   }
 
   /**
-   * Holds new transactions. PAUSE is not answered while one is open, so it gets its own session.
+   * Makes PgBouncer hold new transactions. PAUSE is sent in a separate console session, because
+   * PgBouncer does not answer it while a transaction is open.
    */
   void pause() throws IOException, InterruptedException {
     try (Console other = Console.open(files.files(), files.socket())) {
@@ -132,7 +134,10 @@ final class PgBouncerProcess implements AutoCloseable {
     console.run("RECONNECT");
   }
 
-  /** Loads what {@link #abortTransactions} needs, which would take most of a second later. */
+  /**
+   * Loads the code that {@link #abortTransactions} needs in advance, because that would take most
+   * of a second during a failover.
+   */
   static void prepareToAbort() {
     try {
       TcpReset.rehearse();

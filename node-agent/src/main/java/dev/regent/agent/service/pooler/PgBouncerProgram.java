@@ -26,7 +26,10 @@ public final class PgBouncerProgram {
 
   private PgBouncerProgram() {}
 
-  /** Debian installs it in /usr/sbin, which is not on an ordinary user's PATH. */
+  /**
+   * Returns the path of the pgbouncer binary. /usr/sbin is searched too, because Debian installs it
+   * there and an ordinary user's PATH lacks that directory.
+   */
   static String path() {
     return Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":"))
         .map(directory -> Path.of(directory, "pgbouncer"))
@@ -36,12 +39,12 @@ public final class PgBouncerProgram {
         .orElse("pgbouncer");
   }
 
-  /** Returns why it cannot be used. */
+  /** Returns why the installed PgBouncer cannot be used, or empty if it can. */
   public static Optional<String> problem() {
     return unsuitable(version());
   }
 
-  /** Returns what it prints for {@code --version}, which is empty if it cannot be run. */
+  /** Returns the output of {@code pgbouncer --version}, which is empty if it cannot be run. */
   public static String version() {
     List<String> command = new ArrayList<>();
     if (Account.isRoot()) {
@@ -71,8 +74,8 @@ public final class PgBouncerProgram {
   }
 
   /**
-   * Checks that PgBouncer can start on a port. It would otherwise also start if it got the port for
-   * only some of its addresses.
+   * Checks that PgBouncer is usable and that the port is free. PgBouncer's own start is no such
+   * check, because it succeeds even if it can bind only some of its addresses.
    *
    * @throws IOException with what the operator has to fix first
    */

@@ -25,13 +25,13 @@ sealed interface PgBouncerSupervisor {
 
   void start(PoolerPort kind) throws IOException;
 
-  /** Does not wait for the end of the process. */
+  /** Asks the process to stop, without waiting for it to exit. */
   void stop(PoolerPort kind) throws IOException;
 
   /** Says where the process logs. */
   String log(PoolerPort kind);
 
-  /** One systemd unit for each port, with a user of its own. */
+  /** Runs each port's PgBouncer as a systemd unit, under the user regent-pooler. */
   record Systemd(DatabaseName database) implements PgBouncerSupervisor {
     private static final String USER = "regent-pooler";
 
@@ -61,7 +61,10 @@ sealed interface PgBouncerSupervisor {
       systemctl(kind, "start");
     }
 
-    /** At shutdown, systemd stops this unit only after the daemon has ended. */
+    /**
+     * Queues the stop without waiting. During a system shutdown, systemd stops this unit only after
+     * the daemon has ended.
+     */
     @Override
     public void stop(PoolerPort kind) throws IOException {
       systemctl(kind, "stop", "--no-block");
@@ -126,7 +129,10 @@ sealed interface PgBouncerSupervisor {
       return server.logFile().resolveSibling(name).toString();
     }
 
-    /** After a reboot, another process may have the number in the file. */
+    /**
+     * Returns the PID of the running PgBouncer. The command line is checked, because after a reboot
+     * another process may have the PID that is in the file.
+     */
     private Optional<Long> pid(PoolerPort kind) throws IOException {
       return files(kind)
           .read(pidFile(kind))

@@ -24,7 +24,10 @@ final class PoolWatch {
   private static final Duration CALM_PROBE_INTERVAL = Duration.ofMinutes(1);
   private static final int PROBES_BEFORE_FAILURE = 3;
 
-  /** A long list of pools is read less often. */
+  /**
+   * The pause after a reading is at least this many times as long as the reading took, so that a
+   * long list of pools is read less often.
+   */
   private static final int REST_PER_READING = 4;
 
   private final PortFiles files;
@@ -52,7 +55,8 @@ final class PoolWatch {
   }
 
   /**
-   * Returns whether the next reading is urgent, because other pools can grow along with a busy one.
+   * Returns whether the pools could together exceed the port's allowance if all grew to their
+   * limit. The next reading is then urgent.
    */
   boolean isOvercommitted() {
     return isOvercommitted;
@@ -115,19 +119,27 @@ final class PoolWatch {
     isUseless = isFailing && !pgbouncer.isPaused() && pools.stream().noneMatch(Pool::isConnected);
     long end = System.nanoTime();
     isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
-    // The connections of clients that have left can fill a port, which must then react as quickly.
+    // Keep the short interval while growth is limited, even without clients. The connections that
+    // departed clients left behind can fill a port's allowance.
     boolean limitsGrowth = limits.growthLimit() < share.poolSize();
     Duration usual = load.clients() > 0 || limitsGrowth ? WITH_CLIENTS : WITHOUT_CLIENTS;
     Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
     nextReading = end + Math.max(interval.toNanos(), rest(end - start));
   }
 
-  /** A reading also takes long if the daemon was frozen during it. */
+  /**
+   * Returns the pause after a reading. It is capped, because a reading also takes long if the
+   * daemon was frozen during it.
+   */
   private static long rest(long readingNanos) {
     return Math.min(readingNanos * REST_PER_READING, PROBE_INTERVAL.toNanos());
   }
 
-  /** Every login needs a lookup. In a crowded process, a lookup may be waiting for its turn. */
+  /**
+   * Tracks whether PgBouncer can log in, and starts a probe when one is due. Every client login
+   * needs a lookup, so a connected lookup pool proves that logins work. If connections are scarce,
+   * a lookup may be waiting for one, so any connected pool counts.
+   */
   private void checkLogins(List<Pool> pools, boolean isCrowded) {
     long now = System.nanoTime();
     if (probeSucceeded.getAndSet(false)
@@ -146,7 +158,10 @@ final class PoolWatch {
     }
   }
 
-  /** PgBouncer closes the connection of a lookup that finds no role, so only its answer counts. */
+  /**
+   * Tests a lookup with an unknown role. The answer "no such user" proves success. The pools cannot
+   * show that, because PgBouncer closes the connection of a lookup that finds no role.
+   */
   private void probe(AtomicBoolean succeeded) {
     Optional<String> answer = Console.provokeLookup(files.files(), files.socket());
     if (answer.equals(Optional.of("no such user"))) {

@@ -51,12 +51,18 @@ final class PoolerLogins {
     return server.files().exists(server.layout().poolerMarker());
   }
 
-  /** The engine's periodic checks bring the marker into the server's files, and reload. */
+  /**
+   * Creates the marker file that admits the poolers. The engine's periodic checks notice it, update
+   * the server's configuration files, and reload.
+   */
   void admit() throws IOException {
     server.files().replaceIfDifferent(server.layout().poolerMarker(), "");
   }
 
-  /** The roles and the functions stay, but a rule rejects those roles from now on. */
+  /**
+   * Stops admitting the poolers. Their roles and functions stay, but a pg_hba.conf rule rejects
+   * those roles from now on.
+   */
   void withdraw() throws IOException {
     ready = false;
     session.close();
@@ -70,7 +76,7 @@ final class PoolerLogins {
   void check(ServerSecurity security) throws JobFailed, IOException {
     SqlSession sql = session.to(server.sessions().own());
     usage = usage(sql);
-    // Every new database would get a copy of a schema in template1.
+    // Do not create the schema in template1, because every new database would get a copy of it.
     boolean isTemplate = sql.database().equals(MaintenanceDatabase.LAST_RESORT);
     if (!isTemplate && !PoolerSchema.exists(sql) && !sql.isTrue("SELECT pg_is_in_recovery()")) {
       PoolerSchema.create(sql);

@@ -47,7 +47,7 @@ final class PoolerPorts implements AutoCloseable {
         .findFirst();
   }
 
-  /** Has the controllers act on news at once. Never blocks. */
+  /** Makes the controllers check their routing at once. Never blocks. */
   void wake() {
     ports.forEach(PortController::wake);
   }
@@ -129,7 +129,11 @@ final class PoolerPorts implements AutoCloseable {
                 .formatted(port.files().port(), why, supervisor.log(port.files().kind())));
   }
 
-  /** A process that is running but slow is left alone, because its clients would be lost. */
+  /**
+   * Starts a port's PgBouncer if it is not running, and returns why it does not answer, if so. A
+   * running process that is merely slow is not restarted, because that would disconnect its
+   * clients.
+   */
   private Optional<String> ensureRunning(PortController port) {
     if (port.status().report().isPresent() || !port.isConfigured() || closed) {
       return Optional.empty();
@@ -140,7 +144,7 @@ final class PoolerPorts implements AutoCloseable {
         PgBouncerProgram.requireStartable(host, files.port());
         supervisor.start(files.kind());
       } else if (!files.files().exists(files.socket())) {
-        // It still runs with the ports of an earlier plan.
+        // The process still listens on the port of an earlier plan.
         supervisor.stop(files.kind());
       }
       return port.status().awaitReport(START_LIMIT)
@@ -162,7 +166,10 @@ final class PoolerPorts implements AutoCloseable {
     }
   }
 
-  /** Sessions never finish by themselves, so the session port is left alone. */
+  /**
+   * Pauses the ports, waits at most {@link #DRAIN_LIMIT} for open transactions, runs a step, and
+   * resumes. The session port is not paused, because its sessions would not end by themselves.
+   */
   void betweenTransactions(Runnable step) {
     List<PortStatus> drained =
         ports.stream()

@@ -8,7 +8,10 @@ import java.util.List;
 
 /** The roles and functions in Regent's maintenance database that poolers use. */
 final class PoolerSchema {
-  /** A pooler gets no verifier that would be worth more than an application's own access. */
+  /**
+   * The condition for roles whose password verifier a pooler may look up. It excludes superusers
+   * and Regent's own roles, whose verifiers would give more access than an application has.
+   */
   static final Sql POOLED_ROLE =
       Sql.of(
           "rolcanlogin AND NOT rolsuper AND NOT starts_with(rolname, 'regent_pooler')"
@@ -16,7 +19,10 @@ final class PoolerSchema {
               + " AND coalesce(rolvaliduntil > now(), true)"
               + " AND rolpassword LIKE 'SCRAM-SHA-256$%'");
 
-  /** The comment on the role of an application machine lists the roles that it may look up. */
+  /**
+   * The body of the lookup function. An application machine may look up only the roles that are
+   * listed in the comment on its own role.
+   */
   private static final Sql LOOKUP =
       Sql.of(
           "SELECT rolname::text, rolpassword FROM pg_authid WHERE rolname::text = $1 AND ?"
@@ -31,7 +37,10 @@ final class PoolerSchema {
               + "current_setting('hba_file'), '[^/]+$', ?), 0, 65536, true)",
           RouteNotice.FILE);
 
-  /** An invitation is a role that expires. Accepting it replaces the password, once. */
+  /**
+   * The body of the function that accepts an invitation, which is a role with an expiry time. It
+   * replaces the password and removes the expiry, so it works only once.
+   */
   private static final Sql ACCEPT =
       Sql.of(
           "BEGIN PERFORM FROM pg_authid WHERE rolname = session_user"
@@ -55,7 +64,10 @@ final class PoolerSchema {
         ACCEPT.text());
   }
 
-  /** Objects of these names that another role has made do not stay that role's. */
+  /**
+   * Creates the roles, the schema and the functions. If another role owns objects with these names,
+   * the schema is taken over and the functions are replaced.
+   */
   static void create(SqlSession sql) throws JobFailed {
     for (String role : List.of(RolePasswords.POOLER_ROLE, RolePasswords.POOLER_GROUP)) {
       if (!sql.isTrue("SELECT EXISTS (SELECT FROM pg_roles WHERE rolname = ?)", role)) {

@@ -31,7 +31,10 @@ public final class PoolerService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** A load balancer needs two failed checks, 2 s apart, to stop sending new clients. */
+  /**
+   * How long a stopping pooler keeps serving its clients. A load balancer needs two failed checks,
+   * 2 s apart, to stop sending new ones.
+   */
   private static final Duration STOP_NOTICE = Duration.ofSeconds(5);
 
   private final ServiceContext context;
@@ -75,8 +78,9 @@ public final class PoolerService implements Service {
   }
 
   /**
-   * Call this before the agent starts. A stopped server comes back closed to clients, sooner than
-   * the ports learn of their new target, and PgBouncer would pass its refusals on to the clients.
+   * Pauses the PgBouncer processes that point at this node's server, if that server is stopped.
+   * Call this before the agent starts. The server restarts closed to clients, before the ports
+   * learn of their new target, and PgBouncer would pass its refusals on to the clients.
    */
   public void holdClientsOfStoppedServer() {
     try {
@@ -107,7 +111,8 @@ public final class PoolerService implements Service {
   @Override
   public void report(NodeReport own) {
     drains.observe(own);
-    // The announcement ends when PostgreSQL has stopped, which is before the pooler stops.
+    // Remember the stop, because the report announces it only until PostgreSQL has stopped, and the
+    // pooler stops later.
     if (enabled && own.announcesStop() && stoppingSince.isEmpty()) {
       stoppingSince = Optional.of(context.now());
       context.sendReport();
@@ -122,7 +127,10 @@ public final class PoolerService implements Service {
     return stoppingSince.isPresent() || yields ? PoolerVerdict.STOPPING : verdictUntilStop();
   }
 
-  /** Returns the same verdict, except that a stop counts only once it has reached the pooler. */
+  /**
+   * Like {@link #verdict}, but ignores a drain or an announced stop of the node until the pooler
+   * itself is stopped.
+   */
   public PoolerVerdict verdictUntilStop() {
     if (stopped) {
       return PoolerVerdict.STOPPING;

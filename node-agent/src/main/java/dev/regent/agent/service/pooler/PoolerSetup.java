@@ -115,7 +115,11 @@ final class PoolerSetup implements DrainRequests.Machines {
     return source.settings(budget.share(), security, told, round % ROUNDS_PER_CHECK == 0);
   }
 
-  /** A daemon that has just started knows less than the notice of the one before it. */
+  /**
+   * Returns the notice for application machines. It is empty until this daemon has its own report
+   * and a plan, so that a starting daemon does not overwrite its predecessor's notice with less
+   * information.
+   */
   Optional<RouteNotice> notice(RouteNotice.Offer before, Optional<Long> drain) {
     Optional<Routing> informed = node.routing().filter(known -> known.isHeard(known.self()));
     Optional<PoolerPlan> plan = planInForce;
@@ -147,7 +151,10 @@ final class PoolerSetup implements DrainRequests.Machines {
     source.forgetRules();
   }
 
-  /** Asks the server only if there are application machines. */
+  /**
+   * Returns the current application machines. The server is queried only if the last round found
+   * any.
+   */
   @Override
   public List<MachineSessions.Machine> now() {
     return machines.isEmpty() ? List.of() : machineSessions.list().orElse(List.of());

@@ -69,7 +69,10 @@ final class PoolerSurroundings implements PortController.Surroundings {
     context.sendReport();
   }
 
-  /** A switchover waits for the last port, so earlier reports would only delay that one. */
+  /**
+   * Sends a report once all ports have drained. A switchover waits for the last port, so earlier
+   * reports would only delay the one that matters.
+   */
   @Override
   public void reportChanged() {
     if (ports.get().stream()

@@ -54,7 +54,7 @@ final class PortController implements AutoCloseable {
     /** Tells the node that the port's answer to a drain request has changed. */
     void reportChanged();
 
-    /** Tells the node that the port has begun or ceased to take clients. */
+    /** Tells the node that the port has started or stopped taking clients. */
     default void verdictChanged() {}
 
     /** What a server whose daemon is silent has recently said about its role, if anything. */
@@ -99,7 +99,7 @@ final class PortController implements AutoCloseable {
     return status;
   }
 
-  /** Why the process last could not be commanded. */
+  /** The reason for the last failure to control the process. */
   String failure() {
     return failure;
   }
@@ -173,14 +173,18 @@ final class PortController implements AutoCloseable {
     }
     target.watchFormerTarget(pgbouncer, routing);
     Optional<Routes.Drain> drain = routing.drain();
-    // Paused pools cannot grow, and clients are waiting for the answer to a drain request.
+    // Skip the reading while paused for a drain request: paused pools cannot grow, and it would
+    // delay the answer that clients are waiting for.
     if (drain.isEmpty() || !pgbouncer.isPaused()) {
       pools.checkIfDue(pgbouncer, node.settings());
     }
     status.publish(describe(pgbouncer, drain), pools.isUseless() ? PoolerVerdict.DOWN : verdict);
   }
 
-  /** A refused connection is the only answer after which every driver tries its next host. */
+  /**
+   * Stops PgBouncer to close the port. A refused connection is the only failure after which every
+   * driver tries its next host.
+   */
   private void stop(PoolerVerdict verdict) throws IOException {
     configured = false;
     status.publish(Optional.empty(), verdict);

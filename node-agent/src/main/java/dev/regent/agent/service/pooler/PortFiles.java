@@ -65,7 +65,7 @@ record PortFiles(
             + CONSTANTS);
   }
 
-  /** These limits hold until {@link PoolWatch} has read the pools. */
+  /** Returns the initial pool limits, which apply until {@link PoolWatch} has read the pools. */
   private String limits(Share share) {
     return PoolLimits.of(kind, List.of(), share.allowance(kind, _ -> 0), share.poolSize())
         .settings()

@@ -32,7 +32,10 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     String settings(Path directory);
   }
 
-  /** A data node admits clients by the cluster's rules, and proves itself with a certificate. */
+  /**
+   * The logins on a data node. PgBouncer admits clients by the cluster's pg_hba.conf rules, and
+   * authenticates to PostgreSQL with a client certificate.
+   */
   record OnDataNode(
       String listenAddresses, PoolerHba rules, String serverPem, String clientPem, String database)
       implements Logins {
@@ -73,7 +76,10 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     }
   }
 
-  /** An application machine serves only itself, and PostgreSQL applies the rules to its address. */
+  /**
+   * The logins on an application machine. PgBouncer listens only on localhost, and PostgreSQL
+   * applies the pg_hba.conf rules to the machine's address.
+   */
   record OnApplicationMachine(MachineKey key, String database) implements Logins {
     @Override
     public String role() {

@@ -70,7 +70,10 @@ final class PortSettingsSource {
     rules = Optional.empty();
   }
 
-  /** The last rules stay in force while the node cannot tell which ones count. */
+  /**
+   * Returns the pg_hba.conf rules, translated for PgBouncer. The previous rules stay in use while
+   * the node cannot tell which ones are in force.
+   */
   private PoolerHba rules(Optional<ServerSettings> told, boolean isCheckDue) throws IOException {
     Optional<ServerSettings.Signature> signature = told.flatMap(ServerSettings::signature);
     boolean isNew = signature.isPresent() && !signature.equals(rulesSignature);

@@ -59,8 +59,8 @@ final class PortStatus {
   }
 
   /**
-   * The answer to a drain request is urgent, and so is a verdict that moves clients. The rest goes
-   * with the next regular report.
+   * Stores the port's state. The node is notified at once of a new answer to a drain request, and
+   * of a verdict that moves clients. Other changes go out with the next regular report.
    */
   void publish(Optional<PoolerReport.Port> nextReport, PoolerVerdict nextVerdict) {
     boolean hasAnswered = !answer(nextReport).equals(answer(report));

@@ -60,7 +60,10 @@ final class PortTarget {
         .flatMap(chosen -> server(chosen.name()));
   }
 
-  /** A process that starts, or that systemd restarts, must find the current target in its file. */
+  /**
+   * Writes the wanted target to the configuration file, so that PgBouncer finds it when Regent
+   * starts it or systemd restarts it.
+   */
   void configure(Optional<Peer> wanted) throws IOException {
     if (wanted.isPresent()) {
       files.write(node.settings(), wanted.get());
@@ -87,7 +90,8 @@ final class PortTarget {
   private void redirect(PgBouncerProcess pgbouncer, Peer wanted, Routes routing)
       throws IOException, InterruptedException {
     pause(pgbouncer, routing);
-    // Queries may finish on a server that is still alive. A former primary is not.
+    // Queries on the read port may finish on the old server. On the other ports, the old server is
+    // a former primary, so their transactions are aborted.
     mayUseFormerTarget = files.kind() == PoolerPort.READ;
     if (!mayUseFormerTarget) {
       pgbouncer.abortTransactions(false);
@@ -118,8 +122,9 @@ final class PortTarget {
   }
 
   /**
-   * A server can finish its readers' queries while its daemon is silent. Every other daemon also
-   * seems silent for a moment when this one has just started, or was frozen.
+   * Returns whether a server counts as alive. For the read port it is enough that PostgreSQL
+   * answers, because it can finish queries while its daemon is silent. Other daemons also seem
+   * silent for a moment after this one has started or was frozen.
    */
   private boolean isAlive(NodeId server, Routes routing) {
     return routing.isHeard(server) || (files.kind() == PoolerPort.READ && answers(server));
@@ -129,7 +134,8 @@ final class PortTarget {
       throws IOException, InterruptedException {
     if (verdict == PoolerVerdict.WAITING) {
       pause(pgbouncer, routing);
-      // Their clients learn of the failover sooner, and the others do not wait for this later.
+      // Abort the transactions on a lost primary now. Their clients learn of the failover sooner,
+      // and the waiting clients are not delayed by this step later.
       if (target
           .map(Peer::node)
           .filter(old -> !isAlive(old, routing) && routing.isDeposed(old))
@@ -148,7 +154,10 @@ final class PortTarget {
     }
   }
 
-  /** Logins to a server that has failed would not finish, so they are not awaited. */
+  /**
+   * Pauses the process. Logins in progress are awaited first, unless the server has failed and they
+   * would never finish.
+   */
   void pause(PgBouncerProcess pgbouncer, Routes routing) throws IOException, InterruptedException {
     if (!pgbouncer.isPaused()) {
       if (target.map(Peer::node).filter(old -> isAlive(old, routing)).isPresent()) {
@@ -172,7 +181,10 @@ final class PortTarget {
     applied = Optional.of(settings);
   }
 
-  /** Sessions never finish by themselves, so a switchover does not wait for them. */
+  /**
+   * Describes a transaction that is still open on the server that wants to stop. The session port
+   * reports none, because its sessions would not end by themselves.
+   */
   Optional<String> blocker(PgBouncerProcess pgbouncer, NodeId stopping) throws IOException {
     boolean isTarget = target.map(Peer::node).equals(Optional.of(stopping));
     if (files.kind() == PoolerPort.SESSION
@@ -182,7 +194,10 @@ final class PortTarget {
     return pgbouncer.openTransaction(!isTarget);
   }
 
-  /** A former primary comes back as a standby, so a closed port reopens only on proof. */
+  /**
+   * Returns whether the server of a silent daemon can be this port's target. A former primary comes
+   * back as a standby, so a closed port reopens only if the server confirms that it is the primary.
+   */
   private boolean answers(NodeId silent) {
     boolean stopped = isStopped.getAsBoolean();
     boolean anyRole = files.kind() == PoolerPort.READ && !stopped;

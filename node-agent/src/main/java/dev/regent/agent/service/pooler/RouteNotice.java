@@ -31,7 +31,10 @@ record RouteNotice(
     boolean verifiesServers,
     String authority,
     List<Peer> servers) {
-  /** It lies beside pg_hba.conf, whose place the function can ask the server for. */
+  /**
+   * The file's name. It is in the directory of pg_hba.conf, which {@code regent_pooler.route()} can
+   * find through the {@code hba_file} setting.
+   */
   static final String FILE = "pooler-route";
 
   /** Which statements a server takes. */
@@ -70,7 +73,8 @@ record RouteNotice(
   /**
    * Reads a notice, and ignores the keys of later releases.
    *
-   * @param isStandby a server that was demoted while its daemon was down has an outdated notice
+   * @param isStandby whether the server is in recovery. An offer of writes is then ignored, because
+   *     it is left over from a demotion while the daemon was down.
    */
   static RouteNotice parse(String text, boolean isStandby) throws IOException {
     Properties fields = new Properties();
@@ -111,7 +115,10 @@ record RouteNotice(
         .collect(Collectors.joining(" "));
   }
 
-  /** The hosts go into PgBouncer's configuration, so nothing but a host is accepted. */
+  /**
+   * Parses a list of servers. Each host is validated, because it is written into PgBouncer's
+   * configuration.
+   */
   static List<Peer> servers(String text) {
     List<Peer> servers = new ArrayList<>();
     for (String server : text.split(" ", -1)) {

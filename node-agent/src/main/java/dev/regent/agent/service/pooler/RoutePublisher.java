@@ -20,7 +20,10 @@ public final class RoutePublisher {
   private volatile Optional<RouteNotice> written = Optional.empty();
   private boolean isFailing;
 
-  /** {@code next} takes the offer so far, and returns nothing if the file is to stay as it is. */
+  /**
+   * Creates a publisher. {@code next} takes the last published offer and returns the new notice, or
+   * nothing to leave the file as it is.
+   */
   RoutePublisher(Layout layout, Function<RouteNotice.Offer, Optional<RouteNotice>> next) {
     this.layout = layout;
     this.next = next;
@@ -34,12 +37,15 @@ public final class RoutePublisher {
         : Optional.empty();
   }
 
-  /** Never blocks. */
+  /** Makes the publisher check the notice again. Never blocks. */
   void wake() {
     wakeUps.release();
   }
 
-  /** Makes the next notice be written, because the file is about to be deleted. */
+  /**
+   * Forgets the last notice because its file is about to be deleted, so that the next one is
+   * written even if it is the same.
+   */
   void forget() {
     written = Optional.empty();
   }

@@ -40,6 +40,9 @@ interface Routes {
   /** Returns whether the ledger is known not to allow a node to be the primary. */
   boolean isDeposed(NodeId node);
 
-  /** Returns the request of a node that is about to stop its server, the primary's first. */
+  /**
+   * Returns the drain request of a node that is about to stop its server. If there are several, the
+   * primary's takes precedence.
+   */
   Optional<Drain> drain();
 }

@@ -48,7 +48,10 @@ record Routing(
     implements Routes {
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
-  /** A standby gets readers below the first lag, and loses them above the second. */
+  /**
+   * A standby starts serving readers at a replication lag of at most {@code LAG_TO_JOIN} bytes, and
+   * stops above {@code LAG_TO_LEAVE}.
+   */
   private static final long LAG_TO_JOIN = 16L << 20;
 
   private static final long LAG_TO_LEAVE = 64L << 20;
@@ -75,7 +78,8 @@ record Routing(
   }
 
   /**
-   * A silent daemon whose server answers is probably restarting, which must not disturb clients.
+   * Keeps the current target if its daemon is silent but its server answers, and no better target
+   * is known. That daemon is probably restarting, which must not disturb clients.
    */
   @Override
   public Optional<NodeId> target(
@@ -85,7 +89,7 @@ record Routing(
       return primary()
           .or(() -> silent.filter(node -> paused || holder.equals(current)).filter(answers));
     }
-    // A node that has just started has heard nobody, itself included.
+    // A node that has just started has no reports yet, not even its own.
     boolean uninformed = paused || recent.stream().noneMatch(Routing::isPrimary);
     return standby(current)
         .or(() -> silent.filter(_ -> uninformed).filter(answers))

@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An application machine's session with one data node, which exchanges their states. */
+/**
+ * An application machine's session with one data node. It sends the pooler's state and receives the
+ * node's {@link RouteNotice}.
+ */
 final class ServerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
   private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -41,7 +44,8 @@ final class ServerWatch implements AutoCloseable {
    */
   record Answer(NodeId node, RouteNotice notice, long timeline, long nanos) {
     /**
-     * A former primary whose daemon and guard are frozen still offers writes, on an older timeline.
+     * Orders by timeline and then by arrival. The timeline comes first, because a former primary
+     * whose daemon and guard are frozen still offers writes, on an older timeline.
      */
     static final Comparator<Answer> OLDEST_FIRST =
         Comparator.comparingLong(Answer::timeline).thenComparingLong(Answer::nanos);
@@ -109,7 +113,7 @@ final class ServerWatch implements AutoCloseable {
     }
   }
 
-  /** Returns whether the cluster has gone on to another maintenance database. */
+  /** Returns whether the cluster has switched to another maintenance database. */
   private static boolean hasMoved(SqlSession sql, long round) throws JobFailed {
     return round % ROUNDS_PER_DATABASE_CHECK == 0
         && MaintenanceDatabase.preferred(sql)

@@ -65,7 +65,7 @@ public final class RestoreService implements Service {
   private boolean hasBegun;
   private boolean hasGivenUp;
 
-  /** Belongs to the worker. */
+  /** Only the worker thread uses this field. */
   private Optional<RestoredCopy> copy = Optional.empty();
 
   public RestoreService(
@@ -108,7 +108,10 @@ public final class RestoreService implements Service {
     }
   }
 
-  /** A copy that the operator has accepted is about to become the database. */
+  /**
+   * Returns whether the restored copy may be deleted to free space. It may not once the operator
+   * has accepted it, because it is about to become the database.
+   */
   private boolean mayBeGivenUp(Restore restore) {
     return switch (restore.stage()) {
       case Restore.Restoring _, Restore.Ready _, Restore.Failed _ -> true;
@@ -116,7 +119,10 @@ public final class RestoreService implements Service {
     };
   }
 
-  /** F9: the copy can be restored again, and must not stop the live server's writes. */
+  /**
+   * Deletes the restored copy and fails the restore (F9). The copy can be restored again, and must
+   * not fill the disk so far that the live server stops writes.
+   */
   private void giveUp(Optional<Restore> restore) {
     String why = "the copy was given up, because %s is short of disk space".formatted(self());
     try {
@@ -149,7 +155,8 @@ public final class RestoreService implements Service {
     switch (restore.stage()) {
       case Restore.Restoring _ -> {
         swap.tidy();
-        // The primary would otherwise try in vain to archive into it, and delay the error.
+        // Check the repository first. If it is unusable, the primary would try in vain to archive
+        // into it, which would delay the error.
         copy().requireRepository();
         requireArchived(restore, state.lastPromoted().orElseThrow());
         report(restore, open(restore));
@@ -162,7 +169,8 @@ public final class RestoreService implements Service {
       case Restore.Switching _, Restore.Abandoned _ -> {}
       case Restore.Failed _ -> {
         swap.tidy();
-        // A mistyped target must not cost a copy that took hours to restore.
+        // Keep the copy if it can be stopped, so that a mistyped target does not waste hours of
+        // restoring.
         if (copy.isEmpty() || !copy.get().stop()) {
           discard();
         }
@@ -170,7 +178,10 @@ public final class RestoreService implements Service {
     }
   }
 
-  /** Any target but the end of the archive fails by itself if the archive stops short of it. */
+  /**
+   * Fails a restore to the end of the archive if the primary cannot archive its latest WAL. Other
+   * targets need no such check, because recovery fails if the archive ends before them.
+   */
   private void requireArchived(Restore restore, Promotion primary) throws JobFailed {
     if (isBehindAfterFlush(primary.node())
         && restore.target() instanceof RestoreTarget.End
@@ -213,7 +224,10 @@ public final class RestoreService implements Service {
     return new RestoreProgress.Paused(point, port, opened.highestArchivedTimeline());
   }
 
-  /** Starts the copy again whenever it has stopped, as it does with its daemon. */
+  /**
+   * Keeps the copy's server running. It is started again whenever it has stopped, as it does when
+   * the daemon restarts.
+   */
   private void keepOpen(Restore restore, Restore.Ready ready) throws JobFailed, IOException {
     while (true) {
       if (!copy().isRunning()) {
@@ -235,7 +249,7 @@ public final class RestoreService implements Service {
 
   private RestoredCopy copy() throws JobFailed, IOException {
     if (copy.isEmpty()) {
-      // A daemon that has just started puts the repository into force a moment later.
+      // A daemon that has just started needs a moment to configure the repository.
       if (!live.waits().until(() -> tool.get().isPresent(), INTERVAL, ARCHIVE_LIMIT)) {
         throw JobFailed.stop(
             ProblemCode.RESTORE_FAILED, self() + " has no access to the repository yet");

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The distance from the primary to each voter. It is the shortest of the latest round trips, since
- * a busy machine can only make them longer.
+ * The network round-trip time from the primary to each voter. It is the shortest of the latest
+ * samples, since a busy machine can only make them longer.
  */
 final class RoundTrips {
   private static final int SAMPLES = 8;

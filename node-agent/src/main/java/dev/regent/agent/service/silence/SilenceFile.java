@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a {@link SilenceLog} in a text file across restarts. The file is replaced atomically and
- * never forced to disk, because losing it costs only evidence.
+ * never forced to disk, because it holds only statistics.
  */
 public final class SilenceFile {
 

@@ -18,12 +18,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The longest silences of this node during the last days, and how long it was the primary. It is
- * bounded and thread-safe, and none of its methods blocks.
+ * The longest silences of this node during the last days, and how long it was the primary. A
+ * silence is a time in which the primary did not renew its lease, or its PostgreSQL did not answer.
+ * The log is bounded and thread-safe, and none of its methods blocks.
  */
 public final class SilenceLog {
 
-  /** When there are more, the shortest ones are dropped. */
+  /** The maximum number of silences. Beyond it, the shortest ones are dropped. */
   static final int MOST = 500;
 
   private static final Comparator<Silence> LONGEST_FIRST =
@@ -72,7 +73,7 @@ public final class SilenceLog {
     return new Content(List.copyOf(silences), Map.copyOf(millisByDay));
   }
 
-  /** Returns what this node tells the others. */
+  /** Returns the summary that this node reports to the others. */
   public synchronized SilenceSummary summary() {
     expire();
     return new SilenceSummary(
@@ -95,7 +96,10 @@ public final class SilenceLog {
             .count();
   }
 
-  /** Also drops what lies days ahead, which a wrong clock has left behind. */
+  /**
+   * Drops entries that are at least {@link SilenceSummary#DAYS} days old. Entries dated that far in
+   * the future are dropped too, because they were recorded while the clock was wrong.
+   */
   private void expire() {
     long today = day(wall.instant());
     silences.removeIf(silence -> Math.abs(today - day(silence.endedAt())) >= SilenceSummary.DAYS);

@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches the steps of an agent for silences of the primary. It only reads them, on the agent's
- * thread, and touches no file.
+ * Watches the steps of an agent for silences of the primary: gaps between lease renewals, and times
+ * in which PostgreSQL hangs. It only reads the steps, on the agent's thread, and touches no file.
  *
- * <p>The time between renewals is measured as the holder measures it when it decides to fence
- * itself: from the sending of one round that a majority acknowledged until the next such majority.
- * If the lease is lost first, the silence lasts until the node hears a leader again. A guard that
- * renews too sees both paths, so it measures the gaps that do not end the lease.
+ * <p>A gap is measured as the primary measures it when it decides to fence itself: from the sending
+ * of one renewal that a majority acknowledged until a majority acknowledges the next. If the lease
+ * is lost first, the silence lasts until the node hears a leader again. If the guard renews too, it
+ * sees the renewals of both processes, so the guard measures the gaps that do not end the lease.
  */
 public final class SilenceWatch {
 
-  /** Shorter silences matter only under a short renew interval. */
+  /** Shorter silences are recorded only if they are unusual for a short renew interval. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final SilenceLog log;
@@ -48,7 +48,10 @@ public final class SilenceWatch {
     watchRoundTrips(input, step.next(), now);
   }
 
-  /** Also counts the answers that come after the majority's, which are those of a far voter. */
+  /**
+   * Measures the round trip to each voter. Answers that arrive after a majority has answered count
+   * too, because they come from the distant voters.
+   */
   private void watchRoundTrips(AgentInput input, AgentState state, MonotonicTime now) {
     Optional<Token> token = state.lease().token();
     if (token.isEmpty()) {
@@ -94,7 +97,10 @@ public final class SilenceWatch {
     }
   }
 
-  /** A file may set a longer interval than any profile has, and waiting for it is no silence. */
+  /**
+   * Records a gap between renewals if it is long enough. If the configuration sets a longer renew
+   * interval than any profile has, the excess does not count as silence.
+   */
   private void end(Renewal before, MonotonicTime now) {
     Duration extra = before.interval().minus(Profile.RELAXED.lease().renewInterval());
     Duration silence = now.since(before.sentAt()).minus(extra.isPositive() ? extra : Duration.ZERO);

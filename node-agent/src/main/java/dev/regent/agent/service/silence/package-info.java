@@ -1,4 +1,7 @@
-/** Records how long the primary was silent, as evidence for the choice of a profile. */
+/**
+ * Records how long the primary failed to renew its lease or to answer, to help the operator choose
+ * a timing profile.
+ */
 @NullMarked
 package dev.regent.agent.service.silence;
 

@@ -58,7 +58,8 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
       } catch (IOException failed) {
         text = "This could not be read: %s%n".formatted(Failure.describe(failed));
       }
-      // The patterns would cut into the lines of a configuration, whose values are already hidden.
+      // Skip the secret patterns for configuration files. Their secret values are already hidden,
+      // and the patterns would garble their lines.
       String known = secrets.removeFrom(text);
       files.put(source.getKey(), source.getKey().endsWith(".conf") ? known : Secrets.hide(known));
     }

@@ -19,10 +19,16 @@ import java.util.regex.Pattern;
 
 /** The secret values that a node knows. They are removed even where no pattern would find them. */
 final class KnownSecrets {
-  /** A shorter text also occurs by chance, and removing it would garble the logs. */
+  /**
+   * The minimum length of a secret. A shorter text also occurs by chance, and removing it would
+   * garble the logs.
+   */
   private static final int SHORTEST_SECRET = 6;
 
-  /** Most settings of extensions have ordinary words as values, such as a database's name. */
+  /**
+   * The minimum length for a setting whose name does not suggest a secret. Most settings of
+   * extensions have ordinary words as values, such as a database's name.
+   */
   private static final int SHORTEST_OTHER_VALUE = 16;
 
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)pass|pwd|secret|key|token");

@@ -16,14 +16,15 @@ final class AddressHolder {
   private static final Duration RENEWAL = Duration.ofSeconds(1);
 
   /**
-   * How often the device is looked for, and for how long a node that failed leaves others a try.
+   * How often the network device is looked up. A node that failed to hold the address also waits
+   * this long, so that other nodes can try.
    */
   private static final Duration RECHECK = Duration.ofSeconds(5);
 
-  /** An ordinary move takes less time, so it causes no warning. */
+  /** How long the address may be without a holder before a warning. An ordinary move is faster. */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
-  /** A pooler that was just enabled has this much longer to start. */
+  /** The extra time before that warning while a newly enabled pooler has not worked yet. */
   private static final Duration FIRST_START = Duration.ofSeconds(30);
 
   private final String text;

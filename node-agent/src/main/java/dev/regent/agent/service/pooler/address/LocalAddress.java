@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pooler's address on this machine. It never changes an address that another program has
- * configured, which it tells from its own by the lifetime.
+ * The pooler's address on this machine. This class never changes an address that another program
+ * has configured. It recognizes its own by the short lifetime.
  */
 final class LocalAddress {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);
@@ -69,7 +69,10 @@ final class LocalAddress {
     return address.expiresWithin(AddressChoice.LIFETIME);
   }
 
-  /** Says who else has the address. Asking the neighbors takes 200 ms. */
+  /**
+   * Describes who else uses the address, if anyone. Probing the other machines on the network
+   * ({@code asksNeighbors}) takes 200 ms.
+   */
   Optional<String> otherUser(boolean asksNeighbors) throws IOException {
     NetworkInterface device =
         NetworkInterface.getByInetAddress(InetAddress.ofLiteral(VipSettings.host(text)));

@@ -59,7 +59,10 @@ public final class PoolerAddress implements Service {
     this.warnings = context.engine().orElseThrow().warnings();
   }
 
-  /** Closing the service leaves the address for the next daemon. */
+  /**
+   * Starts the service. Closing it later does not remove the address, so that the next daemon can
+   * take it over.
+   */
   @Override
   public void start(Tasks tasks) {
     tasks.every("pooler-address", Duration.ofMillis(1), this::stepAndWait);
@@ -90,7 +93,10 @@ public final class PoolerAddress implements Service {
             one -> new AddressReport(one.text(), false, Optional.empty(), Optional.empty())));
   }
 
-  /** A node that gives the address up says so at once, and its successor acts on that at once. */
+  /**
+   * Takes one step, and waits for the next. A change in any node's address report ends the wait, so
+   * that a successor takes a released address at once.
+   */
   private void stepAndWait() {
     Optional<VoterState> voter = context.voter().state();
     voter.ifPresent(this::step);

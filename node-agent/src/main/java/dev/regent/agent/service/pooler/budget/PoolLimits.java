@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 
 /**
  * The settings that keep one PgBouncer process within its allowance of server connections.
- * PgBouncer limits a pool, a role and a database, but not their sum, so Regent derives these
- * settings from the pools again and again. None of them ends a transaction or refuses a client.
+ * PgBouncer limits a pool, a role and a database, but not their sum, so Regent recomputes these
+ * settings after each reading of the pools. None of them ends a transaction or refuses a client.
  *
  * @param poolSize the connections that a pool may keep
  * @param growthLimit the size up to which a pool may open connections before the next reading
@@ -42,7 +42,8 @@ public record PoolLimits(
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
       return atSize(pools, allowance, fullSize, Pressure.NONE);
     }
-    // A smaller pool size takes no connection away from a session.
+    // On the session port, count all existing connections, because a smaller pool size does not
+    // take a connection away from a session.
     int size =
         largestSize(
             pools,
@@ -81,12 +82,13 @@ public record PoolLimits(
   }
 
   /**
-   * Returns what the largest database or role has, plus the free connections. With the whole
-   * allowance as its limit, a burst would add that many to those of the others before the next
-   * reading. A port that is exactly full has room for one more, so that a lookup is not locked out.
+   * Returns the connection limit for each database or role: what the largest one has now, plus the
+   * free connections. If the limit were the whole allowance, a burst could add that many to the
+   * other groups' connections before the next reading. A port that is exactly full gets one more,
+   * so that a lookup can still connect.
    *
-   * <p>A new database or role gets the same limit. What a pool without clients has left over beyond
-   * the growth limit therefore does not raise it.
+   * <p>A new database or role gets the same limit. To keep it low, a pool without clients counts
+   * with at most the growth limit.
    */
   private static int groupLimit(
       List<Pool> pools, Function<Pool, String> group, int allowance, int growthLimit) {
@@ -122,8 +124,8 @@ public record PoolLimits(
   /**
    * Returns PgBouncer's settings, with times in seconds. After a failed login, a pool drops its
    * clients until a login succeeds; a minimum size of 1 makes it try again by itself. The reserve
-   * lets a pool keep the connections above the growth limit, and grow slowly while the daemon is
-   * away.
+   * pool lets a pool keep its connections above the growth limit, and grow slowly while the daemon
+   * is not running.
    */
   public SortedMap<String, String> settings() {
     return new TreeMap<>(

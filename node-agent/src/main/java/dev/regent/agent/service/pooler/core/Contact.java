@@ -18,12 +18,17 @@ import java.util.function.Predicate;
  */
 public record Contact(
     boolean hasMajority, boolean missesPrimary, Duration electionLimit, Duration revocationLimit) {
-  /** An application machine's clients have no other pooler to go to, so it never closes a port. */
+  /**
+   * The value for an application machine, which never closes a port because its clients have no
+   * other pooler to go to.
+   */
   public static final Contact FULL = new Contact(true, false, Duration.ZERO, Duration.ZERO);
 
   /**
-   * A node notices the loss of its majority after one election timeout, so it counts as cut off
-   * when the others suspect it. Voters that have just started revoke a primary later (V3).
+   * Derives the contact and its limits from a voter's state. A node needs one election timeout to
+   * notice that it has lost its majority. That time is subtracted from the election limit, so that
+   * the node counts as cut off when the others suspect it. The revocation limit allows for voters
+   * that have just started, which revoke a primary later (V3).
    */
   public static Contact of(VoterState voter, boolean hasMajority, Predicate<NodeId> isHeard) {
     LeaseTimings lease = voter.setup().lease();

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides whether a port of the pooler serves, holds its clients or closes (E4). It is pure.
+ * Decides whether a port of the pooler serves, holds its clients or closes (E4). It has no side
+ * effects.
  *
  * <p>A port closes only if it has no server and cannot expect to learn of one. Each duration counts
  * from the first observation, so a daemon that wakes up from a freeze does not close a port at
@@ -14,8 +15,8 @@ import java.util.Optional;
  *
  * @param unreachableSince since when the port has had no server although the ledger has a primary
  * @param hadMajority whether this daemon has ever been part of a majority
- * @param isClosed a closed port stays closed until it has a server, because PgBouncer cannot be
- *     started in the paused state
+ * @param isClosed whether the port is closed. It stays closed until it has a server, because
+ *     PgBouncer cannot be started in the paused state.
  */
 public record PortOutage(
     Optional<MonotonicTime> noServerSince,
@@ -29,10 +30,13 @@ public record PortOutage(
   /** After this time without a server, clients get errors instead of waiting. */
   public static final Duration HOLD_LIMIT = Duration.ofSeconds(60);
 
-  /** One failed probe of a server lasts less than this. */
+  /**
+   * How long a port must be without a server before it can count as cut off. A single failed probe
+   * of the server causes a shorter gap.
+   */
   private static final Duration LOST_PROBE = Duration.ofMillis(500);
 
-  /** A daemon that has just started needs time to connect to the others. */
+  /** The extra time that a daemon which has just started gets to connect to the others. */
   private static final Duration FIRST_CONTACT = Duration.ofSeconds(10);
 
   /** Returns the state after one observation. */

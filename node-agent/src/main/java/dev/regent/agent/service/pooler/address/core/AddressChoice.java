@@ -11,13 +11,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this data node holds the pooler's address (E1). It is pure.
+ * Decides whether this data node holds the pooler's address (E1). It has no side effects.
  *
- * <p>Two holders cost connections but no data, so there is no lease. Each node decides from the
- * others' reports, and the kernel removes the address of a daemon that no longer renews it.
+ * <p>Two holders at once would break connections but lose no data, so there is no lease. Each node
+ * decides from the others' reports, and the kernel removes the address of a daemon that no longer
+ * renews it.
  *
  * @param generation present while this node holds the address; see {@link AddressReport}
- * @param steadySince since when the daemon has run without a pause, and has had a majority
+ * @param steadySince since when the daemon has run without freezing, and has had a majority
  * @param firstWorked when the pooler first worked since this node has known the address
  * @param former the other node that was last heard to hold the address
  */
@@ -29,10 +30,16 @@ public record AddressChoice(
     Optional<MonotonicTime> failingSince,
     Optional<Former> former) {
 
-  /** The address outlasts a frozen daemon that systemd restarts after 30 s. */
+  /**
+   * The lifetime of the address in the kernel. It is longer than the 30 s after which systemd
+   * restarts a frozen daemon.
+   */
   public static final Duration LIFETIME = Duration.ofSeconds(40);
 
-  /** A move resets every client, so a pooler has this time to recover. */
+  /**
+   * How long a failing pooler may take to recover before the address moves. A move resets every
+   * client connection.
+   */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   /** Steps that are further apart mean that the daemon was frozen. */
@@ -45,19 +52,21 @@ public record AddressChoice(
   public enum Action {
     NONE,
 
-    /** Add it, unless another machine answers for it. */
+    /** Add the address, unless another machine answers for it on the network. */
     TAKE_IF_FREE,
 
-    /** Add it without asking, because its last holder has let go or serves no client. */
+    /**
+     * Add the address without probing, because its last holder has released it or serves no client.
+     */
     TAKE,
 
-    /** Renew its lifetime. */
+    /** Renew the address's lifetime. */
     RENEW,
 
-    /** Renew its lifetime, and tell the neighbors where it is. */
+    /** Renew the address's lifetime, and announce it to the other machines on the network. */
     ANNOUNCE,
 
-    /** Let open transactions finish, and then remove it. */
+    /** Let open transactions finish, and then remove the address. */
     HAND_OVER,
 
     RELEASE
@@ -134,12 +143,18 @@ public record AddressChoice(
     };
   }
 
-  /** A node that was frozen or cut off may have a successor, whose clients it must not attract. */
+  /**
+   * Keeps the address, and announces it only once this node is steady. A node that was frozen or
+   * cut off may have a successor, whose clients it must not attract.
+   */
   private Action keep(AddressView view) {
     return isSteady(view) ? Action.ANNOUNCE : Action.RENEW;
   }
 
-  /** Of two holders whose poolers work, the later one has the clients. */
+  /**
+   * Returns whether this node must release the address to another holder. A working pooler wins.
+   * Between equals, the node that took the address later wins, because it has the clients.
+   */
   private boolean yieldsTo(Peer rival, AddressView view) {
     if (rival.isReady() != works(view)) {
       return rival.isReady();
@@ -163,7 +178,7 @@ public record AddressChoice(
     return isAbandoned ? Action.TAKE : Action.TAKE_IF_FREE;
   }
 
-  /** Returns whether this node hears a holder, or hears a node that does. */
+  /** Returns whether another node reports that it holds the address, or that a third node does. */
   public static boolean isHeldElsewhere(AddressView view) {
     return otherHolder(view).isPresent()
         || view.heard().stream()
@@ -175,7 +190,10 @@ public record AddressChoice(
     return view.heard().stream().filter(Peer::holds).map(Peer::node).findFirst();
   }
 
-  /** On the primary, the address saves a network hop, and clients depend on one machine only. */
+  /**
+   * Returns whether this node is the best of the ready ones: the primary, or else the first by
+   * name. On the primary, the address saves a network hop, and clients depend on one machine only.
+   */
   private static boolean isPreferred(AddressView view) {
     return Stream.concat(
             Stream.of(view.self()), view.heard().stream().filter(Peer::isReady).map(Peer::node))
@@ -185,7 +203,11 @@ public record AddressChoice(
         .equals(Optional.of(view.self()));
   }
 
-  /** The first reports of a restarted daemon say nothing about the address that it still has. */
+  /**
+   * Returns whether the last holder has just reported that it released the address. A report that
+   * does not mention the address proves nothing, because a restarted daemon sends those while it
+   * still has it.
+   */
   private boolean wasJustReleased(AddressView view) {
     return former
         .filter(last -> !hasLasted(last.at(), view.timings().silence()))
@@ -195,7 +217,10 @@ public record AddressChoice(
         .isPresent();
   }
 
-  /** PgBouncer serves without its daemon, but it cannot follow a change of the primary. */
+  /**
+   * Returns whether the pooler of a silent node probably still serves clients. PgBouncer runs
+   * without its daemon, but cannot then follow a change of primary.
+   */
   private static boolean serves(Peer silent, AddressView view) {
     boolean isOutdated =
         silent.target().isPresent()
@@ -204,7 +229,10 @@ public record AddressChoice(
     return silent.answers() && !isOutdated;
   }
 
-  /** A pooler that waits for a primary which only this node cannot hear is about to fail. */
+  /**
+   * Returns whether this node can take the address. A waiting pooler is not ready if this node
+   * cannot hear the ledger's primary, because that pooler is about to fail.
+   */
   private static boolean isReady(AddressView view) {
     boolean hearsPrimary =
         view.others().stream()

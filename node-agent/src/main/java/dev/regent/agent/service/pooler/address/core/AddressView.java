@@ -56,12 +56,15 @@ public record AddressView(
 
   /** The timings of the cluster's profile that matter here. */
   public record Timings(Duration reportInterval, Duration electionTimeout) {
-    /** A node that is cut off itself knows so before any other node has been silent this long. */
+    /**
+     * Returns the time without a report after which another node counts as silent. If this node is
+     * the one that is cut off, it finds that out sooner.
+     */
     public Duration silence() {
       return reportInterval.plus(electionTimeout.multipliedBy(2));
     }
 
-    /** In this time, a node hears from every node that can reach it. */
+    /** Returns the time within which a node hears from every node that can reach it. */
     public Duration settling() {
       return reportInterval.multipliedBy(2);
     }
