@@ -138,7 +138,10 @@ public final class Cluster {
         cause);
   }
 
-  /** Returns the holder or else the last promoted node, and nothing while no voter is running. */
+  /**
+   * Returns the node that holds the primary role, or else the last promoted node. The result is
+   * empty while no voter is running.
+   */
   public Optional<NodeId> holder() {
     return world
         .database()
@@ -299,14 +302,14 @@ public final class Cluster {
     return this;
   }
 
-  /** Loses the voter's journal while the machine is off. */
+  /** Powers the machine off, and deletes its voter's journal. */
   public Cluster loseJournal(NodeId node) {
     world.node(node).powerOff();
     world.node(node).disk().loseJournal();
     return this;
   }
 
-  /** Restores an older copy of the voter's journal while the machine is off. */
+  /** Powers the machine off, and rolls its voter's journal back by the given time. */
   public Cluster setJournalBack(NodeId node, Duration time) {
     world.node(node).powerOff();
     world.node(node).disk().setJournalBack(time);

@@ -87,7 +87,11 @@ public final class Convergence {
         : Optional.of("synchronous set is " + state.sync() + ", plan " + state.plan());
   }
 
-  /** Returns one more than the most standbys that can share the primary's zone, if any is left. */
+  /**
+   * Returns the number of synchronous standbys that keeps every commit in two zones (Z2): one more
+   * than the number of standbys that may be in the primary's zone. Returns 0 if no standby is known
+   * to be in another zone.
+   */
   private static int forTwoZones(DatabaseState state, NodeId holder, List<NodeId> standbys) {
     int most = state.zones().isEmpty() ? standbys.size() : 0;
     for (Zone zone : state.zones()) {

@@ -4,7 +4,10 @@ import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.world.base.SplitMix;
 import java.util.function.BiConsumer;
 
-/** One direction between two nodes, which a random schedule makes worse for a while. */
+/**
+ * One direction of the link between two nodes, to which a random run adds loss, duplication or
+ * delay for a while.
+ */
 record DegradedLink(String from, String to, SplitMix random, BiConsumer<StepVerb, String[]> act) {
   DegradedLink percent(StepVerb verb, int most) {
     act.accept(verb, new String[] {String.valueOf(random.between(0, most)), from, to});

@@ -64,7 +64,10 @@ public enum FaultKind {
   ONLINE_UPGRADE,
   /** The witness is told to keep WAL, and sometimes loses its store. */
   WITNESS_WAL,
-  /** Copies, rewinds, recoveries and the like take long, and the primary removes old WAL. */
+  /**
+   * Base backups, rewinds, crash recoveries and similar steps take long, and the primary removes
+   * old WAL.
+   */
   LONG_STEPS,
   /** A zone loses its power, or is cut off in one direction or in both. */
   ZONE,

@@ -9,9 +9,12 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/** Gives the steps of a large database random durations, and gives Regent reasons to take them. */
+/**
+ * Gives random durations to the steps that are slow on a large database, and injects the faults and
+ * commands that trigger those steps.
+ */
 final class LongStepFaults {
-  /** This is longer than every lease, suspect time and retry interval. */
+  /** The longest duration of a step. It exceeds every lease, suspect time and retry interval. */
   private static final int LONGEST_SECONDS = 45;
 
   private LongStepFaults() {}

@@ -154,7 +154,10 @@ final class RandomFaults {
     }
   }
 
-  /** Needs a running guard, because the signal from one that has just died may be pending. */
+  /**
+   * Hangs the postmaster, but only while the guard runs. If the guard has just died, the signal
+   * that ends PostgreSQL may still be pending.
+   */
   private void hangPostmaster(Node node) {
     if (node.postgres().isPresent() && node.guard().isPresent()) {
       untilHealed(node, StepVerb.HANG_POSTMASTER, StepVerb.WAKE_POSTMASTER);
@@ -202,8 +205,8 @@ final class RandomFaults {
   }
 
   /**
-   * Loses a journal or its end. This happens once in a run, and only after the cluster has formed,
-   * because a second loss may be unrecoverable.
+   * Deletes a voter's journal, or rolls it back. This happens only after the cluster has formed,
+   * and only once in a run, because a second loss may be unrecoverable.
    */
   private void loseJournal(Node node) {
     boolean formed =

@@ -29,8 +29,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The daemons' work on backups and restored copies. It begins with the first order, so that every
- * other run keeps its course.
+ * Models the work that the daemons do for backups and restored copies. It starts only when the
+ * first backup or restore is ordered, so that it does not change the course of runs that have
+ * neither.
  */
 final class RestoreServices {
   private static final String BY = "the scenario";

@@ -39,8 +39,9 @@ public final class Trial {
    * @param failure the violation, with the seed and the most recent events
    * @param steps the faults, so that they can be replayed
    * @param converged the virtual nanoseconds from the end of the faults until convergence
-   * @param reached which fault struck at which step of the protocol, in a guided run
-   * @param zoneClaims how many zones were taken away because the status said that they may fail
+   * @param reached which fault struck at which step of the protocol; empty for a run without {@link
+   *     StepFaults}
+   * @param zoneClaims how many times a zone was made to fail because the status said that it may
    */
   public record Outcome(
       Optional<String> failure,
@@ -80,7 +81,8 @@ public final class Trial {
   }
 
   /**
-   * Runs this seed with long steps. Half of the seeds keep WAL on the witness, and a fifth restore.
+   * Runs this seed with {@link FaultKind#LONG_STEPS}. In half of the seeds the witness keeps WAL,
+   * and in a fifth an operator orders restores.
    */
   public static Outcome withLongSteps(long seed, long trouble) {
     List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
@@ -95,8 +97,8 @@ public final class Trial {
   }
 
   /**
-   * Runs this seed in a layout of zones, with faults that take a whole zone. In a third of the
-   * seeds an operator changes zones, and in a fifth the witness keeps WAL.
+   * Runs this seed in a layout of zones, with faults that affect a whole zone. In some seeds an
+   * operator also changes zones or drains nodes, or the witness keeps WAL.
    */
   public static Outcome withZones(long seed, long trouble) {
     WorldSettings settings = Variants.withZones(seed);
@@ -155,7 +157,8 @@ public final class Trial {
   }
 
   private Optional<String> converge() {
-    // The steps stay as long as they were, so one that is always interrupted never ends.
+    // The long steps keep their durations after the faults have ended. A step that Regent always
+    // interrupts therefore never completes, and the run fails.
     long until =
         world.now() + LIVENESS_BOUND + 3 * world.servers().getFirst().strain().steps().total();
     while (world.now() < until) {

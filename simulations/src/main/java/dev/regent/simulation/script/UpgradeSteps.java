@@ -15,7 +15,10 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 import java.util.Optional;
 
-/** An operator who upgrades a simulated cluster, and the reports of its primary. */
+/**
+ * The commands of an operator who upgrades a simulated cluster. This class also sends the progress
+ * reports that the primary's daemon would send.
+ */
 public final class UpgradeSteps {
   private static final String BY = "the scenario";
   private static final int FIRST_VERSION = 13;
@@ -34,7 +37,7 @@ public final class UpgradeSteps {
     reportLater(world);
   }
 
-  /** Lets the version of an online upgrade take over that does not serve. */
+  /** Orders an online upgrade to switch to the version that is not serving. */
   public static void switchVersions(World world) {
     running(world)
         .ifPresent(upgrade -> {
@@ -111,7 +114,7 @@ public final class UpgradeSteps {
         });
   }
 
-  /** Lets events happen one by one until the upgrade is in a stage. */
+  /** Runs one event at a time until the upgrade has reached the given stage. */
   public static void stepUntil(Cluster cluster, Upgrade.Stage stage) {
     long end = cluster.world().now() + 60 * Nanos.SECOND;
     while (cluster.state().upgradeIn(stage).isEmpty()) {

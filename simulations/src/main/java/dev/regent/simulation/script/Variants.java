@@ -29,7 +29,8 @@ public final class Variants {
       settings = settings.withGuardsRenewing();
       settings = random.percent(15) ? settings.with(Profile.LAN) : settings;
     }
-    // This depends on the seed without drawing a number, so other seeds keep their settings.
+    // The spares are chosen from the seed itself and not from the random generator, so that they do
+    // not change the other settings.
     return seed / 2 % SEEDS_FOR_ONE_WITH_SPARES == 1
         ? settings.withSpares(List.of(new NodeId("d"), new NodeId("e")))
         : settings;

@@ -26,7 +26,10 @@ public final class WitnessSteps {
     return new Command.SetWitnessWal(Optional.empty(), BY);
   }
 
-  /** Keeps the feature on most of the time, and now and then turns it off or loses the store. */
+  /**
+   * Turns WAL on the witness on if it is off. Otherwise, it occasionally deletes the witness's
+   * store or turns the feature off.
+   */
   static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
     for (NodeId witness : world.settings().witnesses()) {
       if (world

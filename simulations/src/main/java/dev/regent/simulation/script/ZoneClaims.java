@@ -48,7 +48,10 @@ public final class ZoneClaims {
         .flatMap(state -> StatusViews.of(state, node.clock().now()).monitoring().zoneOutlook());
   }
 
-  /** Tests one claim while these machines are off, once the cluster has had time to notice that. */
+  /**
+   * Powers these machines off, gives the cluster time to notice that, and then tests one random
+   * zone that the status says may fail.
+   */
   public void testWithout(List<Node> off) {
     off.forEach(Node::powerOff);
     world.run(2 * ttl() + 5 * Nanos.SECOND);
@@ -73,14 +76,18 @@ public final class ZoneClaims {
       while (world.now() < until && !test(random.oneOf(world.nodes()), zone)) {
         world.run(random.between(Nanos.MILLI, STEP));
         if (Convergence.missing(world).isEmpty()) {
-          // A voter that has just started counts only after its wait of V3.
+          // A converged cluster may still be about to make the claim, because a voter that has just
+          // started counts only after its initial wait (V3).
           until = Math.min(until, world.now() + 2 * ttl());
         }
       }
     }
   }
 
-  /** Tests the claim if this node's status makes it now, and returns whether it does. */
+  /**
+   * Makes the zone fail and requires a recovery, if this node's status currently says that the zone
+   * may fail. Returns whether the status said so.
+   */
   public boolean test(Node asked, Zone zone) {
     Optional<List<NodeId>> lost = claimed(asked, zone);
     if (lost.isEmpty()) {
@@ -127,7 +134,10 @@ public final class ZoneClaims {
     }
   }
 
-  /** Commits count only after the old lease has ended, because they need no majority until then. */
+  /**
+   * Returns whether a remaining node acknowledges commits within {@link #RECOVERY_BOUND}. Commits
+   * count only after the old lease has ended, because until then the primary needs no majority.
+   */
   private boolean recoversWithout(List<NodeId> lost) {
     world.run(ttl() + Nanos.SECOND);
     long until = world.now() + RECOVERY_BOUND;

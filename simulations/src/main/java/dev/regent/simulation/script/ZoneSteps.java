@@ -10,7 +10,7 @@ import dev.regent.simulation.world.node.Node;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The random faults that take a whole zone, and the command that sets a node's zone. */
+/** The random faults that affect a whole zone, and the command that sets a node's zone. */
 public final class ZoneSteps {
   private final World world;
   private final SplitMix random;
@@ -27,7 +27,10 @@ public final class ZoneSteps {
     return new Command.SetZone(node, Zone.parse(zone), "the scenario");
   }
 
-  /** Takes a zone by its power, by a cut or by a one-way cut, and returns what repairs that. */
+  /**
+   * Powers a random zone off, or cuts it off in one or both directions. Returns the action that
+   * repairs the fault.
+   */
   Runnable strike() {
     List<NodeId> inside = world.settings().nodesIn(random.oneOf(world.settings().zoneNames()));
     if (random.percent(40)) {
@@ -41,7 +44,10 @@ public final class ZoneSteps {
     return () -> links(StepVerb.RECONNECT, inside, outward, inward);
   }
 
-  /** Gives a node a wrong zone or none, and returns what corrects that. */
+  /**
+   * Moves a node into a random zone or into none, and returns the action that restores its own
+   * zone.
+   */
   Runnable mislabel(NodeId node) {
     Zone other = random.oneOf(world.settings().zoneNames());
     act(StepVerb.SET_ZONE, node.name(), random.percent(40) ? Zone.NONE : other.name());

@@ -20,7 +20,7 @@ public final class Search {
     void seen(long visited, long waiting);
   }
 
-  /** Searches the real core. The same bounds give the same outcome. */
+  /** Searches Regent's real decision functions. The same bounds give the same outcome. */
   public static SearchOutcome run(Bounds bounds) {
     return run(bounds, DecisionFunctions.REAL);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Runs searches from the command line: {@code SearchMain ledger|lease|all small|large}. The exit
- * code is 1 if a violation was found, and 2 if a search had to give up.
+ * Runs searches from the command line: {@code SearchMain ledger|lease|keeper|all small|large}. The
+ * exit code is 2 if a search had to give up, and otherwise 1 if a violation was found.
  */
 public final class SearchMain {
   private static final int VIOLATED = 1;

@@ -151,7 +151,7 @@ public final class World {
   public void run(long nanos) {
     long until = sim.now() + nanos;
     while (step(until)) {
-      // Each event is checked on its own.
+      // Each call of step runs one event and the checks.
     }
   }
 

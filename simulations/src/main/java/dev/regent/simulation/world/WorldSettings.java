@@ -137,7 +137,10 @@ public record WorldSettings(
         zones);
   }
 
-  /** Returns a copy with keepers. */
+  /**
+   * Returns a copy in which the voters have keepers, so that the primary's guard also renews the
+   * lease (G1).
+   */
   public WorldSettings withGuardsRenewing() {
     return new WorldSettings(
         seed,

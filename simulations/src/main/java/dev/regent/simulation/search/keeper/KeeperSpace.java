@@ -35,9 +35,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Every order of requests, extensions, entries, restarts and time at the voter b. It checks that no
- * promise to one token overlaps a promise to another (V1), that a slot which is reported as free is
- * not promised, and that no extension follows a change of the token or the voters (G1).
+ * The state space of the voter b and its keeper: every order of lease requests, extensions, ledger
+ * entries, restarts and clock ticks. It checks that no lease grant for one token overlaps one for
+ * another (V1), that the voter never reports a grant as free while it is still valid (G2), and that
+ * no extension follows a change of the token or the voters (G1).
  */
 public final class KeeperSpace implements Space {
   private static final MonotonicTime START = MonotonicTime.ZERO.plus(Duration.ofDays(1));
@@ -47,7 +48,7 @@ public final class KeeperSpace implements Space {
   private final List<Entry> entries;
   private final Interner<Situation> situations = new Interner<>();
 
-  /** The latest promise that b has given, by either path. */
+  /** The latest lease grant that b has acknowledged, through either its voter or its keeper. */
   private record Promise(Token token, MonotonicTime until) {}
 
   private record Situation(

@@ -13,7 +13,10 @@ final class RacingStore implements PermitStore {
   private Optional<MonotonicTime> race;
   private Optional<Extension> raced = Optional.empty();
 
-  /** With a {@code race}, the keeper extends at that time, right after the voter's first read. */
+  /**
+   * Creates a store with the given open permit. If {@code race} is present, the keeper extends the
+   * permit at that time, right after the voter's first read.
+   */
   RacingStore(Optional<Extension> open, Optional<MonotonicTime> race) {
     this.open = open;
     this.race = race;

@@ -12,7 +12,11 @@ final class Arrivals {
   private final IntBinaryOperator numbering;
   private final List<int[]> byTick = new ArrayList<>();
 
-  /** Takes the function that computes the number from a tick and a message. */
+  /**
+   * Creates an empty cache.
+   *
+   * @param numbering computes the number of an arrival from a tick and a message's number
+   */
   Arrivals(IntBinaryOperator numbering) {
     this.numbering = numbering;
   }

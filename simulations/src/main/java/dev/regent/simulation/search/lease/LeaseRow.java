@@ -41,7 +41,10 @@ final class LeaseRow {
     return next;
   }
 
-  /** Adds sent messages at the cost of one round. If no round is left, the messages are lost. */
+  /**
+   * Adds sent messages to a row, and uses up one of the rounds that the counter at index {@code
+   * bound} allows. If no round is left, the messages are lost.
+   */
   static int[] sending(int[] row, int bound, int[] more) {
     return more.length == 0 || row[bound] == 0 ? row : posting(spending(row, bound), more);
   }
@@ -55,7 +58,10 @@ final class LeaseRow {
     return committed;
   }
 
-  /** Requires a majority of the voters before the entry, so the old set decides a voter change. */
+  /**
+   * Returns whether a majority has accepted the entry at this index. The voters of the previous
+   * entry count, so the old set decides on a change of voters.
+   */
   private static boolean isCommitted(int[] row, int at, List<Entry> plot, VoterSteps voters) {
     VoterSet electorate = plot.get(at - 1).state().voters();
     List<Voter> acks = new ArrayList<>();

@@ -132,7 +132,10 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** Delivers entries (L3). One is proposed once its predecessor is committed; old ones recur. */
+  /**
+   * Delivers ledger entries to a voter (L3). The next entry is proposed once its predecessor is
+   * committed, and committed entries may arrive again.
+   */
   private void learn(int[] row, int index, Sink sink) {
     int committed = row[LeaseRow.COMMITTED];
     for (int i = 1; i <= Math.min(committed + 1, plot.size() - 1); i++) {

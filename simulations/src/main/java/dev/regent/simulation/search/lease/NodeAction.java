@@ -13,7 +13,7 @@ sealed interface NodeAction {
   /** The agent probes PostgreSQL. */
   record Look() implements NodeAction {}
 
-  /** The pending job is carried out, some time after it was decided (trace 7). */
+  /** The pending job is carried out, some time after it was decided (trace T7). */
   record Work() implements NodeAction {}
 
   /** The pending fence is carried out. */

@@ -148,7 +148,7 @@ final class NodeTurn {
           ask(new GuardCommand.Obey(instruction.revision()));
       case AgentEffect.Pause(boolean paused) -> ask(new GuardCommand.Pause(paused));
       case AgentEffect.Look() -> look();
-      // These voters issue no permits; KeeperSpace searches those.
+      // The voters of this search have no keepers. KeeperSpace covers renewals by the guard.
       case AgentEffect.Renew _, AgentEffect.AskRenewal _ -> {}
       case AgentEffect.Run _, AgentEffect.Cancel _, AgentEffect.Fence _ -> {}
       case AgentEffect.Broadcast _, AgentEffect.Reached _, AgentEffect.Note _ -> {}

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reduces a voter's state to what decides about leases: its replica and its lease grant.
+ * Reduces a voter's state to the parts that affect leases: its replica and its lease grant.
  * Leadership, silence and reports only matter to role decisions, which the grant sequence replaces.
  */
 public final class VoterSlots implements VoterSteps.Forgetting {

@@ -103,8 +103,8 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
   }
 
   /**
-   * Drops the reports and lease grants that only role decisions use. The newcomer's own report is
-   * kept, because the newcomer becomes a voter on the strength of it (M3).
+   * Drops the reports and lease grants that only role decisions use. The report of the joining node
+   * c is kept, because the leader needs it to make that node a voter (M3).
    */
   private static Observations observations(Observations observations) {
     SortedMap<NodeId, Observations.Heard<Observations.ToldSlot>> newcomer =
@@ -120,7 +120,10 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         LongSteps.NONE);
   }
 
-  /** Treats the wait of L7 as over, because it protects leases and not the ledger. */
+  /**
+   * Treats the wait between two changes of the voters (L7) as over, because it protects leases and
+   * not the ledger.
+   */
   private static LeaderMemory leaderMemory() {
     return LeaderMemory.since(LONG_AGO);
   }

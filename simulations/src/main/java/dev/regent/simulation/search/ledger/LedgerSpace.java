@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  * The state space of the ledger, with real voters whose timers the search controls. In one step, a
  * voter stands for election, a timer expires, a message arrives, a leader sends a heartbeat, an
  * operator gives a command, or a daemon crashes (possibly while it writes) or loses its journal.
- * Candidates stand as if by a handover, so that L8 does not protect the leader.
+ * Candidates stand as if by a handover, so that voters support them even while they hear a leader
+ * (L8).
  *
  * <p>A row holds up to four voters, the four remaining bounds, the number of committed entries,
  * those entries, and all messages that were sent.
@@ -175,8 +176,9 @@ public final class LedgerSpace implements Space {
   }
 
   /**
-   * Skips the heartbeats that add nothing. While an entry is pending, a heartbeat repeats an
-   * earlier one, which may arrive at any time.
+   * Returns whether a heartbeat can lead to a new state, which is only so if journals are lost or
+   * the voters change. While a change has a pending entry, a heartbeat would repeat an earlier one,
+   * which may arrive at any time anyway.
    */
   private boolean mayBeat(Leadership.Leading leading) {
     return bounds.losses() > 0 || (isChanging() && leading.pending().isEmpty());

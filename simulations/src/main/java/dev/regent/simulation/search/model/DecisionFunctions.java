@@ -21,10 +21,13 @@ import java.time.Instant;
 /**
  * The functions that are searched, which are exactly those that the daemon and the guard call.
  *
- * <p>The voters' wall clock stands still. It decides nothing, and would make equal entries differ.
+ * <p>The voters' wall clock stands still. No decision depends on it, and its timestamps would make
+ * otherwise equal entries differ.
  */
 public interface DecisionFunctions {
-  /** The real core. Only tests use another, to prove that the search finds bugs. */
+  /**
+   * Regent's real decision functions. Only tests use others, to prove that the search finds bugs.
+   */
   DecisionFunctions REAL = new DecisionFunctions() {};
 
   default VoterState voter(VoterSetup setup, Replica recovered, MonotonicTime now) {

@@ -9,8 +9,8 @@ import java.time.Duration;
  * @param plot the entries that the ledger commits during the search
  * @param ticksPerTtl the number of clock ticks in one TTL
  * @param ticks the total number of clock ticks
- * @param rounds the number of a's rounds of requests that are not lost entirely; b sends one, and
- *     each node sends one round of releases
+ * @param rounds how many rounds of lease requests from node a can arrive; later rounds are lost.
+ *     Node b has one such round, and each node has one round of releases.
  * @param crashes the total number of daemon crashes and reboots
  * @param rho the clock drift that the holder allows for, in percent (V5)
  * @param mostStates the number of states at which the search gives up

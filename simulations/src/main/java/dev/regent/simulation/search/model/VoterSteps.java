@@ -34,7 +34,10 @@ public final class VoterSteps {
       Predicate<Message> travels,
       Forgetting forgetting) {}
 
-  /** Maps states to one if they differ only in what cannot affect a later step of the search. */
+  /**
+   * Drops the parts of a voter's state that cannot affect a later step of the search, so that
+   * states which differ only in those parts become equal.
+   */
   public interface Forgetting extends UnaryOperator<VoterState> {}
 
   /**
@@ -48,7 +51,10 @@ public final class VoterSteps {
     }
   }
 
-  /** An interrupted step: only a part of it is durable, and only its early messages were sent. */
+  /**
+   * A step that a crash has interrupted. Only some of its journal events are durable, and only the
+   * messages that precede the write were sent.
+   */
   public record Torn(Replica left, IntRow posted) {
     public int[] sent() {
       return posted.all();
@@ -152,8 +158,8 @@ public final class VoterSteps {
   }
 
   /**
-   * Returns the partial results of a step. No effect and the full effect are left out, because they
-   * equal a crash before and after the step.
+   * Returns the possible results of a crash in the middle of a step. The cases in which nothing or
+   * everything took effect are left out, because they equal a crash before or after the step.
    */
   private List<Torn> torn(Replica before, VoterStep step) {
     int[] early = sent(before.self(), step.early());

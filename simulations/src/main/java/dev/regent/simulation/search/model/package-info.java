@@ -1,5 +1,5 @@
 /**
- * What both searches share: the participants, their messages, the steps of a voter and the bounds.
+ * What the searches share: the participants, their messages, the steps of a voter and the bounds.
  */
 @NullMarked
 package dev.regent.simulation.search.model;

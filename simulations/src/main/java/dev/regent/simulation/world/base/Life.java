@@ -19,7 +19,9 @@ public final class Life {
     this.name = name;
   }
 
-  /** Returns a new process that inherits when this one was frozen or woken. */
+  /**
+   * Returns a new process that has this one's frozen state, and its times of freezing and waking.
+   */
   public Life fork(String other) {
     Life forked = new Life(other);
     forked.frozen = frozen;

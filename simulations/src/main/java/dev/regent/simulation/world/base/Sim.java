@@ -14,7 +14,10 @@ public record Sim(
     return new Sim(agenda, random, network, new Trace(agenda), probe, new RowNumbers());
   }
 
-  /** Returns the same surroundings for a second site, which has checks of its own. */
+  /**
+   * Returns the same infrastructure with another probe, for a second site that has checks of its
+   * own.
+   */
   public Sim reportingTo(WorldProbe other) {
     return new Sim(agenda, random, network, trace, other, rows);
   }

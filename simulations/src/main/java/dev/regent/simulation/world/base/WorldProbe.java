@@ -46,16 +46,16 @@ public interface WorldProbe {
   /** A server left recovery onto this timeline, with these rows. */
   default void promoted(NodeId node, TimelineId timeline, BitSet rows) {}
 
-  /** A process has sent this message, which the network may still lose. */
+  /** A server has acknowledged the commit of this row to its client. */
   default void acknowledged(NodeId node, TimelineId timeline, int row) {}
 
-  /** A process hands this to the network; what becomes of it is another matter. */
+  /** A process has sent this message, which the network may still lose. */
   default void sent(Envelope envelope) {}
 
   /** A data directory is deleted for good (D1). */
   default void deleted(NodeId node) {}
 
-  /** A job begins that gives up a data directory before its replacement exists (D1). */
+  /** A job has begun that overwrites a data directory before its replacement exists (D1). */
   default void overwritten(NodeId node) {}
 
   /** A client of a primary read these rows. */

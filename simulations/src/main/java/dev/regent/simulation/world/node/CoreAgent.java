@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Runs an agent's pure core in the simulator's own shell, without actors. */
+/** Runs an agent's decision code directly in the simulator, without the daemon's actors. */
 final class CoreAgent implements AgentHost {
   private final Sim sim;
   private final NodeClock clock;
@@ -136,7 +136,10 @@ final class CoreAgent implements AgentHost {
     goOn();
   }
 
-  /** Processes inputs on one thread, as the daemon does, so a wait for the guard blocks them. */
+  /**
+   * Processes the pending effects and inputs one at a time, as the daemon does. Nothing is
+   * processed while the agent waits for the guard.
+   */
   private void goOn() {
     while (!waiting && !(effects.isEmpty() && mailbox.isEmpty())) {
       if (effects.isEmpty()) {

@@ -29,7 +29,9 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Runs a voter's pure core in the simulator's own shell, which stores a step before its effects.
+ * Runs a voter's decision code directly in the simulator, without the daemon's actors. The events
+ * of a step are written to the journal before its effects are carried out, except for those in
+ * {@link VoterStep#early}.
  */
 final class CoreVoter implements VoterHost {
   private final Sim sim;

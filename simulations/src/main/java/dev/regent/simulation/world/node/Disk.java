@@ -126,7 +126,10 @@ public final class Disk implements HighWaterMarkStore {
     closedAt = now;
   }
 
-  /** Returns when a daemon whose voter starts now has opened the journal (V3). */
+  /**
+   * Returns when the journal was opened by the daemon whose voter starts now: a second ago, but not
+   * before the previous daemon closed it. The voter's initial wait counts from that time (V3).
+   */
   MonotonicTime journalOpened(MonotonicTime now) {
     return MonotonicTime.max(closedAt, now.minus(Duration.ofSeconds(1)));
   }

@@ -7,12 +7,18 @@ import dev.regent.simulation.world.base.Sim;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** Chooses what runs the decision cores on the nodes, and so how much of the daemon is real. */
+/**
+ * Chooses what runs the decision code of the voters and agents, and so how much of the daemon is
+ * real.
+ */
 public interface Fidelity {
-  /** The simulator's own shells, which are fast and can model any order and any delay. */
+  /** Runs the decision code without actors, which is fast and can model any order and any delay. */
   Fidelity CORE = core(Disk::latency);
 
-  /** The same shells on disks that never stall, for measurements instead of fault searches. */
+  /**
+   * Like {@link #CORE}, but on disks that never stall. This is for measurements instead of fault
+   * searches.
+   */
   Fidelity CORE_ON_CALM_DISKS = core(Disk::calmLatency);
 
   private static Fidelity core(ToLongFunction<Sim> latency) {

@@ -186,7 +186,10 @@ public final class GuardHost {
             });
   }
 
-  /** Promotes the server, after checking the right to do so just before the signal (trace 7). */
+  /**
+   * Promotes the server, after checking just before the signal that the guard is still armed for
+   * this token (trace T7).
+   */
   private void promote(GuardEffect.SignalPromote promote) {
     sim.agenda()
         .after(

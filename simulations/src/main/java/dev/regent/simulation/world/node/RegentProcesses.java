@@ -146,7 +146,8 @@ final class RegentProcesses {
       life.end();
       agent.ifPresent(AgentHost::crash);
     });
-    // A power failure also ends a daemon that has opened the journal and has no voter yet (V3).
+    // The journal is closed even if no simulated daemon runs, because a power failure could also
+    // end a daemon that has opened the journal and has no voter yet (V3).
     node.disk().closeJournal(node.clock().now());
     daemon = Optional.empty();
     voter = Optional.empty();

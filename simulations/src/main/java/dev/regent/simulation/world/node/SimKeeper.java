@@ -34,7 +34,11 @@ public final class SimKeeper {
   private Optional<Life> process = Optional.empty();
   private Runnable lastRequest = () -> {};
 
-  /** Without {@code peers}, the voter has no keeper. */
+  /**
+   * Creates a machine's keeper.
+   *
+   * @param peers looks up the keeper of any node; if it is empty, the voter has no keeper
+   */
   public SimKeeper(
       Sim sim, NodeId node, NodeClock clock, Optional<Function<NodeId, SimKeeper>> peers) {
     this.sim = sim;
@@ -43,7 +47,7 @@ public final class SimKeeper {
     this.peers = peers;
   }
 
-  /** Returns the link for one life of the voter. */
+  /** Returns the link to this keeper for a voter that has just started. */
   public KeeperLink link() {
     return peers.isEmpty()
         ? KeeperLink.NONE

@@ -48,8 +48,8 @@ public final class SiteLink {
   }
 
   /**
-   * Repeats a step while the node has a daemon that knows of the other site. The step returns its
-   * pause.
+   * Repeats a step, which runs only while the node has a running daemon that knows of the other
+   * site. The step returns the nanoseconds until its next run.
    */
   private void repeat(Node node, ToLongBiFunction<Node, VoterState> step) {
     long pause =

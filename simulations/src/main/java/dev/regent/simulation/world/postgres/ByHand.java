@@ -89,13 +89,13 @@ public final class ByHand {
     postgres.replace(new SimDirectory(SimDirectory.newSystemId(postgres.sim()), wal));
   }
 
-  /** Lets the node notice that its new sessions fail (Q10). */
+  /** Makes the node report that new sessions fail on its server (Q10). */
   public void failNewSessions() {
     postgres.directory().orElseThrow().warnings =
         List.of(new NodeReport.Warning(WarningCode.NEW_SESSIONS.text(), "new sessions fail"));
   }
 
-  /** Lets the node notice damage in its data directory (Q1). */
+  /** Makes the node report a damaged page in its data directory (Q1). */
   public void damagePage() {
     postgres.directory().orElseThrow().warnings =
         List.of(new NodeReport.Warning(WarningCode.DAMAGED_PAGES.text(), "a page is damaged"));

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  *
  * <p>During a reload, some processes follow the old rule and some the new one, so a commit is
  * released as soon as either rule would release it. A rule that requires no standby releases
- * nothing by itself: the checkpointer or the agent must clear the shared flag (S8).
+ * nothing by itself. The checkpointer or the agent must first clear the flag in shared memory that
+ * says that synchronous standbys are defined (S8).
  */
 final class Commits {
   private List<SyncRule> rules;
@@ -86,7 +87,10 @@ final class Commits {
     }
   }
 
-  /** Terminates the waiting backends. That is a cancel after which no client gets an answer. */
+  /**
+   * Terminates the waiting backends. This has the effect of {@link #cancel}, except that no client
+   * gets an answer.
+   */
   void terminate() {
     waiting.replaceAll(commit -> new Waiting(commit.end(), commit.row(), _ -> {}));
     cancel();
@@ -100,7 +104,11 @@ final class Commits {
   /** A replication client, as PostgreSQL knows it: only by its name and its flush position. */
   record Client(String name, Lsn flushed) {}
 
-  /** Ends the waits that the WAL senders of the nodes and those of other clients have confirmed. */
+  /**
+   * Releases the waiting commits that enough replication clients have confirmed.
+   *
+   * @param others further replication clients, such as a base backup
+   */
   void release(Supplier<List<PostgresView.WalSender>> senders, List<Client> others) {
     if (waiting.isEmpty()) {
       return;

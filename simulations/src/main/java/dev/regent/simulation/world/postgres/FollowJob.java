@@ -10,7 +10,10 @@ import dev.regent.simulation.world.base.Sim;
 import java.util.List;
 import java.util.Optional;
 
-/** Becomes a standby: as it is, rewound, or as a new copy (D1, D2). */
+/**
+ * Models the job that makes a server a standby: with its data as it is, after a rewind, or from a
+ * new base backup (D1, D2).
+ */
 final class FollowJob {
   private static final long STREAM_LIMIT = 20 * Nanos.SECOND;
 
@@ -39,7 +42,8 @@ final class FollowJob {
 
   private void join(Job.Follow job, JobRun run, SimDirectory own) {
     if (own.fresh && postgres.server().filter(SimPostmaster::isConsistent).isPresent()) {
-      // It needs no more of its upstream, which may be another one by now that it diverges from.
+      // The new copy has become consistent, so it needs no more WAL from its source. The job's
+      // upstream may be another node by now, from which the copy has diverged.
       own.intact = true;
       own.fresh = false;
       joinRunning(job, run, own);
@@ -97,7 +101,10 @@ final class FollowJob {
     }
   }
 
-  /** Writes the marker, stops the server cleanly, and then fetches what differs. */
+  /**
+   * Models {@code pg_rewind}: marks the data directory as not intact, stops the server cleanly, and
+   * then takes over the upstream's data.
+   */
   private void rewind(Job.Follow job, JobRun run, SimDirectory own) {
     SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();
     if (!source.checkpointed.equals(job.upstream().timeline())) {
@@ -130,7 +137,7 @@ final class FollowJob {
     }
   }
 
-  /** Writes the marker, stops the server, and deletes the data (D1). */
+  /** Marks the data directory as not intact, stops the server, and deletes the data (D1). */
   private void overwrite(JobRun run, Runnable then) {
     Optional<SimDirectory> old = postgres.directory();
     old.ifPresent(own -> {
@@ -159,7 +166,10 @@ final class FollowJob {
                 () -> run.after(sim.delay(800, 4_000), () -> withUpstream(job, run, swap))));
   }
 
-  /** A base backup has a WAL sender too, and reports to it what it has flushed (S7). */
+  /**
+   * Models the WAL stream of a base backup, which reports its flush position to the source as a
+   * standby does. These reports must not confirm commits (S7).
+   */
   private void streamBackupWal(Job.Follow job, JobRun run) {
     String name = ReplicationClient.BASE_BACKUP.nameOn(postgres.node());
     postgres
@@ -240,7 +250,10 @@ final class FollowJob {
     }
   }
 
-  /** It is the primary that the job names, and of the same database (D2). */
+  /**
+   * Continues if the job's upstream is reachable and is a primary on the job's timeline. Otherwise,
+   * the job fails.
+   */
   private void withUpstream(Job.Follow job, JobRun run, Runnable then) {
     run.after(
         sim.briefDelay(500, 5_000),

@@ -66,7 +66,10 @@ public final class JobRun {
     through(step, steps, () -> {}, then);
   }
 
-  /** The same, but runs {@code meanwhile} now and then, which may fail the job. */
+  /**
+   * Goes through a long step, and then continues. Until the step is over, it periodically runs
+   * {@code meanwhile}, which may fail the job.
+   */
   void through(LongStep step, StepDurations steps, Runnable meanwhile, Runnable then) {
     long begunAt = sim.now();
     repeatUntil(() -> steps.work(step, begunAt), meanwhile, then);
@@ -86,7 +89,10 @@ public final class JobRun {
     poll(ready, sim.now() + limit, () -> fail(code, code + " within its limit", true), then);
   }
 
-  /** Waits for a condition, and fails if {@code done} does not change for a whole period. */
+  /**
+   * Waits for a condition. The job fails if the progress counter {@code done} does not change
+   * within the time that {@code patience} allows.
+   */
   void whileAdvancing(BooleanSupplier ready, LongSupplier done, Patience patience, Runnable then) {
     long before = done.getAsLong();
     poll(

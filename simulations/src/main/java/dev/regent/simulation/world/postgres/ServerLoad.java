@@ -22,7 +22,7 @@ public final class ServerLoad {
     this.steps = new StepDurations(postgres::sim);
   }
 
-  /** Returns how long the steps take that grow with the database. */
+  /** Returns the durations of the steps that take longer on a larger database. */
   public StepDurations steps() {
     return steps;
   }
@@ -50,7 +50,10 @@ public final class ServerLoad {
     megabytes = megabytesASecond;
   }
 
-  /** The server answers Regent's health checks with an error, and serves its clients as usual. */
+  /**
+   * Sets whether the server answers Regent's health checks with an error. It serves its clients as
+   * usual either way.
+   */
   public void failChecks(boolean fails) {
     failsChecks = fails;
   }

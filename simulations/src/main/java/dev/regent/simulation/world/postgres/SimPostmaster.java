@@ -50,7 +50,10 @@ final class SimPostmaster {
     this.replication = new SimReplication(this, sim, directory);
   }
 
-  /** Starts recovery. The server answers once consistent, and streams after the local replay. */
+  /**
+   * Starts recovery. The server accepts connections once it is consistent, and begins to stream
+   * once it has replayed its local WAL.
+   */
   void start() {
     wal().forgetTorn();
     Runnable recover =
@@ -209,7 +212,10 @@ final class SimPostmaster {
     signalCheckpointer();
   }
 
-  /** Where checkpoints are slow, the worst case is assumed: one has just begun. */
+  /**
+   * Makes the checkpointer read the new settings. If checkpoints are slow, this happens only after
+   * a whole checkpoint, because the model assumes that one has just begun.
+   */
   private void signalCheckpointer() {
     long checkpoint = home.strain().steps().of(LongStep.CHECKPOINT);
     if (checkpoint == 0) {

@@ -26,7 +26,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The relay of a data node's daemon, and its fetch from the store. */
+/**
+ * Models the relay with which a primary's daemon sends WAL to the witness's store, and the job with
+ * which a standby fetches WAL from that store.
+ */
 public final class SimRelay {
   private static final long PING = 2 * Nanos.SECOND;
   private static final long GIVE_UP = 4 * Nanos.SECOND;
@@ -170,7 +173,9 @@ public final class SimRelay {
     }
   }
 
-  /** One request is in flight at a time, as in the daemon. */
+  /**
+   * The relay's connection to the witness. One request is in flight at a time, as in the daemon.
+   */
   private final class Connection {
     private final SimPostmaster server;
     private final WitnessOrder opening;
@@ -221,7 +226,10 @@ public final class SimRelay {
       return this::send;
     }
 
-    /** Stands for the replication slots, which the simulated server does not have. */
+    /**
+     * Returns the oldest WAL position that a standby still needs. This stands in for the
+     * replication slots, which the simulated server does not have.
+     */
     private Lsn oldestNeeded(Lineage lineage) {
       return opening.keptFor().stream()
           .flatMap(node -> home.directoryOf(node).stream())

@@ -102,7 +102,10 @@ final class SimReplication {
     return senders.values().stream().allMatch(Stream::isCaughtUp);
   }
 
-  /** Ends the other WAL senders, or none if the exception is this node itself. */
+  /**
+   * Refuses new replication connections, and ends all WAL senders but that of {@code except}. If
+   * {@code except} is this node itself, all WAL senders keep running.
+   */
   void closeToSenders(NodeId except) {
     stopping = true;
     List.copyOf(senders.values()).stream()
@@ -110,7 +113,10 @@ final class SimReplication {
         .forEach(Stream::dropSender);
   }
 
-  /** Removes the WAL so far, and disconnects the standbys that still need it (a lost slot). */
+  /**
+   * Removes all WAL written so far, and disconnects the standbys that still need it, as if their
+   * replication slots were lost.
+   */
   void dropOldWal() {
     directory.oldest = wal().flushedEnd().lsn();
     List.copyOf(senders.values()).stream()

@@ -8,7 +8,10 @@ import dev.regent.protocol.report.ProblemCode;
 import java.util.BitSet;
 import java.util.Optional;
 
-/** The directories of a restore beside one data directory. They survive a loss of power. */
+/**
+ * Models the directories that a restore creates beside one data directory. They survive a loss of
+ * power.
+ */
 public final class SimRestore {
   private final Postgres postgres;
   private Optional<Wal> copy = Optional.empty();
@@ -21,8 +24,8 @@ public final class SimRestore {
   }
 
   /**
-   * Restores all that precedes a row in the source's WAL, which stands in for the archive. Returns
-   * where the copy has stopped, or nothing if the source lacks the row.
+   * Restores a copy of everything that precedes a row in the source's WAL, which stands in for the
+   * archive. Returns the position at which the copy ends, or empty if the source lacks the row.
    */
   public Optional<WalPosition> restore(Postgres source, long row) {
     copy = source.directory().flatMap(directory -> directory.wal.before(row));
@@ -34,7 +37,10 @@ public final class SimRestore {
     return copy.map(Wal::rows).orElseGet(BitSet::new);
   }
 
-  /** Ends the copy's recovery on a timeline. Returns whether there is a copy to do that with. */
+  /**
+   * Ends the recovery of the restored copy on the given timeline. Returns false if there is no
+   * copy.
+   */
   public boolean prepare(Revision stage, TimelineId timeline) {
     if (before.isEmpty() && copy.isPresent() && postgres.directory().isPresent()) {
       Wal wal = copy.get().copy();
@@ -45,7 +51,7 @@ public final class SimRestore {
     return before.isPresent() || ready.isPresent();
   }
 
-  /** Forgets a restore that the ledger has decided. */
+  /** Deletes the prepared copy and the replaced directory of an earlier restore. */
   public void tidy() {
     preparedFor = Optional.empty();
     ready = Optional.empty();
@@ -61,7 +67,10 @@ public final class SimRestore {
     }
   }
 
-  /** The two renames are separate steps, so that a crash can leave no data directory at all. */
+  /**
+   * Stops the server and moves the restored copy into place. The two renames are separate steps, so
+   * that a crash can leave no data directory at all.
+   */
   private void use(boolean isCurrent, JobRun run, EngineModel engine) {
     if (!isCurrent || (ready.isEmpty() && before.isEmpty())) {
       run.fail(ProblemCode.RESTORE_FAILED, "the prepared copy is missing", false);
@@ -104,7 +113,10 @@ public final class SimRestore {
         });
   }
 
-  /** A primary closes, finishes its last WAL segment, stops, and then archives that segment. */
+  /**
+   * Closes the server to clients and stops it. A primary finishes its last WAL segment before the
+   * stop, and archives that segment afterward.
+   */
   private void stop(JobRun run, EngineModel engine, Runnable then) {
     postgres.directory().ifPresent(directory -> directory.open = false);
     if (postgres.isPrimary()) {

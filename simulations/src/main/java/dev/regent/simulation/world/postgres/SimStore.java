@@ -18,7 +18,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * The witness's WAL store. It keeps the records before its start too, but gives them to no standby.
+ * Models the witness's WAL store. The model also holds the records before the store's start, but
+ * gives them to no standby.
  */
 public final class SimStore {
   private final Supplier<Optional<DatabaseState>> ledger;
@@ -40,7 +41,7 @@ public final class SimStore {
     writer++;
   }
 
-  /** Loses the files, and the seal with them. */
+  /** Deletes the store's files, including the seal with which it refuses old tokens. */
   public void lose() {
     held = Optional.empty();
     seal = Seal.NONE;
@@ -57,7 +58,10 @@ public final class SimStore {
     };
   }
 
-  /** Returns those of the rows that the store lacks through no fault of its disk. */
+  /**
+   * Returns those of the given rows that the store has not flushed. It returns none once a fault
+   * has deleted or rolled back the store, because missing rows are then expected.
+   */
   public BitSet unflushed(BitSet rows) {
     BitSet missing = wasHarmed ? new BitSet() : (BitSet) rows.clone();
     held.ifPresent(now -> missing.andNot(now.wal().flushedRows()));
@@ -80,7 +84,10 @@ public final class SimStore {
     return daemon;
   }
 
-  /** Returns the number of the new writer, unless the token is refused. */
+  /**
+   * Admits a new writer with this token and returns the writer's number, or empty if the token is
+   * refused.
+   */
   public OptionalLong open(Token token) {
     if (!seal.admits(token)
         || ledger.get().filter(state -> StoreRules.mayWrite(state, token)).isEmpty()) {
@@ -99,7 +106,10 @@ public final class SimStore {
     fullAtBytes = 0;
   }
 
-  /** Returns false while the size limit is still the one at which a chunk was refused. */
+  /**
+   * Returns false if the store has refused a chunk for lack of room, and its size limit has not
+   * been raised since.
+   */
   boolean hasRoom() {
     return ledger
         .get()

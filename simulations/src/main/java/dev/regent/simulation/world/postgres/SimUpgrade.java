@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directories of an upgrade beside one data directory. They survive a loss of power. The real
- * engine also compares each node's last checkpoint with the source's; the model leaves that out, so
- * that a fault in U2 shows as lost rows.
+ * Models the directories that an upgrade creates beside one data directory. They survive a loss of
+ * power. The real engine also compares each node's last checkpoint with the source's. The model
+ * leaves that check out, so that a violation of U2 shows up as lost rows.
  */
 public final class SimUpgrade {
   private final Postgres postgres;
@@ -26,7 +26,10 @@ public final class SimUpgrade {
   private int switches;
   private boolean isBetweenRenames;
 
-  /** What pg_upgrade made: a new system identifier, and WAL that begins after the old. */
+  /**
+   * The result of {@code pg_upgrade}: a new system identifier, and the end of the old WAL, after
+   * which the new WAL begins.
+   */
   private record Catalogs(SystemId systemId, Lsn end) {}
 
   SimUpgrade(Postgres postgres) {
@@ -46,7 +49,7 @@ public final class SimUpgrade {
     }
   }
 
-  /** Names the nodes that have a copy for an online upgrade whose source this node is. */
+  /** Sets the nodes that have a copy in an online upgrade whose source is this node. */
   public void copiesAreOn(List<NodeId> nodes) {
     copies = nodes;
   }
@@ -104,14 +107,21 @@ public final class SimUpgrade {
     }
   }
 
-  /** Returns the directory that is about to take the place of one that has been set aside. */
+  /**
+   * Returns the directory that is about to be moved into place, or empty unless a switch is between
+   * its two renames.
+   */
   Optional<SimDirectory> incoming() {
     return ready.filter(_ -> isBetweenRenames);
   }
 
-  /** The two renames are separate steps, so that a crash can leave no data directory at all. */
+  /**
+   * Moves the directory of the version that is to serve into place. The two renames are separate
+   * steps, so that a crash can leave no data directory at all.
+   */
   private void exchange(Upgrade upgrade, JobRun run) {
-    // An abort in place follows the only switch.
+    // An aborted upgrade in place reports no switches. Undoing its only switch counts as switch
+    // number 2.
     int number = upgrade.switches() == 0 ? 2 : upgrade.switches();
     if (upgrade.id().equals(exchangedFor) && number < switches) {
       run.fail(ProblemCode.UPGRADE_FAILED, "the instruction is older than the last switch", true);

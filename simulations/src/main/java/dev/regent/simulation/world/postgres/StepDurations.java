@@ -14,7 +14,10 @@ public final class StepDurations {
   /** How often a step that is under way checks whether it is over. */
   static final long TICK = 100 * Nanos.MILLI;
 
-  /** The services of restores and backups check less often than that. */
+  /**
+   * How long a step counts as under way after its last check. This exceeds {@link #TICK} because
+   * restores and backups check less often.
+   */
   private static final long STILL_UNDER_WAY = 500 * Nanos.MILLI;
 
   private final Supplier<Sim> sim;

@@ -8,7 +8,7 @@ import dev.regent.simulation.world.base.Sim;
 
 /**
  * One replication connection between a WAL sender and a WAL receiver. A cut link or a power loss
- * stalls it. After a stall as long as the lease, each end gives up independently.
+ * stalls it. After a stall of {@link #GIVE_UP}, each end gives up independently.
  */
 final class Stream {
   private static final long POLL = 100 * Nanos.MILLI;
@@ -146,8 +146,9 @@ final class Stream {
   }
 
   /**
-   * Returns whether the peer can tell that this end is gone. A kernel reports a process that has
-   * ended, but a machine without power does not.
+   * Returns whether the peer can tell that this end is gone. It can if this end has been frozen for
+   * {@link #FROZEN_PEER}, or if its process has ended and the connection works, so that the kernel
+   * can report that.
    */
   private boolean isNoMore(SimPostmaster end, boolean stalls) {
     return end.life().isFrozenSince(sim.now() - FROZEN_PEER) || (end.life().isEnded() && !stalls);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * overwrites it.
  *
  * <p>Two logs are compared only by timelines and positions, as PostgreSQL compares them. Different
- * contents at equal positions therefore go unnoticed here too (trace 22).
+ * contents at equal positions therefore go unnoticed here too (trace T22).
  */
 public final class Wal {
   /** Marks a record without a row: a checkpoint, an end of recovery, or an uncommitted write. */
@@ -180,7 +180,10 @@ public final class Wal {
     return copy;
   }
 
-  /** Returns the log of an upgraded directory: the same rows, on timeline 1 and up to this end. */
+  /**
+   * Returns the log of an upgraded directory. It has the same flushed rows on timeline 1, and ends
+   * shortly after {@code oldEnd}.
+   */
   Wal upgraded(Lsn oldEnd) {
     TimelineId first = new TimelineId(1);
     Wal next = new Wal();
