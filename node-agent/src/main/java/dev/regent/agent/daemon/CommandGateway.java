@@ -31,7 +31,7 @@ final class CommandGateway {
   private final PoolerPortConflicts conflicts;
   private final Optional<MemberCommands> members;
 
-  /** {@code members} is empty in an unsecured cluster. */
+  /** Creates the gateway. {@code members} is empty in an unsecured cluster. */
   CommandGateway(
       DatabaseContext context, PoolerPortConflicts conflicts, Optional<MemberCommands> members) {
     this.context = context;
@@ -92,7 +92,10 @@ final class CommandGateway {
     };
   }
 
-  /** The leader knows neither the ports of other database clusters nor this machine. */
+  /**
+   * Returns why the pooler cannot use these ports or this address, if it cannot. This is checked
+   * here, because the leader knows neither the ports of other database clusters nor this machine.
+   */
   private Optional<String> poolerObstacle(PoolerPlan plan) {
     Optional<PoolerPlan> current = context.accepted().flatMap(DatabaseState::pooler);
     Optional<PoolerPlan> first = Optional.of(plan).filter(_ -> current.isEmpty());

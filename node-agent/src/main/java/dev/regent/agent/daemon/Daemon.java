@@ -63,7 +63,10 @@ public final class Daemon implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
-  /** How long HTTP waits at startup, to leave the CPU to an expiring lease. */
+  /**
+   * The longest time for which HTTP waits at startup until a running primary's lease is renewed, so
+   * that the renewal has the CPU first.
+   */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 
   private final LoadResult.Loaded settings;
@@ -76,7 +79,7 @@ public final class Daemon implements AutoCloseable {
   private final List<DatabaseServices> databases;
   private final NodeAccess access;
 
-  /** From here on, the loss of a guard is expected. */
+  /** Set when the daemon begins to shut down, after which the loss of a guard is expected. */
   private volatile boolean exiting;
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
@@ -122,7 +125,8 @@ public final class Daemon implements AutoCloseable {
    */
   public static int run(Path file, Map<String, Consumer<SocketChannel>> sockets) {
     // pgjdbc sends the JVM's time zone, and a server refuses the session if it does not know that
-    // zone, as with IST. Every server knows GMT. The log has already read the local zone.
+    // zone, as with IST. Every server knows GMT. The log is not affected, because it has already
+    // read the local zone.
     TimeZone.setDefault(TimeZone.getTimeZone("GMT"));
 
     switch (ConfigLoader.load(file.toAbsolutePath())) {

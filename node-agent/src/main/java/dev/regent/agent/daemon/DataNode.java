@@ -131,7 +131,10 @@ final class DataNode implements AutoCloseable {
     postgres().ifPresent(it -> it.pgbouncers().report(report, database.vip().isPresent()));
   }
 
-  /** Does nothing before the agent has started, because it begins with a report. */
+  /**
+   * Has the agent send a report now. Before the agent has started, this does nothing, because the
+   * agent sends a report when it starts.
+   */
   void sendReport() {
     agent.ifPresent(it -> it.tell(new AgentCommand.Input(new AgentInput.ReportWanted())));
   }
@@ -145,7 +148,7 @@ final class DataNode implements AutoCloseable {
   }
 
   /**
-   * Returns the engine if it is PostgreSQL. Only that one supports PgBouncer, a second site and
+   * Returns the engine if it is PostgreSQL. Only that engine supports PgBouncer, a second site and
    * settings in the ledger.
    */
   Optional<PostgresEngine> postgres() {
@@ -186,7 +189,7 @@ final class DataNode implements AutoCloseable {
     }
   }
 
-  /** Available once the agent is started. */
+  /** Returns the stopper of this server. It blocks until the agent has been started. */
   ServerStopper stopper() {
     return stopper.join();
   }
@@ -194,7 +197,7 @@ final class DataNode implements AutoCloseable {
   /** Removes the VIP and ends the guard, after PostgreSQL has stopped. */
   void stopGuard() {
     try {
-      // Under a dead token, the guard refuses to add the VIP again.
+      // The token is marked dead first, so that the guard refuses to add the VIP again.
       report().flatMap(last -> last.what().lease()).ifPresent(guard::markDead);
       if (guard.dropVip() instanceof Guard.Answer.Refused(String reason)) {
         LOG.warn("{}: the VIP was not removed: {}", database.name(), reason);

@@ -27,8 +27,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * Creates the services of one database cluster, and starts them and the agent in order. Whatever
- * precedes the agent delays the first renewal of a running primary's lease.
+ * Creates the services of one database cluster, and starts them and the agent in order. Everything
+ * that starts before the agent delays the first renewal of a running primary's lease.
  */
 final class DatabaseServices {
   private static final Duration EXPIRY_INTERVAL = Duration.ofHours(1);

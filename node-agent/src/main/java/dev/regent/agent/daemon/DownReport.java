@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports that the standby is down when its guard is replaced, as the last report of the old
- * session. Commits wait for a standby until its agent reports it down, and the next agent starts
- * only after the new guard.
+ * Reports the standby as down when its guard is being replaced, in a last report of the old
+ * session. Without this report, commits would keep waiting for the standby, because the next agent
+ * starts only after the new guard.
  */
 final class DownReport implements GuardLauncher.Replacement {
   private static final Logger LOG = LoggerFactory.getLogger(DownReport.class);
@@ -37,7 +37,8 @@ final class DownReport implements GuardLauncher.Replacement {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * How long to wait for this node's voter. That costs nothing, because no agent starts earlier.
+   * How long to wait for this node's voter to start. The wait delays nothing, because no agent
+   * starts before the voter.
    */
   private static final Duration OWN_START = Duration.ofMinutes(1);
 

@@ -34,7 +34,8 @@ final class HealthHandover implements Service, HttpService.Turns {
   private static final Duration INTERVAL = Duration.ofMillis(300);
 
   /**
-   * With the example configuration, HAProxy's second check comes at least 1.25 s after a freeze.
+   * How long the daemon may be silent before the guard answers the health checks. With the example
+   * configuration, HAProxy's second check comes at least 1.25 s after the daemon freezes.
    */
   private static final Duration SILENCE = Duration.ofMillis(900);
 
@@ -46,7 +47,10 @@ final class HealthHandover implements Service, HttpService.Turns {
   private final Supplier<Optional<PoolerVerdict>> verdict;
   private final BootClock clock;
 
-  /** With a pooler, the guard may have the port even if PostgreSQL is not running. */
+  /**
+   * Whether the node had a pooler when this daemon started. The guard may then have the port even
+   * if PostgreSQL is not running.
+   */
   private final boolean startedWithPooler;
 
   private Optional<Endpoint> listening = Optional.empty();

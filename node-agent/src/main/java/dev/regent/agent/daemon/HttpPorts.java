@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Opens a node's HTTP port and, in a secured cluster, its HTTPS port and root's socket to that. */
+/**
+ * Opens a node's HTTP port. In a secured cluster, it also opens the HTTPS port, and the Unix socket
+ * through which root reaches that port.
+ */
 record HttpPorts(NodeParts node, NodeAccess access, NodeSecurity security) {
   /**
    * Serves HTTP on the voters' ActorSystem. If a port is in use, the daemon refuses to start,
@@ -43,7 +46,10 @@ record HttpPorts(NodeParts node, NodeAccess access, NodeSecurity security) {
     return port;
   }
 
-  /** Only one guard can have the port: that of the database that the checks mean by default. */
+  /**
+   * Shares the HTTP port with a guard. Only one guard can have the port, so it is the guard of the
+   * first database cluster, to which health checks refer by default.
+   */
   private HttpService.Turns shareWithGuard() {
     DatabaseContext first = access.contexts().getFirst();
     if (first.dataNode().isEmpty()) {

@@ -50,7 +50,8 @@ final class HttpService implements ClusterListener {
   @Override
   public void up(ActorSystem<?> system) {
     if (turns.sharing() == HttpServer.Sharing.ALREADY) {
-      // On a virtual thread, loading Akka HTTP would hold a carrier that the agent needs.
+      // This is a platform thread, because on a virtual thread, loading Akka HTTP would occupy a
+      // carrier thread that the agent needs.
       Thread.ofPlatform().daemon().name("http-start").start(() -> bindInTurn(system));
     } else {
       bind(system);

@@ -46,8 +46,8 @@ final class Keepers {
   private record Place(Endpoint endpoint, Path file, PermitStore store) {}
 
   /**
-   * Opens the permits. A node must not start without a file that its guard may still be using,
-   * because its voter would overlook the extensions in it.
+   * Opens the shared memory of the permits. If that fails, the node must not start: its guard may
+   * still be using the file, and the voter would overlook the lease extensions in it.
    */
   Keepers(LoadResult.Loaded settings, Supplier<ClusterSettings> latest) throws Refused {
     this.latest = latest;
@@ -95,7 +95,10 @@ final class Keepers {
         .orElse(KeeperLink.NONE);
   }
 
-  /** Has the guard run this node's keeper. Without it, the node works through its daemon alone. */
+  /**
+   * Has the guard run this node's keeper. If the guard refuses, only the daemon answers lease
+   * renewals on this node.
+   */
   void startIn(GuardClient guard, DatabaseName database) {
     place(database)
         .ifPresent(place -> {

@@ -139,8 +139,8 @@ public record LocalServer(
   }
 
   /**
-   * Returns the server's container, if it has one. It shares the data directory's parent, because
-   * copies are made beside the data directory.
+   * Returns the server's container, if it has one. The container mounts the parent of the data
+   * directory, because copies are made beside the data directory.
    */
   public Optional<Container> container() {
     List<Path> shared =

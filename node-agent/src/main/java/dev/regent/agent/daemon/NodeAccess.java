@@ -176,7 +176,10 @@ final class NodeAccess implements DatabaseAccess {
     trust = Optional.of(service);
   }
 
-  /** Shows a problem of the whole node in the status of each database cluster, or ends it. */
+  /**
+   * Shows a problem of the whole node in the status of each database cluster, or clears the warning
+   * if {@code problem} is empty.
+   */
   void warn(WarningCode code, Optional<String> problem) {
     contexts.forEach(context -> context.warn(code, problem));
   }

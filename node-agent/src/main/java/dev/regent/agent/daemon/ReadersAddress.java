@@ -25,10 +25,15 @@ final class ReadersAddress implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(ReadersAddress.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** This is longer than a restart of the daemon takes. */
+  /**
+   * The lifetime that the kernel gives an address. It is longer than a restart of the daemon takes.
+   */
   private static final Duration LIFETIME = Duration.ofSeconds(10);
 
-  /** The number of failures before a warning. The former holder may need a moment to let go. */
+  /**
+   * The number of consecutive failures before a warning. The previous holder may need a moment to
+   * release the address.
+   */
   private static final int PATIENCE = 5;
 
   private final List<VirtualAddress> addresses;

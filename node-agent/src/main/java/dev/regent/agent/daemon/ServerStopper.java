@@ -26,7 +26,8 @@ final class ServerStopper implements StoppableServer {
   private static final int AGENT_SECONDS = 10;
 
   /**
-   * Each attempt waits for a minute. A server that was just being started misses the first signal.
+   * How often the shutdown is tried, each time for up to a minute. A second attempt is needed
+   * because a server that was just being started misses the first signal.
    */
   private static final int ATTEMPTS = 2;
 
@@ -36,7 +37,10 @@ final class ServerStopper implements StoppableServer {
   private final Guard guard;
   private final AtomicBoolean stopping = new AtomicBoolean();
 
-  /** Until the agent's first {@code report}, the guard says whether it is paused. */
+  /**
+   * Creates the stopper. Whether the node is paused is read from the agent's last {@code report},
+   * or from the guard until there is one.
+   */
   ServerStopper(
       ManagedEngine engine,
       ActorRef<AgentCommand> agent,
@@ -48,7 +52,10 @@ final class ServerStopper implements StoppableServer {
     this.guard = guard;
   }
 
-  /** Stops the server in the background, or returns why it does not. */
+  /**
+   * Starts to stop the server in the background if the database is paused. Otherwise it returns the
+   * reason for refusing.
+   */
   Optional<String> beginStopIfPaused() {
     if (!isPaused()) {
       return Optional.of("the database is not paused on this node; use regent stop");
@@ -73,7 +80,10 @@ final class ServerStopper implements StoppableServer {
     return report.get().map(NodeReport::paused).orElse(guard.holding().paused());
   }
 
-  /** An outdated guard does not count, because it can be replaced only on a standby. */
+  /**
+   * Returns whether the guard would keep the lease while the daemon restarts (G4). It returns false
+   * for an outdated guard, because that guard can be replaced only while the node is a standby.
+   */
   @Override
   public boolean outlastsDaemon() {
     boolean isOutdated =
@@ -107,7 +117,9 @@ final class ServerStopper implements StoppableServer {
     return shutDown();
   }
 
-  /** Clients are still served during this checkpoint, and it keeps the one at shutdown short. */
+  /**
+   * Runs a checkpoint while clients are still served, which keeps the shutdown checkpoint short.
+   */
   private void checkpoint() {
     if (report.get().filter(last -> last.postgres().status().answers()).isPresent()) {
       var _ = succeeds(new Job.Checkpoint(), "the checkpoint before the shutdown failed");

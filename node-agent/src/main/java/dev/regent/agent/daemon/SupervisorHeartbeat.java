@@ -17,7 +17,7 @@ record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) imp
 
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorHeartbeat.class);
 
-  /** Reports that the node is ready, and then sends signs of life. */
+  /** Reports that the node is ready, and then sends heartbeats. */
   @Override
   public void start(Tasks tasks) {
     if (!supervisor.ready()) {

@@ -19,7 +19,7 @@ final class TrustLink implements TrustedNode {
   private final Consumer<String> restart;
   private boolean hasStoppedServers;
 
-  /** {@code restart} ends the daemon, so that its supervisor starts another. */
+  /** Creates the link. {@code restart} ends the daemon, so that its supervisor starts another. */
   TrustLink(NodeAccess access, CertificateWatch certificates, Consumer<String> restart) {
     this.access = access;
     this.certificates = certificates;
@@ -49,7 +49,10 @@ final class TrustLink implements TrustedNode {
     certificates.use(authority);
   }
 
-  /** No instruction reaches an excluded node, so its standby would serve stale rows for ever. */
+  /**
+   * Stops PostgreSQL when this node is excluded, and restarts the daemon when it is added again. No
+   * Instruction reaches an excluded node, so its standby would otherwise serve stale rows forever.
+   */
   @Override
   public void setExcluded(boolean excluded) {
     if (!excluded && hasStoppedServers) {

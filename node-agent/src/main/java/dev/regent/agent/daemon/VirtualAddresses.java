@@ -66,7 +66,10 @@ final class VirtualAddresses implements Service {
     return watch;
   }
 
-  /** Leaves out a node that is silent, so that lists do not fill the queue to it. */
+  /**
+   * Sends the list of clients to the other data nodes that report. A silent node is left out, so
+   * that the lists do not fill the queue of messages for it.
+   */
   private void sendClientList(byte[] message) {
     context
         .otherReports()

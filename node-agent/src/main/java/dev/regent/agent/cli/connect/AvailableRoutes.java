@@ -16,9 +16,11 @@ public record AvailableRoutes(
     JsonObject status, List<String> clientNames, Purpose purpose, boolean isDirect) {
   /** Returns the best route for a driver. Every cluster has at least the list of its hosts. */
   public Route best(Driver driver) {
-    // Where there is a pooler, a load balancer may forward only the pooler's ports.
+    // A direct connection avoids the client name if there is a pooler, because a load balancer may
+    // forward only the pooler's ports.
     boolean skipsName = isDirect && status.object("pooler").isPresent();
-    // The VIP bypasses the pooler, so it wins over the poolers only where a list would hang.
+    // The VIP bypasses the pooler, so it is preferred to the list of poolers only for a driver that
+    // could hang on a lost host of a list.
     boolean skipsVip = driver.recoversWithList() && find(Route.POOLER_HOSTS).isPresent();
     return Arrays.stream(Route.values())
         .filter(route -> route != Route.VIP || !skipsVip)

@@ -88,7 +88,7 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
       case SQLALCHEMY -> "postgresql+psycopg:///" + query(parameters());
       // node-postgres leaves these characters of the path encoded.
       case NODE_POSTGRES -> uriWithUserInfo(unescaped(database, ";/:@&=+$,"));
-      // postgres.js 3 reads the user only from this place.
+      // postgres.js 3 reads the user name only from the part of the URI before the @.
       case POSTGRES_JS, ASYNCPG -> uriWithUserInfo(database);
       case LIBPQ, PGX, PGJDBC, DJANGO -> "postgresql://" + path(database) + query(withUser());
     };
@@ -134,7 +134,8 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
     if (!host.contains(":")) {
       return host;
     }
-    // pgjdbc compares this text with the certificate's address, which Java writes out in full.
+    // pgjdbc compares this text with the certificate's address, which Java writes out in full, so a
+    // JDBC URL gets the unabbreviated IPv6 address.
     Optional<InetAddress> full = IpAddresses.ipv6(host).filter(_ -> form == Driver.Form.JDBC);
     return "[" + full.map(InetAddress::getHostAddress).orElse(host) + "]";
   }

@@ -49,7 +49,10 @@ public enum Driver {
     return forms;
   }
 
-  /** Returns whether the printed timeouts end every wait for a lost host of a list. */
+  /**
+   * Returns whether the timeouts in the connection string keep this driver from hanging on a lost
+   * host in a list of hosts.
+   */
   boolean recoversWithList() {
     return switch (this) {
       case LIBPQ, PGJDBC, SQLALCHEMY, DJANGO -> true;

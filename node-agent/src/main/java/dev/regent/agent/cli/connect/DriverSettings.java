@@ -8,16 +8,18 @@ import java.util.stream.Stream;
 
 /**
  * The settings with which a driver finds the right server and gives up on a lost one. Most drivers
- * send an unknown setting to the server, which refuses the login, so each gets only its own.
+ * send an unknown setting to the server, which refuses the login, so each driver gets only the
+ * settings that it knows.
  */
 final class DriverSettings {
   private DriverSettings() {}
 
   /**
-   * Returns the servers in the order in which the driver should try them. A paused pooler holds
-   * logins, and {@code connect_timeout} covers the login. The timeout must stay short because of
-   * lost machines, so a second round through the poolers gives a switchover the time that it needs.
-   * pgjdbc's timeout covers only the TCP handshake.
+   * Returns the servers in the order in which the driver should try them. A list of poolers is
+   * repeated once. During a switchover a pooler holds logins, and {@code connect_timeout} covers
+   * the login. That timeout must stay short because of lost machines, so the second round gives the
+   * switchover the time that it needs. pgjdbc needs no second round, because its timeout covers
+   * only the TCP handshake.
    */
   static List<Endpoint> servers(Driver driver, Destination to) {
     return to.isPooled() && to.isList() && driver != Driver.PGJDBC
@@ -47,14 +49,18 @@ final class DriverSettings {
     return settings;
   }
 
-  /** With no other host to try, a new connection may as well wait for the end of a failover. */
+  /**
+   * Returns the connection timeout in seconds. It is longer if there is no other host to try,
+   * because a new connection may then as well wait for the end of a failover.
+   */
   private static String connectTimeout(Destination to) {
     return to.isList() ? "2" : "10";
   }
 
   private static Map<String, String> libpq(Destination to) {
     Map<String, String> settings = roleAndTimeout(to);
-    // This timeout also ends a COPY while the server is too busy to read.
+    // This timeout also ends a COPY while the server is too busy to read, so it is not set for long
+    // sessions.
     if (to.purpose() != Purpose.SESSION) {
       settings.put("tcp_user_timeout", "10000");
     }
@@ -79,8 +85,8 @@ final class DriverSettings {
           "targetServerType", to.purpose() == Purpose.READ ? "preferSecondary" : "primary");
       settings.put("hostRecheckSeconds", "2");
     }
-    // Since 42.7.11, all hosts share one connectTimeout. In a fixed order, a lost first host would
-    // use it up at every attempt.
+    // Since pgjdbc 42.7.11, all hosts share one connectTimeout. In a fixed order, a lost first host
+    // would use it up at every attempt, so the order is randomized.
     if (to.isList()) {
       settings.put("loadBalanceHosts", "true");
       // HikariCP opens one connection at a time, so one hanging login would starve the whole pool.

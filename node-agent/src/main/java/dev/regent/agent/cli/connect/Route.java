@@ -28,7 +28,7 @@ public enum Route {
     return Arrays.stream(values()).filter(route -> route.text().equals(text)).findFirst();
   }
 
-  /** Returns whether the route cannot bypass the pooler. */
+  /** Returns whether the route always leads through the pooler. */
   public boolean needsPooler() {
     return this == POOLER_ADDRESS || this == POOLER_HOSTS || this == LOCAL_POOLER;
   }

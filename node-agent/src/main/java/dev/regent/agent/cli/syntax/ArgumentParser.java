@@ -31,7 +31,10 @@ record ArgumentParser(Syntax syntax, boolean lenient) {
     }
   }
 
-  /** Every word arrives as it was typed: nothing is expanded, abbreviated or unquoted. */
+  /**
+   * Creates a parser that passes every word on as it was typed: nothing is expanded, abbreviated or
+   * unquoted.
+   */
   private CommandLine parser() {
     CommandSpec command = Syntax.model(List.of());
     command
@@ -69,7 +72,8 @@ record ArgumentParser(Syntax syntax, boolean lenient) {
         throw new ParameterException(command.commandLine(), option.name() + " takes no value");
       }
       if (attached) {
-        // The flag takes the place of its value, and is then parsed on its own.
+        // For --flag=value, the value is replaced by the flag's name, which is then parsed as a
+        // plain flag.
         rest.set(rest.size() - 1, option.name());
       }
       return attached;

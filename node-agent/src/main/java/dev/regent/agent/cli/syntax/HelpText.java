@@ -8,7 +8,10 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Composes help, which picocli lays out for a terminal that is 80 columns wide. */
 public final class HelpText {
-  /** These stand for a dot and a colon inside a word, where picocli would break a path in two. */
+  /**
+   * Placeholders for a dot and a colon inside a word while picocli wraps the text. It would
+   * otherwise break a path in two at these characters.
+   */
   private static final char INNER_DOT = 'þ';
 
   private static final char INNER_COLON = 'ð';

@@ -52,9 +52,8 @@ public record Syntax(
   }
 
   /**
-   * Parses as leniently as the simulator's commands always have: any option may be repeated, any
-   * word may be a value, a value attached to a flag is ignored, and an operand may start with one
-   * dash.
+   * Parses leniently, for the simulator's commands: any option may be repeated, any word may be a
+   * value, a value attached to a flag is ignored, and an operand may start with one dash.
    */
   public Parsed parseLeniently(List<String> words) {
     return new ArgumentParser(this, true).parse(words);

@@ -25,7 +25,7 @@ public enum TimeValue {
     return read(text, Instant.now());
   }
 
-  /** Reads such a value as if it had been typed at this time. */
+  /** Reads a value like {@link #read(String)}, as if it had been typed at the time {@code now}. */
   public Instant read(String text, Instant now) {
     ZonedDateTime here = now.atZone(ZoneId.systemDefault());
     return switch (this) {

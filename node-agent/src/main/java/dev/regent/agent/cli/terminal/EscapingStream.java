@@ -54,7 +54,10 @@ public final class EscapingStream extends PrintStream {
     return this;
   }
 
-  /** A print stream hands over whole characters, so each write can be decoded by itself. */
+  /**
+   * Escapes what is written to it. A {@link PrintStream} passes on only whole characters, so each
+   * write can be decoded by itself.
+   */
   private static final class Escaper extends OutputStream {
     private final PrintStream target;
 

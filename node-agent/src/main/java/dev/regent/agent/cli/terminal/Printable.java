@@ -3,9 +3,9 @@ package dev.regent.agent.cli.terminal;
 import java.util.HexFormat;
 
 /**
- * Makes text from a node or a file safe to print. A character that a terminal would obey, or that
- * reorders the text around it, is written as a JSON escape. JSON therefore keeps its exact value
- * when it passes through here.
+ * Makes text from a node or a file safe to print. A control character that a terminal would
+ * interpret, or a character that reorders the text around it, is written as a JSON escape. JSON
+ * therefore keeps its exact value when it passes through here.
  */
 public final class Printable {
   /** Starts the second and later lines of a message, so that they cannot pass for other output. */

@@ -3,7 +3,10 @@ package dev.regent.agent.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines of styled text. The pieces may come from anywhere: rendering makes them printable. */
+/**
+ * Lines of styled text. The pieces may contain untrusted text, because rendering escapes them with
+ * {@link Printable}.
+ */
 public final class Text {
   private final List<List<Styled>> lines = new ArrayList<>();
 

@@ -53,7 +53,10 @@ public final class CertificateWatch {
                 local.httpNames().stream().filter(name -> !name.equalsIgnoreCase(host)).toList()));
   }
 
-  /** Returns the service that checks them, and passes the result of each check to {@code found}. */
+  /**
+   * Returns the service that checks the certificates, and passes the result of each check to {@code
+   * found}.
+   */
   public Service watch(Consumer<Optional<String>> found) {
     return tasks -> tasks.every("certificates", INTERVAL, () -> check(found));
   }
@@ -71,14 +74,18 @@ public final class CertificateWatch {
   }
 
   /**
-   * If the certificate cannot be issued now, the next check tries again and reports the problem.
+   * Issues the certificate from this authority. If that fails now, the next check tries again and
+   * reports the problem.
    */
   public synchronized void use(Authority authority) {
     certificates.use(Optional.of(authority));
     var _ = certificates.refresh(Instant.now());
   }
 
-  /** This takes seconds, so it must not delay a daemon that has a lease to renew. */
+  /**
+   * Reissues the node's and the authority's certificates if they start before 1970. This takes
+   * seconds, so it runs here and not during startup, when the daemon has a lease to renew.
+   */
   private void correctDates() {
     Path secrets = Path.of(local.secrets().directory());
     try {

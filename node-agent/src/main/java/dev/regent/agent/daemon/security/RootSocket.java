@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
 public final class RootSocket implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(RootSocket.class);
 
-  /** This cannot collide with a database cluster's directory, because it is not a valid name. */
+  /**
+   * The directory of the sockets. It cannot collide with a database cluster's directory, because it
+   * is not a valid name for a database cluster.
+   */
   private static final String DIRECTORY = "root.d";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -42,7 +45,10 @@ public final class RootSocket implements Service {
     this.taker = taker;
   }
 
-  /** The node keeps running if the socket cannot be created. */
+  /**
+   * Creates the socket and starts to accept connections. If the socket cannot be created, that is
+   * logged, and the node keeps running.
+   */
   @Override
   public void start(Tasks tasks) {
     try {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /**
  * The remaining steps of {@code regent restart}.
  *
- * @param isRolling false for a single node, and if new sessions fail on the primary. There is no
+ * @param isRolling whether the cluster is kept redundant between the steps. It is false for a
+ *     single node. It is also false if new sessions fail on the primary, because there is no
  *     service to protect then, and only the restart can make the cluster redundant again.
  */
 record RestartPlan(List<Step> steps, boolean isRolling) {
@@ -70,12 +71,18 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
     return node.objects("warnings").stream().anyMatch(one -> one.shown("code").equals(code.text()));
   }
 
-  /** Returns whether the cluster must be redundant before the first and the second step. */
+  /**
+   * Returns whether the cluster must be redundant before the first step begins, and again before
+   * the next one does.
+   */
   boolean needsRedundancy() {
     return isRolling && steps.size() > 1;
   }
 
-  /** Returns the steps that are tried in advance. What follows a switchover cannot be tried yet. */
+  /**
+   * Returns the steps that are checked with a dry run before the plan starts. Steps after a
+   * switchover cannot be checked in advance.
+   */
   List<Step> checkedSteps() {
     long beforeSwitchover = steps.stream().takeWhile(step -> !step.isSwitchover()).count();
     return steps.stream().limit(isRolling ? beforeSwitchover + 1 : 1).toList();
@@ -100,7 +107,11 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
         : CompletionCondition.TASK.judge(new JsonObject(Map.of()), Optional.of(step.node()), now);
   }
 
-  /** The primary may stay closed until a standby streams, which may need its own restart (R6). */
+  /**
+   * Returns whether the node is the writable primary again, even if it does not admit clients yet.
+   * It may stay closed until a standby streams (R6), and the standby may need its own restart
+   * first.
+   */
   private static boolean hasRestartedAsPrimary(String name, JsonObject now) {
     return now.shown("phase").equals("primary")
         && DataNodes.of(now)
@@ -109,7 +120,10 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
             .anyMatch(node -> node.text("task").isEmpty() && node.is("writable"));
   }
 
-  /** Describes the steps. The primary comes back through recovery, or a standby replaces it. */
+  /**
+   * Describes the steps. If they include the primary, the text warns that unlogged tables are
+   * emptied, because the primary then comes back through recovery or is replaced by a standby.
+   */
   String text(JsonObject status) {
     return steps.stream().map(Step::text).collect(Collectors.joining(", then "))
         + (steps.stream().anyMatch(step -> step.node().equals(status.shown("primary")))

@@ -152,7 +152,10 @@ public final class RestoreCommand extends DatabaseCommand {
     return call.give("restore", body, RestoreCommand::restored);
   }
 
-  /** Names the restore that the operator was shown, in case another one moves its target. */
+  /**
+   * Accepts the restored copy. The request includes the ID of the restore that was just read, so
+   * the leader refuses it if another command has changed the restore target since then.
+   */
   private int accept(Call call, JsonBuilder body) {
     Request request = call.outcome.request();
     Optional<JsonObject> restore =

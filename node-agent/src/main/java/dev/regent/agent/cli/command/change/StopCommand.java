@@ -93,7 +93,8 @@ public final class StopCommand extends DatabaseCommand {
   /**
    * One run of the command.
    *
-   * @param answers tells which address belongs to which node, because each stops its own server
+   * @param answers each node's answer, which gives that node's address. The addresses are needed
+   *     because a daemon can stop only its own server.
    */
   private record Run(OutcomeReporter outcome, String path, List<ClusterClient.Read> answers) {
     int begin(JsonObject status) {
@@ -136,7 +137,7 @@ public final class StopCommand extends DatabaseCommand {
                   .formatted(silent.get()));
     }
 
-    /** Returns why the node's server is not stopped. */
+    /** Stops PostgreSQL on the node, and returns the reason if that fails. */
     private Optional<String> stop(String node) {
       ClusterClient own = outcome.request().nodes().only(answerOf(node).orElseThrow().node());
       if (!await(own, node, state -> state.is("agentPaused"))) {

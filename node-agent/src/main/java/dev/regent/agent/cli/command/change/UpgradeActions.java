@@ -11,7 +11,10 @@ import java.util.function.Function;
 record UpgradeActions(UpgradeWatch watch, JsonObject status) {
   private static final String SWITCH = "switch-upgrade";
 
-  /** Switches to the version that this field of the upgrade names. */
+  /**
+   * Switches to the major version in the given field of the upgrade's status, {@code to} or {@code
+   * from}.
+   */
   int switchTo(String field) {
     if (online().isEmpty()) {
       return refuseWithoutUpgrade();

@@ -54,7 +54,10 @@ final class UpgradeNodeChecks {
     return primary.flatMap(answer -> answer.text(field));
   }
 
-  /** Examines the standbys, and then the primary, whose rehearsal takes longest. */
+  /**
+   * Checks the standbys, and then the primary, which takes longest because it rehearses the
+   * upgrade.
+   */
   void check(JsonObject status) {
     find(status);
     Map<String, JsonObject> answers = new TreeMap<>();
@@ -79,8 +82,9 @@ final class UpgradeNodeChecks {
   }
 
   /**
-   * Makes the copies of an online upgrade ready for a switch. The primary is first, because the
-   * other checks could be out of date when it has compared all rows.
+   * Makes the copies of an online upgrade ready for a switch. The primary comes first, because it
+   * takes long to compare all rows, and earlier checks of the standbys could be out of date by
+   * then.
    */
   void checkCopies(JsonObject status) {
     find(status);
@@ -134,7 +138,10 @@ final class UpgradeNodeChecks {
     nodes.keySet().forEach(node -> ask(node, "cancel", Optional.of(systemId)));
   }
 
-  /** Repeats the request until the node has finished. The node waits before it answers. */
+  /**
+   * Repeats the request until the node has finished the step. The loop needs no pause, because the
+   * node itself waits before it answers.
+   */
   private Optional<JsonObject> ask(String node, String step, Optional<String> systemId) {
     JsonBuilder body = new JsonBuilder().text("id", id).text("step", step).number("to", to);
     binaries.ifPresent(directory -> body.text("binDirectory", directory));

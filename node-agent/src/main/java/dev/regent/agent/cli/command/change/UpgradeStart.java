@@ -77,7 +77,8 @@ final class UpgradeStart {
   }
 
   private JsonBuilder body(String systemId) {
-    // A version that the primary did not report, or that is too high, is already an obstacle.
+    // If the primary reported no version, or one that is too high, that is already listed as an
+    // obstacle. The previous major version is then sent as a placeholder.
     int from =
         nodes
             .ofPrimary("version")

@@ -18,10 +18,10 @@ import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 
 /**
- * What the steps of {@code regent upgrade-postgres} have in common: they ask for consent, give a
- * command, and follow the upgrade in the status.
+ * What the steps of {@code regent upgrade-postgres} have in common: they ask for confirmation, send
+ * a command, and follow the upgrade in the status.
  *
- * @param path of the database in the HTTP API
+ * @param path the API path of the database cluster
  */
 record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) {
   private static final Duration TIMEOUT = Duration.ofDays(1);
@@ -61,13 +61,16 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
                 Collectors.joining("", "nothing was changed, because of these obstacles:", "")));
   }
 
-  /** Does the step unless the operator declines the question. */
+  /** Asks the operator for confirmation, and runs the step unless the answer is no. */
   int confirmed(String question, IntSupplier step) {
     boolean isDeclined = consent.isDeclined(request(), question + " Continue?");
     return isDeclined ? outcome.end(End.REFUSED, Confirmation.DECLINED) : step.getAsInt();
   }
 
-  /** Waits until the judgement of the upgrade that began with this operation is final. */
+  /**
+   * Polls the upgrade that began with {@code operation} until {@code judgement} returns a final
+   * result, and returns the exit code.
+   */
   int follow(ApiRevision accepted, String operation, Function<JsonObject, Progress> judgement) {
     if (has(ChangeDefinition.NO_WAIT)) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + accepted);
@@ -87,7 +90,10 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
                             "another upgrade has started since; see regent history")));
   }
 
-  /** Follows an upgrade that an earlier command has brought to its stage in this status. */
+  /**
+   * Resumes waiting for the upgrade in this status, which an earlier command has started or
+   * switched.
+   */
   int followAgain(JsonObject status, Function<JsonObject, Progress> judgement) {
     JsonObject upgrade = status.object("upgrade").orElseThrow();
     for (JsonObject node : status.objects("nodes")) {
@@ -105,7 +111,11 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
     return follow(ApiRevision.of(status), upgrade.shown("operation"), judgement);
   }
 
-  /** The stage tells only what the ledger has decided. A success also needs the nodes' reports. */
+  /**
+   * Holds a success back until a node reports that it is writable and admits clients, because the
+   * upgrade's stage tells only what the ledger has decided. The message also names the standbys
+   * that are not streaming yet.
+   */
   private static Progress observed(Progress progress, JsonObject status) {
     if (!(progress instanceof Progress.Reached(String text))) {
       return progress;
@@ -126,7 +136,10 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
             .collect(Collectors.joining("", text, "")));
   }
 
-  /** Describes a completed upgrade, with what its primary has reported to this operation. */
+  /**
+   * Describes a completed upgrade, with the details that its primary recorded in the history of
+   * this operation.
+   */
   Progress completed(ApiRevision operation, JsonObject upgrade) {
     boolean hasBackups =
         request().nodes().read(path).flatMap(read -> read.json().object("backups")).isPresent();

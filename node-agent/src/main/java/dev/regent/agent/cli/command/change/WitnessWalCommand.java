@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
 public final class WitnessWalCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** A warning may be from before the command, until the relay has had time to try again. */
+  /**
+   * How long warnings about the witness are ignored. Until the relay has had time to try again, a
+   * warning may date from before the command.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
   private static final Pattern SIZE =
@@ -144,7 +147,10 @@ public final class WitnessWalCommand extends DatabaseCommand {
         .toList();
   }
 
-  /** An option that is left out keeps its present value. */
+  /**
+   * Adds the port and the size limit to the body. An option that is left out keeps its present
+   * value.
+   */
   private static String withLimits(
       JsonBuilder body, Arguments arguments, Optional<JsonObject> current) {
     arguments

@@ -81,7 +81,10 @@ public final class CheckCommand extends DatabaseCommand {
     return print(State.UNKNOWN, message, terminal);
   }
 
-  /** Nagios would take everything after a vertical bar for performance data. */
+  /**
+   * Prints the one line, without vertical bars, because Nagios would take everything after one for
+   * performance data.
+   */
   private static int print(State state, String text, Terminal terminal) {
     terminal
         .out()

@@ -56,7 +56,10 @@ record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> finding
     throw new IOException(node + " is not scanning; check that its daemon and PostgreSQL run");
   }
 
-  /** Returns false while the node's warnings have not caught up with the scan's result. */
+  /**
+   * Records the node as sound or damaged. Returns false, and records nothing, while the node's
+   * warnings do not reflect the scan's result yet.
+   */
   private boolean judge(JsonObject health, Instant asked, JsonObject status) {
     NodeId node = new NodeId(health.shown("node"));
     List<String> warnings =

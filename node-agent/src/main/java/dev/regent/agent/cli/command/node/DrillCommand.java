@@ -78,7 +78,10 @@ public final class DrillCommand extends DatabaseCommand {
     return arguments.has(USER.name()) ? "" : "name the client's role with " + USER.form();
   }
 
-  /** Neither REGENT_URL nor a running demo may redirect the drill. */
+  /**
+   * Always uses the nodes of this machine's configuration, so that neither {@code REGENT_URL} nor a
+   * running demo can redirect the drill.
+   */
   @Override
   protected NodeAddresses.Found nodes(Arguments arguments, Terminal terminal) {
     return NodeCommand.configuration(arguments, terminal)
@@ -228,7 +231,8 @@ public final class DrillCommand extends DatabaseCommand {
     public Predicate<Duration> giveUpAfter(Duration limit) {
       Patience patience = Patience.of(limit);
       return waited -> {
-        // The first part of a wait is the outage that is measured, and requests would disturb it.
+        // The status is not read in the first half of the wait, because requests would disturb the
+        // measurement of the outage.
         if (waited.compareTo(limit.dividedBy(2)) > 0) {
           status().ifPresent(status -> patience.saw(status, waited));
         }

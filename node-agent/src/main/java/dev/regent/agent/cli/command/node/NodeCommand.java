@@ -64,7 +64,11 @@ public final class NodeCommand extends ParsedCommand {
         .orElseGet(() -> usageError(NO_CONFIGURATION, terminal));
   }
 
-  /** Only the daemon of the default configuration serves a status without options. */
+  /**
+   * Returns the socket on which the daemon answers {@code regent status}. Only a daemon that runs
+   * with the default configuration file offers it, because a status command without options refers
+   * to that configuration.
+   */
   private static Map<String, Consumer<SocketChannel>> services(Path file) {
     return file.equals(Path.of(CommonOptions.USUAL))
         ? Map.of(StatusService.SOCKET, new StatusService(file)::take)

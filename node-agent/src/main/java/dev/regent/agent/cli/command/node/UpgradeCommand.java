@@ -26,7 +26,7 @@ public final class UpgradeCommand extends ParsedCommand {
       Option.flag(
           "--check", "Report the progress and the next step, and change nothing. Required.");
 
-  /** The text for a release that does not report its version. */
+  /** The version that is shown for a node whose release does not report one. */
   private static final String OLD = "an older one";
 
   public UpgradeCommand() {

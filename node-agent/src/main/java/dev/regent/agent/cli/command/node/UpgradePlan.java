@@ -94,7 +94,8 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
   }
 
   /**
-   * A node may be restarted only if the cluster is redundant and no other change is in progress.
+   * Returns the reasons why no node may be restarted now. A restart requires that the cluster is
+   * redundant and that no other change is in progress.
    */
   private static List<String> obstacles(JsonObject status) {
     if (status.is("paused")) {

@@ -148,7 +148,10 @@ public final class ClientNamesCommands {
                           String.join(", ", names)));
     }
 
-    /** Returns whether Regent issues this node's certificate. */
+    /**
+     * Waits until the node's certificate reflects the change. Returns false if Regent does not
+     * issue that node's certificate.
+     */
     private boolean awaitCertificate(
         Request request, Map.Entry<String, ClusterClient> node, ClientNameChange change)
         throws IOException {

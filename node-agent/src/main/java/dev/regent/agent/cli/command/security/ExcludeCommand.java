@@ -52,7 +52,8 @@ public final class ExcludeCommand extends NodeActionCommand {
       throw new Prompt.Missing("exactly one NODE is required");
     }
     String node = names.getFirst();
-    // The stolen machine must neither get a token nor answer for the cluster.
+    // The stolen machine is left out, because it must neither receive an API token nor answer for
+    // the cluster.
     var others =
         new NodeActions(
             NodeActions.onDataNodes(arguments, terminal)
@@ -122,7 +123,10 @@ public final class ExcludeCommand extends NodeActionCommand {
         : ExitCodes.FAILED;
   }
 
-  /** The first argument of the text is a remaining node, and the second is the excluded one. */
+  /**
+   * Returns the format string of the warning for a node in this state, if it needs one. Its first
+   * argument is that node, and its second is the excluded node.
+   */
   private static Optional<String> problem(State state) {
     return Optional.of(
             switch (state) {

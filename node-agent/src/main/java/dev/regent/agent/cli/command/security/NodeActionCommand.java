@@ -29,7 +29,10 @@ abstract class NodeActionCommand extends ParsedCommand {
         .toList();
   }
 
-  /** Returns the exit code. {@link Prompt.Missing} is a usage error. */
+  /**
+   * Runs the command, and returns the exit code. A {@link Prompt.Missing} is reported as a usage
+   * error.
+   */
   abstract int perform(Arguments arguments, Terminal terminal) throws IOException, Prompt.Missing;
 
   @Override

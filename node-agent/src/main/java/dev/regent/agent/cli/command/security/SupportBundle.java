@@ -69,7 +69,10 @@ final class SupportBundle {
     }
   }
 
-  /** These are the texts that a reader may see, so the nodes have removed their secrets. */
+  /**
+   * Adds a node's status and history of one database cluster. They need no redaction, because they
+   * are what the {@code reader} role may see, so the node has already removed the secrets.
+   */
   private void addDatabase(String name, ClusterClient node, String database) {
     Map.of("status", "", "history", "/history?limit=500")
         .forEach((part, path) ->
@@ -105,7 +108,10 @@ final class SupportBundle {
     files.put(safe(node) + "/" + safe(name), text);
   }
 
-  /** A node must not choose where the archive's files are unpacked. */
+  /**
+   * Makes a name safe as part of a path in the archive, so that a node cannot choose where the
+   * files are unpacked.
+   */
   private static String safe(String name) {
     return name.replaceAll("^\\.|^$|[^\\w.-]", "_");
   }

@@ -45,7 +45,10 @@ public final class TokenCommands {
         TokenCommands::namesAToken);
   }
 
-  /** {@code regent token list --role reader} makes the line for a token with the name "list". */
+  /**
+   * Returns whether the first word is the name of a token and not a subcommand. For example, {@code
+   * regent token list --role reader} creates a token with the name "list".
+   */
   private static boolean namesAToken(List<String> words) {
     String rest = String.join("\0", words.subList(1, words.size())) + "\0";
     return rest.contains("--role") && rest.matches("(--(role|certificate)[=\0][^\0]*\0)++");
@@ -89,7 +92,10 @@ public final class TokenCommands {
     }
   }
 
-  /** A date means the end of that day, in this machine's time zone. */
+  /**
+   * Parses the value of {@code --expires}. A date means the end of that day, in this machine's time
+   * zone.
+   */
   static Instant expiry(String text, Instant now) throws Prompt.Missing {
     Optional<Instant> end;
     try {

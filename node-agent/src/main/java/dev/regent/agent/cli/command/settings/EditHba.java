@@ -8,7 +8,10 @@ import dev.regent.config.postgres.HbaText;
 import java.io.IOException;
 import java.util.Optional;
 
-/** {@code regent hba edit}. It starts from the rules in force, so that adding a line loses none. */
+/**
+ * {@code regent hba edit}. The editor starts with the rules in force, so that adding a rule does
+ * not drop the existing ones.
+ */
 final class EditHba extends EditCommand {
   private static final String UNKNOWN =
       "the cluster has no rules of its own yet, and those of"

@@ -45,7 +45,10 @@ record HbaChange(
     }
   }
 
-  /** The options may select another cluster than the one that this machine belongs to. */
+  /**
+   * Returns this machine's server if it belongs to the selected cluster. The command's options may
+   * select a different cluster.
+   */
   private Optional<LocalPostgres> localServer() {
     return LocalServers.of(request.arguments(), request.terminal(), Optional.of(database.name()))
                 instanceof LocalServers.Found.Good(LocalServer local)
@@ -65,7 +68,10 @@ record HbaChange(
             node.shown("node").equals(self.name()) && node.text("endpoint").equals(endpoint));
   }
 
-  /** Sends the rules unless the user declines a lockout, and returns the exit code. */
+  /**
+   * Sends the rules, and returns the exit code. If they would lock out the superuser postgres, the
+   * user is warned and can decline.
+   */
   int send(Optional<String> before, String after) {
     boolean declined =
         SuperuserAccess.isRemoved(before.orElse(SuperuserAccess.INITIAL_RULES), after)

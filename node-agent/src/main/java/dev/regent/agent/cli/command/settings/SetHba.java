@@ -41,7 +41,10 @@ final class SetHba extends DatabaseCommand {
     }
   }
 
-  /** Rules that cannot be read must not prevent their own replacement. */
+  /**
+   * Returns the rules in force, or nothing if they cannot be read. That causes only a warning, so
+   * that unreadable rules can still be replaced.
+   */
   private static Optional<String> rulesInForce(HbaChange change) {
     Optional<ClusterClient.Read> settings = change.request().nodes().read(change.path());
     try {

@@ -13,12 +13,15 @@ import java.util.Optional;
  * Finds the nodes on which a change of the settings or rules is not in effect. Only a node knows
  * its own files, so this waits briefly for the nodes' reports.
  *
- * @param path of the database cluster's status
+ * @param path the API path of the database cluster's status
  */
 record SettingsArrival(ClusterClient nodes, String path) {
   private static final int POLLS_MAX = 20;
 
-  /** A node reports the result one heartbeat after the heartbeat that delivered the change. */
+  /**
+   * How many polls must show that all nodes have the change. A node reports the result of applying
+   * it one heartbeat after it has received it.
+   */
   private static final int POLLS_AFTER_ARRIVAL = 6;
 
   List<String> warningsAfter(ApiRevision change, SettingsPart part) {

@@ -19,7 +19,8 @@ final class ShowSettings extends DatabaseCommand {
   @Override
   protected int run(Request request, DatabaseSelection.Made.One database) {
     String path = database.path() + part.path();
-    // The output is often edited and submitted again, so a witness is only the last resort.
+    // The output is often edited and submitted again, so a witness, which is trusted less, is asked
+    // only if no data node answers.
     Optional<ClusterClient.Read> read =
         request.nodes().withoutWitnesses().read(path).or(() -> request.nodes().read(path));
     if (read.isEmpty()) {

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Pauses all database clusters for a restart of all daemons. Those that an operator had already
- * paused are not resumed afterwards.
+ * Pauses all database clusters for a restart of all daemons. A database cluster that an operator
+ * had already paused is not resumed afterwards.
  */
 final class ClusterPause implements Securing.Pause {
   private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -47,7 +47,10 @@ final class ClusterPause implements Securing.Pause {
     }
   }
 
-  /** Resumes once all nodes answer. It reads the configuration file again to reach them. */
+  /**
+   * Resumes the database clusters once all nodes answer. The configuration file is read again to
+   * reach the nodes.
+   */
   void end() throws SetupRefused {
     for (DatabaseName database : held) {
       awaitAll(database);

@@ -33,7 +33,8 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
   /**
    * Reads the options, and refuses an address that this machine could not hold.
    *
-   * @param prompt present if a person has answered the other questions
+   * @param prompt for asking the user about the address; present only if the user has answered the
+   *     other questions interactively
    */
   static FirstPooler of(
       Arguments arguments, Optional<String> vip, Optional<Prompt> prompt, Terminal terminal)
@@ -52,8 +53,8 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
   }
 
   /**
-   * A missing answer means no address, because scripts that supply the other answers may not expect
-   * this question.
+   * Asks for the pooler's address, if PgBouncer is usable on this machine. A missing answer means
+   * no address, because scripts that supply the other answers may not expect this question.
    */
   private static Optional<String> ask(Prompt prompt, Terminal terminal) {
     if (PgBouncerProgram.problem().isPresent()) {
@@ -92,12 +93,18 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
     return InetAddress.ofLiteral(VipSettings.host(address));
   }
 
-  /** Returns what is left to do for a cluster that was restored with its pooler enabled. */
+  /**
+   * Returns the setup that is still needed for a cluster that was restored with its pooler enabled.
+   * That is nothing, unless an address was given.
+   */
   Optional<FirstPooler> afterRestore() {
     return Optional.of(this).filter(_ -> address.isPresent());
   }
 
-  /** Enables the pooler if it is wanted and the daemon runs, and otherwise says how to. */
+  /**
+   * Enables the pooler if it is wanted and the daemon runs. Otherwise it prints the command that
+   * enables it.
+   */
   int enable(boolean daemonRuns, Path configuration, Terminal terminal) {
     if (isWanted && daemonRuns) {
       String config = "--config=" + configuration;

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 final class FirstPrimary {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Only a start that takes longer than this is checked for a long step. */
+  /**
+   * After this much waiting, the status is also checked for a long step, such as a copy, whose
+   * progress extends the wait.
+   */
   private static final Duration USUAL = Duration.ofSeconds(30);
 
   private FirstPrimary() {}
@@ -74,7 +77,8 @@ final class FirstPrimary {
       ClusterClient nodes = new ClusterClient(found.http(), found.nodes());
       long start = terminal.nanoTime().getAsLong();
       Patience patience = Patience.of(PATIENCE);
-      // Each request costs the daemons a TLS handshake while they are busy starting.
+      // Poll only once a second, because each request costs the daemons a TLS handshake while they
+      // are busy starting.
       Waiter waiter = Waiter.unlimited().every(Duration.ofSeconds(1));
       for (Duration waited = Duration.ZERO;
           !patience.isOver(waited);
@@ -110,7 +114,10 @@ final class FirstPrimary {
         .filter(one -> one.is("quorum"));
   }
 
-  /** At a standby site, only the full status names the other site's primary. */
+  /**
+   * Returns the name of the primary. At a standby site, that is the other site's primary, which
+   * only the full status names.
+   */
   private static Optional<String> name(ClusterClient nodes, JsonObject database) {
     return database.shown("phase").equals("standby")
         ? status(nodes, database).flatMap(status -> status.text("upstream"))

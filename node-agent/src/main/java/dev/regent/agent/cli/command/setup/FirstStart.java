@@ -66,8 +66,9 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
   }
 
   /**
-   * The cluster works without these settings, so a failure does not fail the setup. The standby can
-   * check them only when it has its data directory.
+   * Applies the suggested PostgreSQL settings. It first waits for the standby, which can check
+   * settings only once it has its data directory. The cluster works without these settings, so a
+   * failure does not fail the setup.
    */
   private void applySuggestions() {
     boolean isApplied =

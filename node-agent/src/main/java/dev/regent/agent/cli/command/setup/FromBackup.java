@@ -87,8 +87,8 @@ record FromBackup(Prompt answers, Terminal terminal) {
   }
 
   /**
-   * Restores first, so that the other machines need not wait for a long restore. Returns whether
-   * the backup has enabled the pooler.
+   * Restores the backup and then lets the other machines join, so that they need not wait during a
+   * long restore. Returns whether the pooler is enabled in the restored cluster.
    */
   boolean run(FirstMachine machine, Arguments arguments, Gather gather)
       throws SetupRefused, IOException, InterruptedException {
@@ -136,7 +136,10 @@ record FromBackup(Prompt answers, Terminal terminal) {
         terminal.person());
   }
 
-  /** An expired token or a mistake on another machine must not cost the restore. */
+  /**
+   * Lets the other machines join, and offers to try again after a failure. An expired token or a
+   * mistake on another machine must not force the operator to repeat the restore.
+   */
   private void gatherUntilDone(Gather gather, Origin origin)
       throws SetupRefused, IOException, InterruptedException {
     while (true) {

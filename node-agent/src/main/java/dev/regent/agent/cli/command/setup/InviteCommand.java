@@ -232,7 +232,10 @@ public final class InviteCommand extends DatabaseCommand {
             request.terminal());
   }
 
-  /** The zone of the invitation takes precedence over one that was named on the new machine. */
+  /**
+   * Admits the invited machine. A zone that was given to {@code regent invite} takes precedence
+   * over one that was named on the new machine.
+   */
   private static Admitted admit(
       Request request, InvitingMachine machine, InvitingMachine.Vacancy vacancy)
       throws SetupRefused, IOException, InterruptedException {

@@ -141,7 +141,10 @@ public final class SecurityCommand extends ParsedCommand {
             "Secured. Replication does not require TLS yet; see postgres-tls in docs/security.md.");
   }
 
-  /** Restarts the service, unless a configuration file was named. It runs only the default one. */
+  /**
+   * Restarts the systemd service. If a configuration file was named, the operator is asked to
+   * restart the daemon instead, because the service runs only the default configuration.
+   */
   private static void restart(Arguments arguments, Terminal terminal) throws IOException {
     boolean isDone =
         !arguments.has(NodeCommand.CONFIG.name()) && new MachineService(Path.of("/")).restart();

@@ -154,7 +154,10 @@ public final class SetupCommand extends ParsedCommand {
     return new SetupFiles(node, state, root, List.of());
   }
 
-  /** Returns what is left to do about the pooler. */
+  /**
+   * Sets up the first machine, and returns the setup that the pooler still needs once the daemon
+   * runs.
+   */
   private Optional<FirstPooler> first(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, InterruptedException, Prompt.Missing {
@@ -179,7 +182,10 @@ public final class SetupCommand extends ParsedCommand {
     return Optional.of(pooler);
   }
 
-  /** Returns whether this machine has become a node. */
+  /**
+   * Joins a cluster. Returns true if this machine has become a node, and false if it has become an
+   * application machine.
+   */
   private boolean join(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
       throws SetupRefused, IOException, Prompt.Missing {

@@ -82,7 +82,10 @@ record SetupQuestions(Prompt answers, Arguments arguments, Terminal terminal) {
             terminal));
   }
 
-  /** Returns the address that was given. A joining machine can find its own without asking. */
+  /**
+   * Returns the address that was given with {@code --host}, if any. It does not prompt, because a
+   * joining machine can find its own address.
+   */
   Optional<InetAddress> givenAddress() throws IOException, Prompt.Missing, SetupRefused {
     Optional<String> host = arguments.value(HOST.name());
     return host.isPresent() ? Optional.of(ownAddress(host.get())) : Optional.empty();

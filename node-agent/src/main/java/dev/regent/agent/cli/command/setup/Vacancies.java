@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Works out the place that an invited machine is to take, and refuses an invitation that could not
- * succeed.
+ * Describes the node that an invited machine is to become, either an additional one or a
+ * replacement, and refuses an invitation that could not succeed.
  *
- * @param status the database cluster's status
+ * @param status the status of the database cluster
  */
 record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject status) {
 

@@ -136,7 +136,10 @@ public final class ConnectionStringCommand extends DatabaseCommand {
         });
   }
 
-  /** An unsecured cluster and a node of an older release refuse the request, and have no names. */
+  /**
+   * Returns the cluster's client names, or nothing if the node gives no usable answer. An unsecured
+   * cluster and a node of an older release refuse the request, which means that there are no names.
+   */
   private static Optional<List<String>> clientNames(
       ClusterClient node, DatabaseSelection.Made.One database) {
     String body = new JsonBuilder().text("database", database.name()).end();

@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The history that is assembled from all nodes. A node that was down has gaps. Each gap is filled
- * by a node that has exactly the missing entry, so that no entry from a fork is included.
+ * The history that is assembled from all nodes. The history of a node that was down has gaps. Each
+ * gap is filled by a node that has exactly the missing entry, so that no entry from a fork is
+ * included.
  *
  * @param pages the nodes' responses, newest first. The first is from a node with a majority, if one
  *     answered.

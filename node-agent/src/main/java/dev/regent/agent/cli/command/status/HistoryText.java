@@ -55,7 +55,10 @@ final class HistoryText {
     return lines;
   }
 
-  /** The first entry of a ledger is identical on every voter, so it has no time. */
+  /**
+   * Formats the time of an entry. The first entry of a ledger is identical on every voter, so it
+   * has no real time, and is shown with a dash.
+   */
   private static String at(String iso) {
     return iso.startsWith("1970-")
         ? "-"

@@ -53,12 +53,18 @@ public final class StatusCommand extends DatabaseCommand {
     return code(status.get());
   }
 
-  /** Only an open cluster serves its status over plain HTTP. On loopback that needs no warning. */
+  /**
+   * Returns whether to warn that the cluster is unsecured. Only an unsecured cluster serves its
+   * status over plain HTTP, and on a loopback address that needs no warning.
+   */
   static boolean isOpen(URI node) {
     return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|\\[::1]|localhost");
   }
 
-  /** Asks reachable voters why their replica is down, which the other nodes cannot know. */
+  /**
+   * Asks the reachable voters why their replica of the ledger is down, if it is. The other nodes
+   * cannot know the reason.
+   */
   private static List<String> ailing(
       ClusterClient nodes, DatabaseSelection.Made.One database, JsonObject status) {
     if (status.is("redundant")) {

@@ -18,15 +18,17 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@code regent status} inside the daemon for the package's {@code ask-status}. A new JVM
- * would take many times as long to load the configuration and set up TLS.
+ * Runs {@code regent status} inside the daemon for the package's helper {@code ask-status}. A new
+ * JVM would take many times as long to load the configuration and set up TLS.
  *
- * <p>A request has five fields that are separated by NUL, and ends with the caller's output: "1" on
- * a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The response is an
- * immediate empty line, a line with the exit code and the length in bytes, and the text.
+ * <p>A request ends when the caller closes its output. It has five fields that are separated by
+ * NUL: "1" on a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The
+ * response is an immediate empty line, a line with the exit code and the length in bytes, and the
+ * text.
  *
  * <p>Only the status can be requested, and by one caller at a time. Other callers get no answer,
- * and neither does a caller whose command wrote to standard error. They run the command themselves.
+ * and neither does a caller whose command wrote to standard error. Such callers run the command
+ * themselves.
  */
 public final class StatusService {
   public static final String SOCKET = "status.sock";
@@ -43,8 +45,8 @@ public final class StatusService {
   }
 
   /**
-   * Uses a platform thread, because a busy virtual thread is not preempted and would delay the
-   * agent.
+   * Serves a connection on a new platform thread. A busy virtual thread is not preempted, and would
+   * delay the agent.
    */
   public void take(SocketChannel caller) {
     Thread.ofPlatform().daemon().name("status").start(() -> serve(caller));

@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 
 /** Formats the status of a database cluster. Stale information is always marked as stale. */
 public final class StatusText {
-  /** Voters report their lease grants to the coordinator with every heartbeat. */
+  /**
+   * The age from which the report of a lease grant is shown as stale. Voters report their grants to
+   * the coordinator with every heartbeat.
+   */
   private static final long OLD_MILLIS = 3_000;
 
   private static final long BACKLOG_SHOWN_BYTES = 16L << 20;
@@ -68,7 +71,10 @@ public final class StatusText {
             ZoneTable.of(status).answer());
   }
 
-  /** The ledger names a primary even if its clients cannot work, or its node has just failed. */
+  /**
+   * Returns the headline's remark if the primary does not report or its clients cannot work. The
+   * ledger names a primary even then.
+   */
   private String trouble() {
     return status.objects("nodes").stream()
         .filter(node -> node.text("node").equals(status.text("primary")))
@@ -189,7 +195,8 @@ public final class StatusText {
   }
 
   /**
-   * Whether a silent node still holds its lease is unknown, because the lease expires by itself.
+   * Describes the node's lease. For a node that no longer reports, the text is "was held", because
+   * the lease expires by itself and may be gone.
    */
   private static String lease(JsonObject node) {
     if (node.text("leaseToken").isEmpty()) {
@@ -214,7 +221,10 @@ public final class StatusText {
         .filter(_ -> node.is("reportFresh"));
   }
 
-  /** The table shows such a standby's source and backlog, so its step gets a line below. */
+  /**
+   * Returns whether the node is a streaming standby that is catching up. The table shows such a
+   * standby's source and backlog, so its progress gets a line below the table.
+   */
   private static boolean isCatchingUpByStream(JsonObject node) {
     return node.is("streaming")
         && node.object("progress").filter(it -> it.shown("step").equals("catch-up")).isPresent();
@@ -275,7 +285,10 @@ public final class StatusText {
     return table;
   }
 
-  /** Only the coordinator has current lease grants of other voters. */
+  /**
+   * Returns whether the answering node knows this voter's current lease grant. Only the coordinator
+   * knows those of other voters.
+   */
   private boolean isTold(JsonObject voter) {
     return isSelf(voter) || status.text("leader").equals(status.text("answeredBy"));
   }

@@ -18,7 +18,7 @@ record ZoneTable(Optional<JsonObject> outlook) {
     return new ZoneTable(status.object("zoneOutlook"));
   }
 
-  /** Returns the answer as the end of the headline. */
+  /** Returns the text about which zones may fail, for the end of the status headline. */
   Styled answer() {
     boolean isWell = zones().stream().allMatch(zone -> zone.is("mayFail"));
     return new Styled(
