@@ -40,7 +40,7 @@ public final class PgBackRest {
   private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
   private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
 
-  /** pgBackRest has time limits of its own for each read and write. */
+  /** Limits a backup or restore. It is long, because pgBackRest limits each read and write. */
   static final Duration COPY_LIMIT = Duration.ofDays(30);
 
   private static final String CONFIG = "pgbackrest.conf";
@@ -75,7 +75,7 @@ public final class PgBackRest {
       throws BackupFailed {
     Layout layout = Layout.of(settings);
     PgBackRest tool = configured(settings, repository, layout.run().resolve(CONFIG));
-    // Up to version 15, PostgreSQL silently cuts a command off after 1023 bytes.
+    // Use a script: up to version 15, PostgreSQL silently truncates a command after 1023 bytes.
     Path script = layout.run().resolve("pgbackrest-archive.sh");
     tool.write(script, ShellCommands.archive(tool, layout));
     String command = ShellCommands.forSetting(List.of("exec", "sh", script.toString())) + " %p %f";
@@ -136,12 +136,12 @@ public final class PgBackRest {
     }
   }
 
-  /** The same, but every command other than a backup or a restore has this time limit. */
+  /** Returns a copy with this time limit for every command other than a backup or a restore. */
   public PgBackRest within(Duration shorter) {
     return new PgBackRest(this, number, shorter);
   }
 
-  /** Returns a tool for each repository. WAL and changes of the stanza always go to all of them. */
+  /** Returns one instance per repository. WAL and changes of the stanza always go to all. */
   public List<PgBackRest> each() {
     return IntStream.rangeClosed(1, repository.parts().size())
         .mapToObj(one -> new PgBackRest(this, one, limit))
@@ -171,7 +171,7 @@ public final class PgBackRest {
     text(command("stanza-create", databaseOption()));
   }
 
-  /** Moves the stanza on to the primary's new major version. Its older backups stay. */
+  /** Upgrades the stanza to the primary's new major version. Its older backups are kept. */
   public void upgradeStanza() throws BackupFailed {
     text(command("stanza-upgrade", databaseOption()));
   }
@@ -220,7 +220,10 @@ public final class PgBackRest {
     }
   }
 
-  /** pgBackRest knows backup-standby=prefer only since 2.54, so Regent falls back by itself. */
+  /**
+   * Runs the backup on the standby and, with backup-standby=prefer, repeats it on the primary if
+   * that fails. pgBackRest itself supports that value only since 2.54.
+   */
   private void copyPreferring(List<String> standby, List<String> command, DoubleConsumer progress)
       throws BackupFailed {
     try {
@@ -252,11 +255,13 @@ public final class PgBackRest {
   }
 
   List<String> restoring(String label, Path directory) {
-    // Newer releases allow one restore for each lock directory.
+    // Each target has its own lock directory, because newer releases of pgBackRest allow only one
+    // restore per lock directory.
     Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
     return command(
         "restore",
-        // Otherwise newer releases refuse a backup that the latest timeline does not continue.
+        // Without these options, newer releases of pgBackRest refuse a backup that is not in the
+        // history of the latest timeline.
         "--type=default",
         "--target-timeline=current",
         "--set=" + label,
@@ -312,7 +317,7 @@ public final class PgBackRest {
     text(command("archive-push", file.toString()));
   }
 
-  /** The names in a directory. Like the paths below, it is relative to the repository. */
+  /** Lists a directory. The path is relative to the repository, as in {@link #get}. */
   public List<String> list(String path) throws BackupFailed {
     return text(path.isEmpty() ? command("repo-ls") : command("repo-ls", path)).lines().toList();
   }
@@ -336,7 +341,7 @@ public final class PgBackRest {
     return new CatalogReader(this).read(info());
   }
 
-  /** Reads what remains from before each major upgrade and each switch back, oldest first. */
+  /** Reads the catalogs from before each major upgrade and each --switch-back, oldest first. */
   public List<Catalog> earlierCatalogs() throws BackupFailed {
     List<Catalog> catalogs = new ArrayList<>();
     for (StanzaInfo earlier : info().earlier()) {
@@ -350,7 +355,7 @@ public final class PgBackRest {
     return outputOf(process(command).run(json -> ArchiveListing.read(json, segmentBytes)));
   }
 
-  /** The words of a command on this repository, for a caller that runs it itself. */
+  /** Returns a command line for this repository, for a caller that runs the command itself. */
   public List<String> command(String... arguments) {
     List<String> words =
         new ArrayList<>(List.of(PROGRAM, "--config=" + config, "--stanza=" + repository.stanza()));

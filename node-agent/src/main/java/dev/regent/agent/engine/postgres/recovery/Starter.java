@@ -85,7 +85,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
   }
 
-  /** Starts a stopped server following nothing, and does not wait for it. */
+  /** Starts a stopped server without an upstream, and does not wait for it to answer. */
   public void launchAlone() throws JobFailed, IOException {
     directory.requireOurs();
     requireVersion();

@@ -32,12 +32,13 @@ import java.util.Optional;
  *   <li>a new backend has it;
  *   <li>the commit library shows that the flag is set, or else a CHECKPOINT has completed;
  *   <li>every streaming WAL sender has sent WAL that was written after that. A WAL sender reads its
- *       settings before it looks at replies. The position x is read then.
+ *       settings before it looks at replies. The insert LSN in the job's result is read after this
+ *       step.
  * </ol>
  *
  * <p>A weaker rule needs no proof, and must be quick, because commits are waiting. If it still
- * requires a standby, the next reply releases them, so a message is written that causes one. If it
- * requires none, {@link CommitRelease} releases them (S8).
+ * requires a standby, the standby's next reply releases them, so a WAL message is written to
+ * trigger a reply. If it requires none, {@link CommitRelease} releases them (S8).
  *
  * <p>{@code sync_state} in pg_stat_replication proves nothing; see docs/internals/postgres.md.
  */
@@ -47,7 +48,10 @@ public final class SyncControl {
   private static final Duration BUSY_STEP = Duration.ofMillis(20);
   private static final Duration SELF_LIMIT = Duration.ofMillis(500);
 
-  /** A new attempt would start another checkpoint, and a new rule cancels the job anyway. */
+  /**
+   * Effectively no limit. A new attempt after a timeout would only start another checkpoint, and a
+   * new rule cancels the job anyway.
+   */
   private static final Duration CHECKPOINT_LIMIT = Duration.ofDays(1);
 
   private static final Duration SENDER_PATIENCE = Duration.ofSeconds(1);
@@ -56,7 +60,7 @@ public final class SyncControl {
   /** Writes WAL that is flushed and replicated, so that all standbys reply. */
   private static final String TOUCH = "SELECT pg_logical_emit_message(true, 'regent', '')";
 
-  /** Only the current commit library can tell. */
+  /** Tests the shared flag that makes commits wait. Only the current commit library exposes it. */
   private static final String FLAG_IS_SET =
       "SELECT current_setting('regent.commits_wait', true) = 'on'";
 
@@ -64,7 +68,11 @@ public final class SyncControl {
       "SELECT count(*) = 1 FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'"
           + " AND wait_event_type IN ('Activity', 'Timeout', 'IO')";
 
-  /** The checkpointer reads its settings before it sleeps. Version 13 does not show every sleep. */
+  /**
+   * Tests whether the flag is unset and the checkpointer is still working. The checkpointer reads
+   * its settings before it sleeps. The test is always false in PostgreSQL 13, which does not show
+   * every sleep.
+   */
   private static final String CHECKPOINTER_IS_BUSY =
       "SELECT current_setting('regent.commits_wait', true) = 'off'"
           + " AND current_setting('server_version_num')::int >= 140000"
@@ -86,7 +94,10 @@ public final class SyncControl {
     return release;
   }
 
-  /** The server is about to start, and all its processes will have these names. */
+  /**
+   * Records that the server is about to start, so that all its processes will have this value of
+   * {@code synchronous_standby_names}.
+   */
   synchronized void startedUnder(String names) {
     release.stop();
     flagIsSet = !names.isEmpty();
@@ -110,7 +121,8 @@ public final class SyncControl {
     boolean lessAsked =
         rule.required() == 0 || (flagIsSet && proven.filter(old -> implies(old, rule)).isPresent());
     proven = Optional.empty();
-    // The job may fail or be canceled after the flag has been cleared.
+    // Record now that the flag may be cleared, because the job may fail or be canceled after that
+    // has happened.
     flagIsSet &= rule.required() > 0;
     if (rule.required() > 0 && !flagIsSet) {
       release.stopAndAwaitEnd();
@@ -138,7 +150,7 @@ public final class SyncControl {
    * PostgreSQL has no quorum for this, so it waits for all of them.
    */
   private List<NodeId> awaitedByConsumers(SyncRule rule) {
-    // A witness has no replication slot.
+    // Only data nodes are listed, because a witness has no replication slot.
     return server.peers().now().stream()
         .map(Peer::node)
         .filter(
@@ -195,9 +207,9 @@ public final class SyncControl {
   /**
    * Returns whether the flag will stay set.
    *
-   * <p>The file names a standby by now, so only a checkpointer that has read an empty value and not
-   * yet applied it could clear the flag. One that waits for work or for the disk is not in that
-   * state. The flag must be read after that observation.
+   * <p>The configuration file already names a standby, so only a checkpointer that has read an
+   * empty value and not yet applied it could clear the flag. A checkpointer that is waiting for
+   * work or for the disk is not in that state. The flag must be read after that observation.
    */
   private boolean staysSet() throws JobFailed, IOException {
     SqlSession session = server.sql();

@@ -26,12 +26,12 @@ record VolatileDirectories(ServerContext server) {
   private static final String DEFAULT_STATISTICS = "pg_stat_tmp";
 
   /**
-   * Creates those that are missing, and returns the settings that this start must override. The
-   * configuration files must have been written.
+   * Creates the directories that are missing, and returns the settings that this start must
+   * override. The configuration files must have been written.
    */
   Map<String, String> create() throws JobFailed, IOException {
     if (server.settings().container().isPresent()) {
-      // The paths are the container's.
+      // The configured paths are inside the container, so nothing is created on the host.
       return Map.of();
     }
     for (String entry :
@@ -44,7 +44,10 @@ record VolatileDirectories(ServerContext server) {
     return keepsStatistics ? createForStatistics(server.startValue(STATISTICS)) : Map.of();
   }
 
-  /** The path is from the node's configuration, so root may create it in a directory of root's. */
+  /**
+   * Creates a socket directory. The path comes from the node's configuration and is trusted, so
+   * root may create it in a directory that root owns.
+   */
   private void createForSockets(Path directory) throws IOException {
     if (server.files().notExists(directory)) {
       PostgresFiles files = new PostgresFiles(server.files()::account, directory);
@@ -53,7 +56,10 @@ record VolatileDirectories(ServerContext server) {
     }
   }
 
-  /** PostgreSQL's user can choose this path, so only that user creates it. */
+  /**
+   * Creates {@code stats_temp_directory}, or returns an override with the default if that fails. It
+   * is created as PostgreSQL's user and never as root, because that user can choose the path.
+   */
   private Map<String, String> createForStatistics(String value) {
     try {
       Path directory = server.layout().data().resolve(value);

@@ -41,8 +41,9 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Stops receiving for now: a restart follows nothing either, but nothing is promised. PostgreSQL
-   * 12 can only be shut down for that.
+   * Stops the WAL receiver and removes the upstream from the configuration, but writes no marker
+   * and so promises nothing. PostgreSQL 12 has to be shut down for this, because it cannot reload
+   * its upstream.
    */
   public void stop() throws JobFailed, IOException {
     ConfigFiles config = server.config();

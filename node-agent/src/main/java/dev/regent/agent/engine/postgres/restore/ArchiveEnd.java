@@ -12,12 +12,16 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Finds the last whole WAL record in the archive, which becomes the target of a restore to its end.
- * Without a target, PostgreSQL would take the first record that it cannot read for the end (B6).
+ * Finds the last complete WAL record in the archive, which becomes the recovery target of a restore
+ * to the archive's end. Without a target, PostgreSQL would treat the first record that it cannot
+ * read as the end (B6).
  */
 record ArchiveEnd(ArchiveFetcher fetcher, Catalog catalog) {
 
-  /** Returns where that record starts. The copy's files must have been restored. */
+  /**
+   * Returns the start LSN of the archive's last complete record. The copy's files must have been
+   * restored.
+   */
   Lsn lastRecord(TimelineId timeline) throws JobFailed, IOException {
     ServerContext copy = fetcher.copy();
     Path scratch = copy.layout().wal().resolve("regent_archive_end");
@@ -31,7 +35,10 @@ record ArchiveEnd(ArchiveFetcher fetcher, Catalog catalog) {
     }
   }
 
-  /** Goes back by more than one segment only if no whole record begins in the last one. */
+  /**
+   * Searches the last segment for the record, and earlier segments only if no complete record
+   * begins in the last one.
+   */
   private Lsn lastRecord(WalPosition end, WalFiles wal) throws JobFailed, IOException {
     WalDump dump = new WalDump(fetcher.copy(), wal.directory(), end.timeline(), end.lsn());
     for (long segment = (end.lsn().value() - 1) / wal.segmentBytes(); ; segment--) {

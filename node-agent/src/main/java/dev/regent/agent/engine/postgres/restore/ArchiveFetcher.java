@@ -25,7 +25,10 @@ record ArchiveFetcher(ServerContext copy, PgBackRest tool, Duration patience) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveFetcher.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** PostgreSQL takes any status up to 125 for a missing file, and exits on a higher one. */
+  /**
+   * The exit status with which {@code restore_command} gives up. PostgreSQL treats any status up to
+   * 125 as a missing file, and exits on a higher one.
+   */
   private static final int FATAL_STATUS = 200;
 
   private static final Pattern GAVE_UP =
@@ -42,7 +45,9 @@ record ArchiveFetcher(ServerContext copy, PgBackRest tool, Duration patience) {
             PAUSE.toSeconds());
   }
 
-  /** Fails if the errors of a server that has exited show that its command gave up. */
+  /**
+   * Fails if the log of a server that has exited shows that its {@code restore_command} gave up.
+   */
   void requireDelivered(String serverErrors) throws JobFailed {
     Matcher gaveUp = GAVE_UP.matcher(serverErrors);
     if (gaveUp.find()) {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  */
 record CopyFiles(Layout live, String name) {
 
-  /** Replay needs room for WAL. */
+  /** The extra space that replay needs for WAL. */
   private static final long SPARE_BYTES = 256L << 20;
 
   Path directory() throws IOException {
@@ -39,7 +39,10 @@ record CopyFiles(Layout live, String name) {
     return live.run().resolve(name);
   }
 
-  /** Says how far the copy has been replayed, for as long as it can be started again. */
+  /**
+   * Returns the file that records how far the copy has been replayed. It exists for as long as the
+   * copy can be started again.
+   */
   Path targetNote() throws IOException {
     return live.sibling(name + "_target");
   }
@@ -80,7 +83,7 @@ record CopyFiles(Layout live, String name) {
       if (!failed.reason().contains("unable to remap invalid tablespace")) {
         throw failed;
       }
-      // Replaying its creation would write into the live server's directory.
+      // Replaying the tablespace's creation would write into the live server's directory.
       throw RestoredCopy.failed(
           "a tablespace was created after the backup %s, and the copy would share its directory"
                   .formatted(backup.label())
@@ -89,7 +92,10 @@ record CopyFiles(Layout live, String name) {
     }
   }
 
-  /** Refuses a backup that does not fit. A tablespace is taken to be as large as the live one. */
+  /**
+   * Fails if there is not enough free space for the backup. Each tablespace is assumed to be as
+   * large as it is on the live server.
+   */
   void requireSpace(Backup backup, Map<String, Path> mapped) throws JobFailed, IOException {
     Map<Path, Long> needs = new LinkedHashMap<>();
     long rest = backup.databaseBytes();
@@ -100,7 +106,8 @@ record CopyFiles(Layout live, String name) {
         needs.merge(Layout.beside(origin.getValue(), name), bytes, Long::sum);
         rest -= bytes;
       } else {
-        // The repository does not tell its size, so it may be all that its volume can take.
+        // The size of this tablespace is unknown, so assume that it fills all free space on its
+        // volume.
         rest -= Math.min(rest, Room.spare(origin.getValue()));
       }
     }
@@ -140,7 +147,10 @@ record CopyFiles(Layout live, String name) {
     return options;
   }
 
-  /** Returns the path after which the copy of each tablespace is named, by OID. */
+  /**
+   * Returns the base path from which the directory name of each tablespace's copy is derived, by
+   * OID.
+   */
   private Map<String, Path> origins(Map<String, Path> mapped) throws IOException {
     Map<String, Path> origins = new TreeMap<>();
     for (Path link : RelocatedDirectories.linksIn(files(), live.data())) {
@@ -167,7 +177,10 @@ record CopyFiles(Layout live, String name) {
     return data.resolve("pg_tblspc").resolve(oid);
   }
 
-  /** Leaves the directories outside the copy to the data directory that it has become. */
+  /**
+   * Forgets the copy's tablespace and WAL directories without deleting them, because the copy has
+   * become the data directory that owns them.
+   */
   void release() throws IOException {
     outside().release();
   }

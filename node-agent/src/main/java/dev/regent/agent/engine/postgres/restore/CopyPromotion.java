@@ -41,8 +41,10 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
   }
 
   /**
-   * PostgreSQL takes the first timeline that has no history file, and standbys ask for all earlier
-   * files. An empty one marks a number that was never used, and must not replace a real one.
+   * Puts a timeline's history file into the copy's pg_wal, and queues it for archiving. PostgreSQL
+   * promotes onto the first timeline that has no history file, and standbys ask for all earlier
+   * files. An empty file marks a number that was never used, and is written only if no real file is
+   * found.
    */
   private void provideHistory(TimelineId timeline) throws JobFailed, IOException {
     String name = TimelineHistory.fileName(timeline);
@@ -59,7 +61,10 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
     archive().offer(name);
   }
 
-  /** Shuts the copy down, and queues its timeline for archiving by the primary that it becomes. */
+  /**
+   * Shuts the copy down, and marks the WAL of its new timeline for archiving once the copy runs as
+   * the primary.
+   */
   void finish() throws JobFailed, IOException {
     replay.process().stop();
     ControlFile control = ControlFile.read(server());

@@ -20,7 +20,10 @@ record CopyReplay(ServerContext server, CopyServer process) {
   /** The state of the copy's replay. */
   record Look(boolean isPaused, boolean awaitsWal, Lsn position, Optional<Instant> lastCommit) {}
 
-  /** Starts the server, and returns where it has stopped, or nothing if it has exited. */
+  /**
+   * Starts the server, and returns the state in which replay has paused, or nothing if the server
+   * has exited.
+   */
   Optional<Look> run(StopPoint target, TimelineId timeline) throws JobFailed, IOException {
     while (true) {
       process.start(Optional.of(target), timeline);
@@ -47,7 +50,10 @@ record CopyReplay(ServerContext server, CopyServer process) {
     }
   }
 
-  /** In standby mode, asking for a missing segment again and again is work but not progress. */
+  /**
+   * Returns a measure of progress. In standby mode that is the replay position, because repeatedly
+   * asking for a missing segment would count as work of the startup process.
+   */
   private long progress() throws JobFailed, IOException {
     Optional<Look> look = look();
     return look.isPresent() && server.files().exists(server.layout().standbySignal())
@@ -63,7 +69,8 @@ record CopyReplay(ServerContext server, CopyServer process) {
     try {
       return Optional.of(query());
     } catch (IOException failed) {
-      // A server that is about to exit ends its sessions first.
+      // The query may have failed because the server is about to exit, which ends its sessions
+      // first.
       if (server.waits().until(() -> !process.isRunning(), PACE.step(), Duration.ofSeconds(5))) {
         return Optional.empty();
       }

@@ -98,7 +98,7 @@ final class CopyServer {
     settings.putAll(recovery);
     settings.put("cluster_name", layout.run().getFileName().toString());
     settings.put("ident_file", identFile.toString());
-    // The checks of a paused copy read the WAL that it replayed last.
+    // Keep recent WAL, because the checks of a paused copy read the WAL that it replayed last.
     settings.put("wal_keep_size", "128MB");
     sql = Optional.empty();
     process.start(isolation, settings);
@@ -120,8 +120,10 @@ final class CopyServer {
   }
 
   /**
-   * Only PostgreSQL's user can reach the socket, and it is trusted because the passwords in the
-   * copy may be old ones. No pooler serves a copy, and their keys may have been revoked since.
+   * Returns the copy's pg_hba.conf. Connections on the Unix socket are trusted, because the
+   * passwords in the copy may be old ones and only PostgreSQL's user can reach that socket. The
+   * poolers' roles are rejected, because no pooler serves a copy and their keys may have been
+   * revoked since the backup.
    */
   private static String rules(String clients) {
     return "local all all trust\n" + HbaText.own(Set.of()) + HbaText.NO_POOLERS + clients;

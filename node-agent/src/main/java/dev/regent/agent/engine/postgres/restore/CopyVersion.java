@@ -24,7 +24,8 @@ record CopyVersion(ServerContext live, ServerContext copy) {
     }
     String problem =
         "the backups are of PostgreSQL %d, but this node has %d".formatted(major, present);
-    // A new cluster continues with the binaries that it was given.
+    // Without a live database, the copy starts a new cluster, which must run with the configured
+    // binaries.
     if (systemId(live).isEmpty()) {
       throw RestoredCopy.failed(problem + "; give regent setup that version with --bin-directory");
     }
@@ -56,7 +57,10 @@ record CopyVersion(ServerContext live, ServerContext copy) {
         .toList();
   }
 
-  /** The ledger promotes no server with another system identifier (D2). */
+  /**
+   * Fails if the copy's system identifier differs from the live server's, because the ledger would
+   * never promote it (D2).
+   */
   void requireSameSystem() throws JobFailed, IOException {
     if (systemId(live).isPresent() && !systemId(live).equals(systemId(copy))) {
       throw RestoredCopy.failed(

@@ -34,7 +34,10 @@ record DatabaseCheck(ServerContext copy, PlainSql sql) {
     }
   }
 
-  /** A URI can hold any bytes of a name, whatever their encoding. */
+  /**
+   * Returns the psql command for a database. The name is percent-encoded in a URI, which can hold
+   * any bytes whatever their encoding.
+   */
   private List<String> command(String hexName) {
     return List.of(
         "env",

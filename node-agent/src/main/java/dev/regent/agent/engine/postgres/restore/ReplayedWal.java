@@ -11,8 +11,9 @@ import dev.regent.protocol.WalPosition;
 record ReplayedWal(WalDump dump, Lsn start) {
 
   /**
-   * Fails if the copy has left the history that it should follow. Where the segment with a fork is
-   * missing, PostgreSQL reads that of the parent timeline, and can replay abandoned transactions.
+   * Finds the replayed segments that lead up to {@code end}, and fails if the copy has left the
+   * history that it should follow. If the segment with a timeline switch is missing, PostgreSQL
+   * reads that of the parent timeline, and can replay abandoned transactions.
    */
   static ReplayedWal upTo(ServerContext copy, WalFiles wal, WalPosition end, TimelineId followed)
       throws JobFailed {

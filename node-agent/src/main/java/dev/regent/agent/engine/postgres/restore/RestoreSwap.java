@@ -26,18 +26,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the data directory for an accepted copy, and back (B3, B4).
+ * Exchanges the data directory for an accepted copy, and undoes that exchange (B3, B4).
  *
- * <p>The names beside the data directory show how far that has come, so every step can be repeated
- * after a crash. The prepared copy is {@code restore_ready}. The node's own directory is {@code
- * before_restore} until the ledger has decided, and is then kept for the retention period (D1).
+ * <p>The directory names beside the data directory show how far the exchange has progressed, so
+ * every step can be repeated after a crash. The prepared copy is {@code restore_ready}. The node's
+ * own directory is {@code before_restore} until the ledger has decided, and is then kept for the
+ * retention period (D1).
  */
 public record RestoreSwap(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSwap.class);
 
   private static final Duration SWITCH_LIMIT = Duration.ofSeconds(1);
 
-  /** The old primary follows the new one only after it has archived its last WAL. */
+  /**
+   * The time limit for archiving the old primary's last WAL, which must end before that node
+   * follows the new primary.
+   */
   private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
 
   private static final String NOT_INTACT = ".regent_not_intact";
@@ -49,7 +53,8 @@ public record RestoreSwap(ServerContext server) {
   /** Ends the recovery of an accepted copy on its reserved timeline, and makes it ready for use. */
   public void prepare(RestoredCopy copy, Restore restore, Restore.Accepted accepted)
       throws JobFailed, IOException {
-    // This node's replica of the ledger may be behind the instruction that moved the copy.
+    // Do nothing if the copy is already prepared or in place. This node's replica of the ledger may
+    // be behind the instruction that moved the copy.
     if (files().isDirectory(before())
         || (files().isDirectory(ready()) && preparedFor().equals(Optional.of(restore.since())))) {
       return;
@@ -150,7 +155,10 @@ public record RestoreSwap(ServerContext server) {
     server.kill();
   }
 
-  /** Archives what a stopped primary has left waiting, so that its history stays whole. */
+  /**
+   * Archives the segments that a stopped primary has left unarchived, so that its history stays
+   * complete in the archive.
+   */
   private void archiveWaiting(Path directory) {
     ArchiveStatus status = new ArchiveStatus(directory.resolve("pg_wal"), files());
     long start = server.waits().now();

@@ -68,7 +68,7 @@ public final class RestoredCopy {
     return of(live, new CopyFiles(live.layout(), name), tool, SideServer.freePort(0));
   }
 
-  /** Returns the copy that an operator inspects. It has a usual port and reports its progress. */
+  /** Returns the copy that an operator inspects. It prefers a fixed port and reports progress. */
   public static RestoredCopy forOperator(ServerContext live, PgBackRest tool) throws IOException {
     int port = SideServer.freePort((live.settings().endpoint().port() + PORT_OFFSET) % PORTS);
     RestoredCopy copy = of(live, RestoreSwap.copyOf(live.layout()), tool, port);
@@ -161,8 +161,8 @@ public final class RestoredCopy {
   private record Order(RestoreTarget target, TimelineId timeline, Catalog catalog) {}
 
   /**
-   * Returns the backups to try, newest first. Only the WAL shows whether a transaction or a restore
-   * point lies after a backup.
+   * Returns the backups to try, newest first. A transaction or restore point may need several,
+   * because only the WAL shows whether it lies after a backup.
    */
   private List<Backup> candidates(Order order) throws JobFailed, IOException, BackupFailed {
     Catalog catalog = order.catalog();
@@ -206,7 +206,7 @@ public final class RestoredCopy {
       return Optional.empty();
     }
     process.stop();
-    // Replay resumes at a restartpoint, which may follow the last commit.
+    // Keep the last commit time: replay resumes at a restartpoint, which may be after it.
     Optional<Instant> lastCommit = note.stream().skip(3).findFirst().map(Instant::parse);
     return replay(order, backup.get(), stopPoint(order), lastCommit);
   }
@@ -259,7 +259,7 @@ public final class RestoredCopy {
       live.files().delete(files.targetNote());
       return Optional.empty();
     }
-    // A copy that turns out to have left its history must not be continued.
+    // Delete the note while checking, so that a copy that left its history is never resumed.
     live.files().delete(files.targetNote());
     WalArchive archive = order.catalog().archive();
     Lsn lsn = reached.get().position();
@@ -362,7 +362,7 @@ public final class RestoredCopy {
     return new CopyPromotion(live.layout(), fetcher, replay);
   }
 
-  /** Stops the server. Returns whether the files can serve for another target. */
+  /** Stops the server. Returns whether the copy's files can be reused for another target. */
   public boolean stop() throws JobFailed, IOException {
     process.stop();
     return live.files().exists(files.targetNote());

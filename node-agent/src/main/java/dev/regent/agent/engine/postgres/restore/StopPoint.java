@@ -7,8 +7,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * A recovery target as PostgreSQL takes it. A server that runs out of WAL before its target exits
- * with an error, so every restore has one.
+ * A recovery target in the form of PostgreSQL's settings. Every restore has one, because a server
+ * that runs out of WAL before its target then exits with an error.
  */
 record StopPoint(String setting, String value, boolean isInclusive) {
   private static final DateTimeFormatter TIME =

@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds what a paused copy has lost to a statement that had not committed at the target (B6).
+ * Finds the databases and tablespaces that a paused copy has lost to a DROP that had not committed
+ * at the target (B6).
  *
  * <p>{@code DROP DATABASE} marks its database as invalid and deletes the files before it commits,
  * and {@code DROP TABLESPACE} deletes its directory first. Recovery to a time stops only at the
@@ -27,12 +28,16 @@ import org.slf4j.LoggerFactory;
 record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedDrops.class);
 
-  /** The records that a client may have been told of. */
+  /** Matches the WAL records of transaction outcomes that may have been reported to a client. */
   private static final String OUTCOME = "Transaction .*desc: (COMMIT|PREPARE|ABORT_PREPARED)";
 
   private static final Pattern TIME = Pattern.compile("(\\d{4}-\\d\\d-\\d\\d) ([\\d:.]{15}) UTC");
 
-  /** The arithmetic widens xmax to the 64-bit transaction ID that is nearest to the present. */
+  /**
+   * Selects the databases that are marked as invalid, with the location of their catalog row and
+   * the status of the dropping transaction. The arithmetic widens xmax to the 64-bit transaction ID
+   * that is nearest to the current one.
+   */
   private static final String INVALID =
       """
       SELECT datname, (ctid::text::point)[1], pg_relation_filenode('pg_database'),
@@ -43,7 +48,11 @@ record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
       WHERE datconnlimit = -2\
       """;
 
-  /** PostgreSQL's minor releases from before August 2023 do not mark the database as invalid. */
+  /**
+   * Selects the databases and tablespaces whose files are missing. This also finds dropped
+   * databases in PostgreSQL's minor releases from before August 2023, which do not mark them as
+   * invalid.
+   */
   private static final String WITHOUT_FILES =
       """
       SET lock_timeout = '10s';
@@ -88,7 +97,8 @@ record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
       String mark =
           "Heap .*desc: INPLACE off:? %s[,;].* rel 1664/0/%s blk %s( |$)"
               .formatted(row.get(1), row.get(2), row.get(3));
-      // The statement may get its transaction ID only after it has marked the database.
+      // Search the WAL even if the row shows no transaction, because the DROP may get its
+      // transaction ID only after it has marked the database.
       Optional<Drop> drop = row.get(4).equals("aborted") ? Optional.empty() : find(object, mark);
       if (drop.isPresent()) {
         drops.add(drop.get());

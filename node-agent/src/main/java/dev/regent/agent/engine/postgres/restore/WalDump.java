@@ -24,7 +24,9 @@ record WalDump(ServerContext server, Path directory, TimelineId timeline, Lsn en
   private static final Pattern RECORD = Pattern.compile("(?m)^rmgr: .*?lsn: (\\w+/\\w+), .*");
   private static final Pattern STATUS = Pattern.compile("(?m)^status (\\d+)$");
 
-  /** The output grows with the WAL, so only one line of it leaves the pipeline. */
+  /**
+   * Runs pg_waldump and keeps only one matching line, because the full output grows with the WAL.
+   */
   private static final String PIPELINE =
       "export TZ=UTC; pattern=$1 line=$2; shift 2;"
           + " { \"$@\"; echo \"status $?\" >&2; } | cut -c -500 | grep -aE \"^rmgr: $pattern\""
@@ -33,12 +35,15 @@ record WalDump(ServerContext server, Path directory, TimelineId timeline, Lsn en
   /** A WAL record, with the line that pg_waldump prints for it. */
   record Entry(Lsn start, String line) {}
 
-  /** Returns the first record whose line matches, beginning with its resource manager's name. */
+  /**
+   * Returns the first record whose pg_waldump line matches the pattern. The pattern begins with the
+   * resource manager's name.
+   */
   Optional<Entry> first(Lsn from, String pattern) throws JobFailed, IOException {
     return search(from, pattern, "1");
   }
 
-  /** Returns the last such record. */
+  /** Returns the last record that matches, with a pattern as for {@link #first}. */
   Optional<Entry> last(Lsn from, String pattern) throws JobFailed, IOException {
     return search(from, pattern, "$");
   }
@@ -61,8 +66,8 @@ record WalDump(ServerContext server, Path directory, TimelineId timeline, Lsn en
     String output = server.helpers().runBeside(Tool.PG_WALDUMP, command, "", LIMIT);
     Matcher status = STATUS.matcher(output);
     Matcher found = RECORD.matcher(output);
-    // A record may span the whole range or cross its end. Damage to the first record looks the
-    // same, and is found by a search that begins earlier.
+    // These two errors are accepted, because a record may span the whole range or cross its end.
+    // Damage to the first record looks the same, and is found by a search that begins earlier.
     boolean isRead =
         (status.find() && status.group(1).equals("0"))
             || output.contains("could not find a valid record after")

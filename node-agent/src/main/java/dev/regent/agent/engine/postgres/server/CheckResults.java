@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of checks that keep failing or do not end, because their silence would look like good news
- * (Q12). A check is named by its subject, which completes "Regent cannot check ...". This class is
- * thread-safe.
+ * Warns of checks that keep failing or do not end, because the absence of their warnings would
+ * otherwise suggest that all is well (Q12). A check is named by its subject, which completes
+ * "Regent cannot check ...". This class is thread-safe.
  */
 public final class CheckResults {
   private static final Logger LOG = LoggerFactory.getLogger(CheckResults.class);
@@ -32,7 +32,10 @@ public final class CheckResults {
   private static final Duration TOLERATED = Duration.ofSeconds(10);
   private static final Duration LONGEST_RUN = Duration.ofMinutes(1);
 
-  /** A check that has not been repeated for this long is no longer needed. */
+  /**
+   * A failed check is forgotten if it has not been repeated for this long, because it is evidently
+   * no longer needed.
+   */
   private static final Duration FORGOTTEN = Duration.ofMinutes(5);
 
   private final Warnings warnings;
@@ -102,8 +105,8 @@ public final class CheckResults {
   /**
    * Updates the warning after a health check.
    *
-   * @param answered the server's role, or nothing if the health check has failed. The status then
-   *     shows that, and it explains the failure of all other checks.
+   * @param answered the server's role, or nothing if the health check has failed. No warning is
+   *     needed then, because the status shows that failure, which explains all the others.
    */
   public void review(Optional<PostgresStatus> answered) {
     warnings.set(WarningCode.CHECK_FAILING, warning(answered));
@@ -137,7 +140,10 @@ public final class CheckResults {
         .map("Regent cannot check %s. A problem there would go unnoticed."::formatted);
   }
 
-  /** Only the time since the server began to answer in its present role counts. */
+  /**
+   * Returns whether a period is at least {@code time} long, counting only the part since the server
+   * began to answer in its present role.
+   */
   private boolean lasts(long from, long until, Duration time) {
     return Math.min(until - from, until - roleSince) >= time.toNanos();
   }

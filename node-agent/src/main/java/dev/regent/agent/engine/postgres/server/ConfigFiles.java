@@ -125,7 +125,8 @@ public final class ConfigFiles {
           files.replaceIfDifferent(
               standbySlotsFile(), "synchronized_standby_slots = " + Quote.setting(slots) + "\n");
       if (isNew && files.exists(layout.config())) {
-        // An earlier release wrote the configuration file, which does not include this one.
+        // The configuration file must be rewritten, because an earlier release wrote it without an
+        // include for the new file.
         writeSettings(major);
       }
     }
@@ -156,8 +157,8 @@ public final class ConfigFiles {
   }
 
   /**
-   * Turns {@code wal_recycle} off, or leaves it to the other files again, as {@link #writeDynamic}
-   * also does. Returns whether a reload is needed for that.
+   * Turns {@code wal_recycle} off in the dynamic file, or removes that override, as {@link
+   * #writeDynamic} also does. Returns whether the file changed and needs a reload.
    */
   public boolean allowRecycling(boolean isAllowed) throws IOException {
     return files.replaceIfDifferent(
@@ -190,9 +191,10 @@ public final class ConfigFiles {
   }
 
   /**
-   * Runs a step that may open {@code pg_hba.conf}, and that waits for the server to reload it. If
-   * the step fails, the file decides again, because a server that may admit clients must not stay
-   * reported as closed.
+   * Runs a step that may open {@code pg_hba.conf} to clients and waits for the server to reload it.
+   * Meanwhile the server is reported as closed until {@link #markOpen}. Once the step has ended,
+   * even by failing, the file alone decides again, because a server that may admit clients must not
+   * stay reported as closed.
    */
   public void whileOpening(JobRunner.Step step) throws JobFailed, IOException {
     isOpening = !isOpen();
@@ -209,8 +211,9 @@ public final class ConfigFiles {
   }
 
   /**
-   * Ends an opening as soon as the postmaster has been signaled. The postmaster handles a pending
-   * SIGHUP before it accepts another connection (ServerLoop in postmaster.c).
+   * Reports the server as open, as soon as the postmaster has been signaled to reload. That is
+   * early enough, because the postmaster handles a pending SIGHUP before it accepts another
+   * connection (ServerLoop in postmaster.c).
    */
   public void markOpen() {
     isOpening = false;
@@ -218,8 +221,9 @@ public final class ConfigFiles {
   }
 
   /**
-   * Returns whether the file is open and its reload has been requested. A pooler that resumed
-   * between the two would be refused, and would pass that error on to all its waiting clients.
+   * Returns whether {@code pg_hba.conf} admits clients and its reload has been requested. A pooler
+   * that resumed between the write and the reload would be refused, and would pass that error on to
+   * all its waiting clients.
    */
   public boolean admitsClients() {
     return isOpen() && !isOpening;
@@ -288,7 +292,10 @@ public final class ConfigFiles {
     files.writeIfDifferent(auto, kept);
   }
 
-  /** Only a line feed ends a line: a value from ALTER SYSTEM may contain a carriage return. */
+  /**
+   * Splits a configuration file into lines at line feeds only, because a value from ALTER SYSTEM
+   * may contain a carriage return.
+   */
   public static Stream<String> lines(String text) {
     return text.isEmpty() ? Stream.empty() : Stream.of(text.split("\n"));
   }

@@ -32,7 +32,8 @@ public record ControlFile(
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  // The place and the values of the state are the same in all versions (catalog/pg_control.h).
+  // The offset and the values of the state field are the same in all versions
+  // (catalog/pg_control.h).
   private static final int STATE_OFFSET = 16;
   private static final int DB_SHUTDOWNED = 1;
   private static final int DB_SHUTDOWNED_IN_RECOVERY = 2;

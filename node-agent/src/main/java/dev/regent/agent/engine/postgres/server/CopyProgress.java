@@ -59,7 +59,7 @@ public final class CopyProgress {
   /** The bytes that are done, and the total, which is 0 while it is unknown. */
   public record Count(long done, long total) {}
 
-  /** Returns the same tracker for another kind of step than a copy from a server. */
+  /** Returns a view of this tracker that reports another kind of step, such as a rewind. */
   public CopyProgress as(Step.Kind other) {
     return new CopyProgress(layout, files, other, current);
   }
@@ -69,12 +69,15 @@ public final class CopyProgress {
     return of(() -> places.stream().mapToLong(this::size).sum(), total);
   }
 
-  /** Asks {@code done} from now on, on another thread, how many of {@code total} bytes are done. */
+  /**
+   * Starts measuring by polling {@code done}, on another thread, for how many of {@code total}
+   * bytes are done.
+   */
   public Counting of(LongSupplier done, long total) {
     return start(new Meter(() -> new Count(done.getAsLong(), total), total));
   }
 
-  /** The same for a step that learns its size while it runs. */
+  /** Starts measuring a step whose total size becomes known only while it runs. */
   public Counting of(Supplier<Count> counts) {
     return start(new Meter(counts, 0));
   }
@@ -88,7 +91,10 @@ public final class CopyProgress {
     };
   }
 
-  /** A rewind is left out, because older releases would show it as a new copy. */
+  /**
+   * Returns the progress of a running copy. A rewind is not reported here, because older releases
+   * would show it as a new copy.
+   */
   public Optional<Copying> now() {
     return current.get().filter(meter -> !meter.step.is(Step.Kind.REWIND)).map(one -> one.copying);
   }
@@ -106,7 +112,10 @@ public final class CopyProgress {
     }
   }
 
-  /** Before pg_rewind can run, the step's work is the shutdown of the server. */
+  /**
+   * Returns the processes whose activity counts as progress. Until pg_rewind starts, those of a
+   * rewind are the processes of the server that is shutting down.
+   */
   private List<Long> workers() {
     List<Long> program = ToolRunner.running(layout);
     return program.isEmpty() && kind == Step.Kind.REWIND

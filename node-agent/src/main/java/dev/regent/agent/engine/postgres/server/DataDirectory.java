@@ -28,10 +28,12 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   /** Begins the name of a data directory that an upgrade has replaced. */
   public static final String KEPT_BY_UPGRADE = "kept_upgrade_";
 
-  /** Why a directory is not intact when a rewind is planned but has changed nothing yet. */
+  /** The reason in the not-intact marker when a rewind is planned but has changed nothing yet. */
   public static final String TO_BE_REWOUND = "to-be-rewound";
 
-  /** Why a directory is not intact that pgBackRest is overwriting with a backup. */
+  /**
+   * The reason in the not-intact marker while pgBackRest overwrites the directory with a backup.
+   */
   public static final String BEING_REPAIRED = "repaired";
 
   private static final Path SIGNAL_TARGET = Path.of("/dev/null");
@@ -48,7 +50,10 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     return files.holdsOnly(layout.place(), Layout.SIGNAL);
   }
 
-  /** Removes an empty directory that root made and that is closed to PostgreSQL's user. */
+  /**
+   * Removes the data directory if it is empty and PostgreSQL's user cannot access it, as when root
+   * has created it.
+   */
   void removeIfEmptyAndClosed() throws IOException {
     try {
       var _ = isAbsent();
@@ -97,14 +102,18 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     new ReplacedDirectories(layout, this).deleteEarly(kept);
   }
 
-  /** Refuses a place whose volume is not mounted, or that no directory can be renamed to. */
+  /**
+   * Fails if the data directory's volume is not mounted, or if the directory cannot be replaced by
+   * a rename.
+   */
   public void requirePlace() throws JobFailed, IOException {
     requireMounted();
     refuse(mountPoint());
   }
 
   /**
-   * Accepts a data directory that is itself a mount point, because its contents can be replaced.
+   * Checks like {@link #requirePlace}, but accepts a data directory that is itself a mount point,
+   * because its contents can be replaced.
    */
   public void requirePlaceToOverwrite() throws JobFailed, IOException {
     requireMounted();
@@ -136,8 +145,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns why no other directory can take this one's place. The coordinator accepts an order to
-   * replace the directory in place only if this text names that option.
+   * Returns why the data directory cannot be replaced by a rename, if it cannot. The coordinator
+   * accepts an order to replace the directory in place only if this text mentions {@code
+   * --in-place}.
    */
   public Optional<String> mountPoint() throws IOException {
     Optional<String> inside = volumeInside();
@@ -151,7 +161,11 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
             .formatted(layout.data(), layout.data().resolve(settings.database().name())));
   }
 
-  /** A volume inside would move away with the old directory, and hide new files after a reboot. */
+  /**
+   * Returns why a tablespace, WAL directory or mount point inside the data directory prevents its
+   * replacement. A mounted volume would move away with the old directory, and hide new files after
+   * a reboot.
+   */
   private Optional<String> volumeInside() throws IOException {
     Path data = layout.data();
     for (Path target : RelocatedDirectories.targetsOf(files, data)) {
@@ -198,7 +212,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
    * Creates the files that every managed directory has: the signal file (H1) and the owner marker.
    */
   public void mark(Path directory) throws IOException {
-    // A source may have one left over, which must not make its copy look like a restore.
+    // The source of a copy may have a leftover recovery.signal, which must not make the copy look
+    // like a restore.
     files.deleteUnsynced(Layout.recoverySignal(directory));
     putStandbySignal(directory);
     files.write(Layout.owner(directory), settings.database() + "\n");

@@ -34,7 +34,8 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
-    // A scan of all processes competes with the shutdown, so it is rare while the postmaster lives.
+    // Wait for the postmaster's exit between scans. A scan of all processes competes with the
+    // shutdown, so it should be rare while the postmaster is alive.
     Optional<Thread> exit = postmaster.map(one -> ProcessExitWatch.start(one.pid(), () -> {}));
     try {
       return server
@@ -61,8 +62,8 @@ public final class FastShutdown {
 
   /**
    * Stops the server, and changes to an immediate shutdown if a primary has not even begun its
-   * shutdown checkpoint within the bound. A commit that waits for an absent standby never lets it
-   * begin (S6). Returns whether the server has stopped.
+   * shutdown checkpoint within the bound. A commit that waits for an absent standby would delay
+   * that checkpoint forever (S6). Returns whether the server has stopped.
    */
   public static boolean stopDespiteSessions(ServerContext server, Duration bound)
       throws JobFailed, IOException {

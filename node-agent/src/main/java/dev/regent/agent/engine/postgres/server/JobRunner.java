@@ -90,7 +90,10 @@ public final class JobRunner {
     }
   }
 
-  /** Deletes a kept directory before it expires. Only its renaming can delay a job. */
+  /**
+   * Deletes a kept directory before it expires. Jobs are blocked only while the directory is
+   * renamed, not while it is deleted.
+   */
   public synchronized void deleteKept(DataDirectory directory, Path kept) throws IOException {
     ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);
     copies.delete();

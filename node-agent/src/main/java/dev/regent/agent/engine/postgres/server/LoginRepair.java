@@ -143,7 +143,10 @@ public final class LoginRepair {
     }
   }
 
-  /** Tries each maintenance database in turn, and again until the new rule has been read. */
+  /**
+   * Runs SQL over the Unix socket, trying each maintenance database in turn. It retries for a short
+   * time, because the server may not have read the temporary rule yet.
+   */
   private String ask(String user, Sql sql) throws IOException, JobFailed {
     List<String> psql =
         List.of(

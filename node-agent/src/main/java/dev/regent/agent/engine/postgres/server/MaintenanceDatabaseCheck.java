@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves Regent's sessions to the preferred {@link MaintenanceDatabase}. The primary creates the
- * substitute if it is needed, and says how to get the database postgres back.
+ * Moves Regent's sessions to the preferred {@link MaintenanceDatabase}. If the database {@code
+ * postgres} is unavailable, the primary creates the substitute database, and raises a warning that
+ * says how to restore {@code postgres}.
  */
 final class MaintenanceDatabaseCheck implements PeriodicChecks.Check {
   /** Before PostgreSQL 15, CREATE DATABASE waits for two checkpoints. */

@@ -64,7 +64,7 @@ public final class PeriodicChecks implements AutoCloseable {
    * Adds a check.
    *
    * @param subject completes the sentence "Regent cannot check ..."
-   * @param oncePer the check runs in the first round, and then in one of this many
+   * @param oncePer the check runs in the first round, and then once every this many rounds
    */
   public void add(String subject, int oncePer, Check check) {
     checks.add(new Scheduled(subject, oncePer, check));
@@ -121,7 +121,8 @@ public final class PeriodicChecks implements AutoCloseable {
   }
 
   /**
-   * Waits for a running round, which may have to take back a file that it offered to the server.
+   * Waits for a running round, which may still have to restore a file that it changed temporarily
+   * for the server to validate.
    */
   @Override
   public void close() {

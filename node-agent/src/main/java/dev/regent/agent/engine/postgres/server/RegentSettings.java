@@ -28,7 +28,8 @@ public final class RegentSettings {
 
   /**
    * Options with which a server drops a vanished peer's connection after 5 s, which frees its WAL
-   * sender. Set for the whole server, they would abort clients' transactions in a short outage.
+   * sender. They are set per connection, because as server-wide settings they would abort clients'
+   * transactions in a short network outage.
    */
   static final String KEEPALIVES =
       "-c tcp_keepalives_idle=2 -c tcp_keepalives_interval=1 -c tcp_keepalives_count=3";
@@ -101,7 +102,8 @@ public final class RegentSettings {
     }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');
     line(text, APPLY_DELAY, "0");
-    // If the file were missing, every process would log a line about it at every reload.
+    // The file is included only if it exists. Otherwise every process would log a line about the
+    // missing file at every reload.
     if (isDelayed(layout)) {
       text.append("include_if_exists = ").append(path(layout.delay())).append('\n');
     }

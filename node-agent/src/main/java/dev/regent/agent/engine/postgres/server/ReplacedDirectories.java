@@ -32,7 +32,10 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedDirectories.class);
   private static final String EXPIRED = "expired";
 
-  /** Regent itself still marks WAL as archived just after it has moved a directory aside. */
+  /**
+   * How long after a directory was moved aside its files may still be changed by Regent itself,
+   * which marks WAL as archived.
+   */
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
   /**
@@ -115,7 +118,10 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     new LinkedDirectories(layout).deleteWith(kept);
   }
 
-  /** The operator may have given a former location to another server, whose files must stay. */
+  /**
+   * Removes a kept directory's links to locations that have changed since it was moved aside. The
+   * operator may have given such a location to another server, whose files must not be deleted.
+   */
   void unlinkReused(Path kept) throws IOException {
     PostgresFiles files = layout.files();
     Set<Path> reused = new HashSet<>();

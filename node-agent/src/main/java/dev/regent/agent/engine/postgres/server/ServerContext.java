@@ -104,7 +104,10 @@ public record ServerContext(
         new FileWriters());
   }
 
-  /** For work outside a daemon, which starts no server that could hold a lease. */
+  /**
+   * Creates a context without a guard, for work outside a daemon, which never starts a server that
+   * could hold a lease.
+   */
   public static ServerContext withoutGuard(PostgresSettings settings) throws IOException {
     return create(settings, new NoGuard(), System::nanoTime);
   }
@@ -114,7 +117,7 @@ public record ServerContext(
     return beside(settings.at(data, run, port));
   }
 
-  /** The same for a server whose settings differ in more than its place. */
+  /** Returns the context of another server on this node that has these settings. */
   public ServerContext beside(PostgresSettings other) throws IOException {
     Path run = other.runDirectory();
     PostgresFiles own = other.files();
@@ -166,15 +169,15 @@ public record ServerContext(
     var _ = requestReload();
   }
 
-  /** Returns the server's time of the request. */
+  /** Requests a reload, and returns the server's time of the request. */
   private String requestReload() throws JobFailed {
     WorkCounter.RELOADS.add();
     return sql().value("SELECT now() FROM pg_reload_conf()");
   }
 
   /**
-   * Reloads with a signal, which works even if the server does not answer, like a copy that is not
-   * yet consistent.
+   * Reloads with a signal, which works even if the server does not answer, as with a restored copy
+   * that is not yet consistent.
    */
   public void reloadUnanswered() throws IOException {
     processes.signalPostmaster(Libc.SIGHUP);
@@ -202,7 +205,9 @@ public record ServerContext(
     reloadSeen(() -> {});
   }
 
-  /** Also runs {@code signaled} between the request and the wait. */
+  /**
+   * Reloads like {@link #reloadSeen()}, and runs {@code signaled} between the request and the wait.
+   */
   public void reloadSeen(Runnable signaled) throws JobFailed, IOException {
     String before = requestReload();
     signaled.run();
@@ -233,7 +238,10 @@ public record ServerContext(
     endClients();
   }
 
-  /** Reads the function behind pg_stat_activity, because the view takes milliseconds to plan. */
+  /**
+   * Terminates all client sessions except Regent's own. It queries the function behind
+   * pg_stat_activity, because the view takes milliseconds to plan.
+   */
   public void endClients() throws JobFailed {
     sql()
         .run(

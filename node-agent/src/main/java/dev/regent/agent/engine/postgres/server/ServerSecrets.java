@@ -8,12 +8,13 @@ import dev.regent.agent.engine.sql.Sql;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Brings the passwords and authorities in force to a server that may be running. */
+/** Applies the current passwords and certificate authorities to a server that may be running. */
 public record ServerSecrets(ServerContext server) {
   /** Rewrites the server's password file and certificates, and has it load them. */
   public void write() throws IOException {
     server.config().writePassfile();
-    // A start may use the last certificate, but a rotation is about to distrust its authority.
+    // Fail if a new certificate cannot be issued. A start may fall back to the previous one, but a
+    // rotation is about to distrust the authority that signed it.
     if (server.settings().security().isPresent()) {
       server.settings().security().get().requireCurrentCertificate();
     }
@@ -21,7 +22,10 @@ public record ServerSecrets(ServerContext server) {
     server.reloadUnanswered();
   }
 
-  /** Returns the server's time, if its roles have the passwords in force. */
+  /**
+   * Returns the server's current time if its roles already have the current passwords, and
+   * otherwise nothing.
+   */
   public Optional<String> timeIfAltered() throws JobFailed {
     Roles roles = new Roles(server.settings().secrets());
     try (SqlSession session = server.sessions().fresh()) {

@@ -130,7 +130,7 @@ public record ServerTls(PostgresSettings settings) {
         .collect(Collectors.joining());
   }
 
-  /** For pgjdbc. */
+  /** Returns the TLS connection properties for pgjdbc. */
   public Map<String, String> properties() {
     String root = settings.security().map(one -> one.rootCertificate().toString()).orElse("");
     return mode() == PostgresTls.OFFER
@@ -164,7 +164,8 @@ public record ServerTls(PostgresSettings settings) {
 
   private void check(ServerContext server, SqlSession session, boolean isFirst)
       throws JobFailed, IOException {
-    // Not at the daemon's start, where keytool would delay the renewal of the lease.
+    // The certificate is corrected here and not at the daemon's start, where running keytool would
+    // delay the renewal of the lease.
     if (isFirst && settings.security().orElseThrow().correctCertificate()) {
       writeFiles(server.files());
     }
@@ -188,8 +189,8 @@ public record ServerTls(PostgresSettings settings) {
   }
 
   /**
-   * Reconnects a standby whose connection string dates from another TLS mode. It must run only
-   * while no job does, so that it cannot undo a cut (S2).
+   * Reconnects a standby whose connection string dates from another TLS mode. It must not run
+   * during a job, because it could restore the upstream that a job has just removed (S2).
    */
   public void renewStream(ServerContext server) throws JobFailed, IOException {
     ConfigFiles.Dynamic now = server.config().dynamic();

@@ -55,7 +55,7 @@ public final class Sessions implements AutoCloseable {
   /** The maintenance database that this node's catalog named last. */
   private volatile String preferred = MaintenanceDatabase.USUAL;
 
-  /** Where a login to the own server is tried first. */
+  /** The database in which a login to this node's server is tried first. */
   private volatile String first = MaintenanceDatabase.USUAL;
 
   static {
@@ -93,7 +93,10 @@ public final class Sessions implements AutoCloseable {
     return observing.get();
   }
 
-  /** Returns the database for lasting uses by others, which is never template1. */
+  /**
+   * Returns the maintenance database for long-lived sessions and for other programs. It is never
+   * template1.
+   */
   public String maintenanceDatabase() {
     String known = preferred;
     return known.equals(MaintenanceDatabase.LAST_RESORT) ? MaintenanceDatabase.SUBSTITUTE : known;
@@ -106,8 +109,9 @@ public final class Sessions implements AutoCloseable {
   }
 
   /**
-   * Begins the next logins in another database, until {@link #prefer} is called. DROP DATABASE
-   * locks out logins for as long as its checkpoint takes, which looks like a server that hangs.
+   * Makes the next logins try another database first, until {@link #prefer} is called. DROP
+   * DATABASE locks out logins for as long as its checkpoint takes, which looks like a server that
+   * hangs.
    */
   public void tryAnotherDatabase() {
     first =
@@ -130,8 +134,8 @@ public final class Sessions implements AutoCloseable {
   }
 
   /**
-   * Has the working session tested before its next use, since it may have ended unnoticed between
-   * jobs. Never blocks.
+   * Marks the working session to be tested before its next use, since it may have ended unnoticed
+   * between jobs. Never blocks.
    */
   public void beginJob() {
     wasIdle = true;
@@ -206,7 +210,10 @@ public final class Sessions implements AutoCloseable {
     return onLoopback ? new Endpoint("127.0.0.1", settings.endpoint().port()) : settings.endpoint();
   }
 
-  /** The local version determines the options, because the peers' servers have the same one. */
+  /**
+   * Returns the session options. The local major version determines them even for peers, whose
+   * servers have the same version.
+   */
   private String options() {
     int major = Versions.of(Layout.of(settings));
     return SessionOptions.forSuperuser(major)
@@ -254,12 +261,18 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /** A session that may be held for long, and so must not take a WAL sender from a standby. */
+  /**
+   * Opens an ordinary session, for one that may be held for long and so must not use up a WAL
+   * sender that a standby needs.
+   */
   SqlSession ordinary(Endpoint endpoint) throws JobFailed {
     return open(endpoint, new Properties());
   }
 
-  /** Opens a WAL sender session, if necessary in place of another client's. */
+  /**
+   * Opens a WAL sender session. If all WAL senders are in use, it first disconnects another
+   * replication client.
+   */
   private SqlSession replication(Endpoint endpoint) throws JobFailed {
     try {
       return open(endpoint, walSender());
@@ -322,8 +335,9 @@ public final class Sessions implements AutoCloseable {
   }
 
   /**
-   * A login is a transaction that begins before PostgreSQL reads the connection's options. The
-   * server's own transaction_timeout can therefore end a slow login, which is then repeated.
+   * Connects, and retries if the server's own transaction_timeout ends a slow login. That can
+   * happen because a login is a transaction that begins before PostgreSQL reads the connection's
+   * options.
    */
   private static SqlSession connect(String url, Properties properties) throws JobFailed {
     for (int attempt = 1; ; attempt++) {
