@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * What this node's voter and agent know about one database.
+ * What this node's voter and agent know about one database cluster.
  *
- * @param configured the timings of this node's file
+ * @param configured the timings in this node's configuration file
  */
 record ClusterState(
     DatabaseAccess access, DatabaseSettings database, NodeId self, Profile configured)

@@ -28,7 +28,10 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   /** How long a node waits for another node that has announced its own stop. */
   private static final Duration OTHER_STOP = Duration.ofMinutes(2);
 
-  /** How long the last voter of a majority waits for the primary to be told to stop, too. */
+  /**
+   * How long a voter that the primary needs for its majority keeps running, in case the primary is
+   * about to be stopped too.
+   */
   private static final Duration LAST_VOTE = Duration.ofSeconds(10);
 
   /**
@@ -36,8 +39,8 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
    * stays until its guard renews the lease, which begins only once the server admits clients (G4).
    */
   void prepareExit() throws InterruptedException {
-    // A daemon that has just exited still counts as a target. A switchover to it would stop this
-    // server until the coordinator gives up.
+    // Wait until all other nodes have reported again. A daemon that has just exited still counts as
+    // a target, and a switchover to it would stop this server until the coordinator gives up.
     MonotonicTime begun = cluster.now();
     waitWhile(
         () -> cluster.isPrimary() && cluster.isAnotherNodeSilentSince(begun),
@@ -108,7 +111,7 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   private boolean leave(StoppableServer postgres) throws InterruptedException {
     if (cluster.isPrimary()) {
       postgres.announceStop(true);
-      // Standbys that were told to stop at the same moment say so in this time.
+      // Give standbys that were told to stop at the same moment time to announce that.
       Thread.sleep(reportDelay().multipliedBy(3));
     } else {
       leaveSynchronousSet(postgres);
@@ -123,9 +126,10 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   }
 
   /**
-   * The leader takes a stopping standby out of the synchronous set, unless the primary is stopping
-   * too. Then the standby receives all WAL and stays in the set, so that either node can be the
-   * primary afterwards. The primary's announcement must therefore come first.
+   * Announces this standby's stop, and waits for the leader to take it out of the synchronous set.
+   * If the primary is stopping too, the standby instead receives all WAL and stays in the set, so
+   * that either node can be the primary afterwards. The standby therefore first waits briefly for
+   * the primary's announcement.
    */
   private void leaveSynchronousSet(StoppableServer postgres) throws InterruptedException {
     waitWhile(() -> !cluster.isPrimaryStopping(), reportDelay());
@@ -146,8 +150,9 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   }
 
   /**
-   * When all nodes are stopped at about the same time, the primary needs its lease, and so a
-   * majority, until its shutdown checkpoint is written.
+   * Keeps this voter running while another node may need it. When all nodes are stopped at about
+   * the same time, the primary needs its lease, and so a majority, until its shutdown checkpoint is
+   * written.
    */
   private void keepVoting(MonotonicTime begun) throws InterruptedException {
     Duration notice = reportDelay().multipliedBy(2);

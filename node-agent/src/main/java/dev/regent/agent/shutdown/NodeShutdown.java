@@ -19,7 +19,7 @@ public final class NodeShutdown {
 
   private final List<DatabaseShutdown> databases;
 
-  /** For a node that has these servers; a witness has none. */
+  /** Creates the shutdown for a node with these servers. A witness has none. */
   public NodeShutdown(
       DatabaseAccess access,
       ClusterSettings cluster,

@@ -64,7 +64,10 @@ final class ShutdownSwitchover {
     END
   }
 
-  /** The checkpoints before a switchover have limits of their own, and do not count here. */
+  /**
+   * Switches over, and waits at most this long for the result. The checkpoints before a switchover
+   * have their own limits, and do not count against this one.
+   */
   void run(Duration limit) throws InterruptedException {
     MonotonicTime end = ledger.now().plus(limit);
     Optional<Revision> begun = Optional.empty();

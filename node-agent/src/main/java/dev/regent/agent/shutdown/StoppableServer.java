@@ -2,7 +2,10 @@ package dev.regent.agent.shutdown;
 
 /** The PostgreSQL server of one database on this node, as a shutdown sees it. */
 public interface StoppableServer {
-  /** Whether the database is paused on this node. A daemon that exits leaves it running then. */
+  /**
+   * Whether the database cluster is paused on this node. If so, an exiting daemon leaves the server
+   * running.
+   */
   boolean isPaused();
 
   /** Whether this is a primary whose guard would keep the lease while the daemon restarts (G4). */

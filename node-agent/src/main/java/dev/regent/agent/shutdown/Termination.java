@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a step between a signal and the exit of the JVM. A second signal ends the JVM at once.
  *
- * <p>Shutdown hooks cannot tell signals apart. The JDK's only class that can is used by reflection,
- * because the compiler warns about code that names it.
+ * <p>Shutdown hooks cannot tell signals apart, so this uses {@code sun.misc.Signal}. It does so by
+ * reflection, because the compiler warns about code that names that class.
  */
 final class Termination {
   private static final String SIGNAL = "sun.misc.Signal";

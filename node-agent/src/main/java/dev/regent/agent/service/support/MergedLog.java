@@ -29,8 +29,8 @@ public final class MergedLog {
   private MergedLog() {}
 
   /**
-   * Returns all lines with their time in UTC and their source. A line without a time stays behind
-   * the line before it.
+   * Returns all lines with their time in UTC and their source. A line without a time directly
+   * follows the line before it.
    *
    * @param logs the texts by the name of their source
    * @param parser reads a time with its zone, or throws a {@link DateTimeException}

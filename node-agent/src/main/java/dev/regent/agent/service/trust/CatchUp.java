@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the trust lists that a starting node has missed. It compares them before it merges any,
- * because it still trusts a node that was excluded in its absence, and that node may answer first
- * (K6).
+ * Fetches the trust lists that a starting node has missed. It compares all lists before it merges
+ * any, because this node still trusts a node that was excluded while it was down, and that node may
+ * answer first (K6).
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-  /** A starting daemon waits 2 s for the lists. */
+  /** How long lists are collected. This must be less than the 2 s that a starting daemon waits. */
   private static final Duration COLLECTING = Duration.ofMillis(1_800);
 
   private final TrustStore store;

@@ -129,7 +129,8 @@ public final class CertificateNames {
     if (hasFailed || !before.equals(Optional.of(names))) {
       unfinished.add(database);
       ServerSecurity security = server.settings().security().orElseThrow();
-      // A daemon may have ended between the two steps, so its successor repeats the second.
+      // Rewrite the server's files even if the stored names are unchanged. An earlier daemon may
+      // have ended after storing the names but before writing the files.
       if (security.keepClientNames(names) || hasFailed || !names.isEmpty()) {
         new ServerSecrets(server).write();
       }
@@ -147,7 +148,11 @@ public final class CertificateNames {
                 + name);
   }
 
-  /** An older libpq finds an IPv6 host in the common name, but only if there is no DNS name. */
+  /**
+   * Returns whether the certificate can include this name without breaking replication. Before
+   * version 15, libpq matches an IPv6 host only against the common name, which it ignores if the
+   * certificate has a DNS name.
+   */
   private static boolean isHarmless(String name, ServerContext server) {
     return name.contains(":")
         || !server.settings().endpoint().host().contains(":")

@@ -37,7 +37,11 @@ final class Departures {
     this.file = fileIn(state);
   }
 
-  /** The name has a dot, because a database cluster named "members" has its directory here too. */
+  /**
+   * Returns the path of the file of members, and renames the file if it has its earlier name. The
+   * name contains a dot so that it cannot collide with the directory of a database cluster named
+   * "members".
+   */
   static Path fileIn(Path state) throws IOException {
     Path file = state.resolve("members.list");
     Path former = state.resolve("members");
@@ -97,7 +101,10 @@ final class Departures {
     known = Optional.of(now);
   }
 
-  /** The key tells a member from a later machine of the same name. */
+  /**
+   * Returns a member's line in the file. It includes the key, which distinguishes the member from a
+   * later machine of the same name.
+   */
   private String line(NodeId node) {
     return node + " " + store.security().key(node).map(KeyDigest::hex).orElse("");
   }

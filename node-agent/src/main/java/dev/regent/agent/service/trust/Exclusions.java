@@ -21,13 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Excludes a machine, and finds out whether it has lost its connections (K6). The ledger takes no
- * part: to the other nodes, an excluded member is one that has died.
+ * Excludes a machine, and finds out whether it has lost its connections (K6). The ledger is not
+ * changed: the other nodes treat an excluded member like one that has failed.
  */
 public final class Exclusions {
   private static final Logger LOG = LoggerFactory.getLogger(Exclusions.class);
 
-  /** A call between nodes may take 5 s in all. */
+  /** How long to wait for sessions to end. This is within the 5 s limit of a call between nodes. */
   private static final Duration WAIT = Duration.ofSeconds(3);
 
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -41,10 +41,10 @@ public final class Exclusions {
   /** The request to exclude a node. Repeating it changes nothing. */
   public record Order(String node) {}
 
-  /** How far one node has come. */
+  /** How far one of the remaining nodes has got in cutting off the excluded node. */
   public enum State {
     DISCONNECTED,
-    /** The node's PostgreSQL may still have connections. */
+    /** The node's PostgreSQL may still have connections with the excluded node. */
     PENDING,
     /** The node is running, but the trust list has not reached it. */
     BEHIND,
@@ -108,7 +108,8 @@ public final class Exclusions {
   }
 
   /**
-   * The thief may have listed keys without a member, which could list more. They are only marked as
+   * Returns the entries that exclude a node. An attacker who controls that node may have listed
+   * keys that belong to no member, and could use them to list more. Those keys are only marked as
    * removed, which {@code add-node} reverses, because this node's ledger may be out of date.
    */
   List<TrustEntry> entries(NodeId node, List<NodeId> withoutMember) {

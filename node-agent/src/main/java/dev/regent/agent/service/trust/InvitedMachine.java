@@ -112,7 +112,10 @@ public record InvitedMachine(
         formerHosts);
   }
 
-  /** A replacement keeps the ports of the old machine. The ledger has the zone. */
+  /**
+   * Returns the new node's settings. A replacement keeps the ports of the old machine. The zone is
+   * left empty, because the ledger stores it.
+   */
   private NodeSettings node(ClusterSettings cluster) {
     return cluster
         .node(name)

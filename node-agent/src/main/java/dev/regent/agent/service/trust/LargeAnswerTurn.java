@@ -3,8 +3,8 @@ package dev.regent.agent.service.trust;
 import java.util.concurrent.Semaphore;
 
 /**
- * The right to read a large answer from a server that has not proved a node's key. All nodes are
- * called at once, and only one call in the process has that right at a time.
+ * Permission to read a large response from a server that has not proved that it has a node's key.
+ * All nodes are called at once, so only one call in the process gets this permission at a time.
  */
 final class LargeAnswerTurn implements AutoCloseable {
   private static final Semaphore TURN = new Semaphore(1);

@@ -43,7 +43,9 @@ final class ListExchange {
 
   /** The result of the last exchange with a node. */
   sealed interface Peer {
-    /** The node has answered with this key, after it was {@code told} this node's progress. */
+    /**
+     * The node has answered with this key. {@code told} is the progress that this node sent to it.
+     */
     record Up(KeyDigest key, String fingerprint, Progress progress, Progress told)
         implements Peer {}
 
@@ -58,7 +60,7 @@ final class ListExchange {
     void accept(SignedList list) throws IOException;
   }
 
-  /** {@code heard} is told when a node has news, and must not block. */
+  /** Creates the exchange. {@code heard} runs when a node's state changes, and must not block. */
   ListExchange(TrustStore store, MemberTls tls, Runnable heard, Receiver receiver) {
     this.receiver = receiver;
     this.store = store;
@@ -92,7 +94,10 @@ final class ListExchange {
     return up(node).filter(up -> up.fingerprint().equals(fingerprint())).isPresent();
   }
 
-  /** Returns whether the node has nothing to learn. An outdated one calls after its upgrade. */
+  /**
+   * Returns whether the node already has this node's list and progress. A node of an older release
+   * counts as informed, because it calls this node after its upgrade.
+   */
   boolean isInformed(NodeId node) {
     return switch (peer(node)) {
       case Peer.Up up -> hasList(node) && up.told().equals(progress);
@@ -130,8 +135,9 @@ final class ListExchange {
   }
 
   /**
-   * The other node may have changed its key while this one was down. A server with an unknown key
-   * is told nothing, but its list may prove that the key is genuine.
+   * Exchanges lists with one node, which may have changed its key while this node was down. A
+   * server with an unknown key is sent an empty greeting, but the list in its answer may prove that
+   * the key is genuine.
    */
   private Peer call(NodeSettings node) {
     Predicate<KeyDigest> isGenuine = key -> store.security().validKeys(node.id()).contains(key);
@@ -163,7 +169,10 @@ final class ListExchange {
     }
   }
 
-  /** A node whose key is refused learns the reason in this way. */
+  /**
+   * Fetches the node keys from another node without authenticating. This is how a node whose key is
+   * refused learns the reason.
+   */
   private void readNodeKeys(NodeSettings node) {
     try (LargeAnswerTurn turn = new LargeAnswerTurn()) {
       Optional<NodeClient.Response> answer =

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The part that the trust list has in {@code add-node} and {@code remove-node}. */
+/** Updates the trust list for the {@code add-node} and {@code remove-node} commands. */
 public final class MemberCommands {
   /** The time that a readmitted daemon gets to connect. An HTTP request may take 20 s in all. */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(12);
@@ -60,7 +60,10 @@ public final class MemberCommands {
     }
   }
 
-  /** A removed node can connect only after its key has become valid again. */
+  /**
+   * Adds a removed node again. Its key is made valid first, because the node must connect before
+   * the ledger accepts it.
+   */
   private CommandResult readmit(
       Command.AddNode add, Command command, Function<Command, CommandResult> ledger)
       throws NodeRequest.Refused, IOException {
@@ -83,7 +86,10 @@ public final class MemberCommands {
     }
   }
 
-  /** A machine whose invitation was never completed has a key, but no place in the ledger. */
+  /**
+   * Marks a node as removed in the trust list if the ledger does not know it. A machine whose
+   * invitation was never completed has a key, but is not a member.
+   */
   private CommandResult withdraw(NodeId node, CommandResult result)
       throws NodeRequest.Refused, IOException {
     if (!(result instanceof CommandResult.Refused(var kind, String why))

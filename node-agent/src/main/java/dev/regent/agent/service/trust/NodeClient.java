@@ -30,10 +30,13 @@ record NodeClient(NodeSettings node, SSLSocketFactory sockets) {
   private static final int CALL_MILLIS = 5_000;
   private static final int MAX_BYTES = 2 * TrustList.MAX_CHARACTERS;
 
-  /** Any server may send this much. */
+  /** The response size that is accepted from any server. */
   static final int SMALL_BYTES = 32 * 1024;
 
-  /** A server with an unknown key may send this much, if the call has the turn. */
+  /**
+   * The response size that is accepted from a server with an unknown key, if the call holds the
+   * {@link LargeAnswerTurn}.
+   */
   static final int STRANGER_BYTES = TrustList.MAX_CHARACTERS;
 
   private static final Pattern HEAD = Pattern.compile("(?s)HTTP/1\\.. (\\d{3}) .*?\r\n\r\n");

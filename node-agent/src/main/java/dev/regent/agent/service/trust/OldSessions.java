@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Ends the sessions that logged in with the passwords from before a rotation (A5). A standby gets
- * the new passwords by replay, so its turn can come hours later.
+ * the new passwords by WAL replay, so its sessions may be ended hours later.
  */
 final class OldSessions {
   private final RotationFile file;
@@ -46,7 +46,10 @@ final class OldSessions {
     return isPending && !hasTried;
   }
 
-  /** The standbys must have the new passwords, because they have to connect again. */
+  /**
+   * Ends the old sessions on this node's servers. Call this only when the standbys' daemons have
+   * the new passwords, because the standbys must reconnect.
+   */
   void end() throws IOException, JobFailed {
     if (!isPending) {
       return;

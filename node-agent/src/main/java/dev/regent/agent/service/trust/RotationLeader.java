@@ -89,8 +89,10 @@ final class RotationLeader {
   }
 
   /**
-   * A standby that replays the new passwords before its daemon has them could not be promoted.
-   * While the witness counts, an absent standby may replay them from there.
+   * Returns whether a rotation must wait for this node's daemon, because its standby could replay
+   * the new passwords. A standby that does so before its daemon has them could not be promoted.
+   * While the witness's WAL counts for commits, even a disconnected standby may replay them from
+   * the witness.
    */
   private static boolean reliesOn(ServiceContext server, NodeId node) {
     return server.committed().stream()
@@ -103,7 +105,10 @@ final class RotationLeader {
             .anyMatch(sender -> sender.node().equals(node));
   }
 
-  /** An upgrade and a restore have a second server, which would keep the old secrets. */
+  /**
+   * Returns whether an upgrade or a restore is in progress. Its second PostgreSQL server would keep
+   * the old secrets.
+   */
   boolean hasSecondServer() {
     return daemon.servers().stream()
         .flatMap(server -> server.committed().stream())
@@ -119,7 +124,8 @@ final class RotationLeader {
         && isLeading()
         && keys.isComplete(store.self())
         && secrets.holders(rotation).isEmpty()) {
-      // The former primary was lost before it had shared them, so no server uses them.
+      // The former primary was lost before it had shared the new secrets. No server uses them, so
+      // generate others.
       share(rotation);
     } else if (obstacles(rotation).isEmpty() && hasSignedAgain(rotation) && isLeading()) {
       if (rotation.stage() == RotationStage.KEYS) {
@@ -151,7 +157,10 @@ final class RotationLeader {
         || System.nanoTime() - readySince >= SETTLING.toNanos();
   }
 
-  /** Settings and orders must have the new signature before the old one stops counting. */
+  /**
+   * Has the settings and orders signed by the new certificate authority, and returns whether that
+   * is complete. It must be before the old authority's signatures stop counting.
+   */
   private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {
     boolean isDone = true;
     for (ServiceContext server : daemon.servers()) {

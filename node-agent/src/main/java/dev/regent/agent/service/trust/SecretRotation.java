@@ -34,7 +34,9 @@ final class SecretRotation {
 
   record Wanted(String secrets) {}
 
-  /** The servers must have been opened with the files' present content. */
+  /**
+   * Creates the rotation. The servers must already be using the secrets that the files hold now.
+   */
   SecretRotation(KeyRotation keys, RotationFile file, TrustedNode daemon) throws IOException {
     this.keys = keys;
     this.store = keys.store();
@@ -52,7 +54,10 @@ final class SecretRotation {
     return applied;
   }
 
-  /** With a second site or another engine, a rotation replaces only the node keys. */
+  /**
+   * Returns whether the passwords and the authority can be rotated. With a second site or
+   * openGauss, a rotation replaces only the node keys.
+   */
   boolean canRotate() {
     return store.get().databases().stream().allMatch(database -> database.site().isEmpty())
         && daemon.servers().stream().allMatch(server -> server.engine().isPresent());

@@ -26,7 +26,10 @@ import java.util.regex.Pattern;
 record SignedList(String text, String signer, String signature) {
   private static final String ENDORSED = "regent-data-node-key ";
 
-  /** A node that was down can miss this many invitations, each by the node invited before. */
+  /**
+   * The longest chain of endorsements that is followed. A node that was down can thus miss this
+   * many invitations, each made by the previously invited node.
+   */
   private static final int MAX_ENDORSEMENTS = 32;
 
   private static final Pattern SIGNER_AND_SIGNATURE =
@@ -50,11 +53,12 @@ record SignedList(String text, String signer, String signature) {
   }
 
   /**
-   * Returns the list if a data node has signed it. Any machine can send one, so the text is parsed
-   * only after that is certain.
+   * Returns the list if a data node has signed it. Any machine can send a list, so the text is
+   * parsed only after the signature has been verified.
    *
-   * <p>Only endorsements that the receiver has not seen yet extend its trust. It already knows what
-   * became of the keys in the others, and a removed node could otherwise cite its own.
+   * <p>Only endorsements that are new to the receiver extend its trust. For known endorsements, its
+   * own list already says whether the key is still valid, and a removed node could otherwise cite
+   * its own old endorsement.
    */
   Optional<TrustList> verified(ClusterSettings cluster, TrustList known) {
     ClusterSecurity security = cluster.security().orElseThrow();

@@ -100,7 +100,10 @@ public final class TrustRequests {
         .orElseThrow(() -> new NodeRequest.Refused("this request needs the key of a node"));
   }
 
-  /** Also fetches the changes that other data nodes have just made. */
+  /**
+   * Refuses the request if a node runs a release without a trust list. The check also fetches the
+   * changes that other data nodes have just made.
+   */
   private void requireCurrentNodes() throws NodeRequest.Refused {
     exchange.exchange(_ -> true);
     for (NodeId node : exchange.nodes()) {
@@ -112,7 +115,10 @@ public final class TrustRequests {
     }
   }
 
-  /** A running node that a firewall keeps from learning the new keys would be locked out. */
+  /**
+   * Refuses the request if a running node's HTTPS port is unreachable. That node could not learn
+   * the new keys, and would be locked out.
+   */
   private void requireOpenPorts() throws NodeRequest.Refused {
     for (NodeSettings node : store.get().nodes()) {
       if (exchange.up(node.id()).isEmpty()
@@ -159,7 +165,10 @@ public final class TrustRequests {
         });
   }
 
-  /** Like a revocation, an exclusion waits for no other node, whatever its release. */
+  /**
+   * Excludes a node. Like a revocation, this takes effect even if other nodes are down or run an
+   * older release.
+   */
   private Exclusions.Outcome exclude(NodeRequest request, Exclusions.Order order)
       throws NodeRequest.Refused, IOException {
     NodeId node = exclusions.target(order);
@@ -192,7 +201,10 @@ public final class TrustRequests {
         () -> wanted.entries(names.of(wanted.database())));
   }
 
-  /** The second server of an upgrade or a restore would keep its old certificate. */
+  /**
+   * Refuses the request during an upgrade or a restore, whose second PostgreSQL server would keep
+   * its old certificate.
+   */
   private void requireOneServer() throws NodeRequest.Refused {
     if (leader.hasSecondServer()) {
       throw new NodeRequest.Refused("an upgrade or a restore is in progress; finish it first");
@@ -230,7 +242,11 @@ public final class TrustRequests {
             graceEnds));
   }
 
-  /** A machine that was removed, replaced or excluded during a rotation may know its secrets. */
+  /**
+   * Returns whether a running rotation can continue instead of starting over. It cannot if a
+   * machine that may know the new secrets was removed, replaced or excluded, or if no running node
+   * has those secrets.
+   */
   private boolean canContinue(TrustEntry.Rotation rotation) {
     boolean hasLostMachine =
         store.list().lines().values().stream()
@@ -249,7 +265,7 @@ public final class TrustRequests {
     };
   }
 
-  /** Returns the running data nodes that say this about the sessions with old passwords. */
+  /** Returns the running data nodes whose {@link Progress#endsSessions} has this value. */
   private List<String> endingSessions(Optional<Boolean> said) {
     return names(node ->
         store.get().isDataNode(node)

@@ -30,8 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that spreads the trust list and follows it. Every step starts from the list and the
- * files, so a rotation continues after any crash. No role change waits for this thread.
+ * The thread that distributes the trust list and applies it to this node. Every step starts from
+ * the list and the files, so a rotation continues after any crash. No role change waits for this
+ * thread.
  */
 public final class TrustService implements Service {
   static final String EXCLUDED =
@@ -79,7 +80,10 @@ public final class TrustService implements Service {
     exchange.announce(secrets.applied());
   }
 
-  /** Fetches what a starting node has missed, so that it never serves a revoked credential. */
+  /**
+   * Fetches the trust lists that a starting node has missed, so that it does not accept a
+   * credential that was revoked meanwhile.
+   */
   public static void catchUp(TrustStore store, MemberTls tls) {
     new CatchUp(store).run(tls);
   }
@@ -164,7 +168,7 @@ public final class TrustService implements Service {
     return System.nanoTime() - changedAt > STUCK.toNanos();
   }
 
-  /** Returns the problem, if the step has failed. */
+  /** Takes one step of key and secret rotation, and returns the problem if it has failed. */
   private Optional<String> step() {
     Optional<KeyDigest> offered = Optional.empty();
     try {
@@ -225,7 +229,10 @@ public final class TrustService implements Service {
         .filter(_ -> RotationLeader.isInGrace(rotation));
   }
 
-  /** One line in the status is enough, so only a primary's node warns. */
+  /**
+   * Warns of excluded nodes and of keys without a member. Only a primary's node does so, to keep
+   * the status from repeating the warning.
+   */
   private void warnOfKeys(boolean isExcluded) {
     boolean isSpeaking =
         !isExcluded && daemon.servers().stream().anyMatch(RotationLeader::isPrimary);

@@ -25,6 +25,6 @@ public interface TrustedNode {
   /** Keeps PostgreSQL stopped while the cluster refuses this node. */
   void setExcluded(boolean excluded);
 
-  /** Shows a problem in the status, or ends it. */
+  /** Sets a warning in the status. An empty problem clears it. */
   void warn(WarningCode code, Optional<String> problem);
 }

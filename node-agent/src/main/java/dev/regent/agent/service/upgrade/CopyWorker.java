@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The thread that looks after this node's copy during an online upgrade, and tells the ledger. */
+/**
+ * The thread that maintains this node's copy during an online upgrade, and reports its state to the
+ * ledger.
+ */
 final class CopyWorker implements Runnable {
   private static final Duration WHILE_SYNCHRONIZING = Duration.ofMillis(300);
   private static final Duration WHILE_REPLICATING = Duration.ofSeconds(2);
 
-  /** Trouble that ends sooner is part of every start. */
+  /** How long failures must last before they cause a warning. Brief ones occur at every start. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final OnlineUpgrade online;

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The work on an upgrade that is no job of the agent: the checks and the preparation that an
- * administrator asks for, the new primary's last steps, and the clean-up.
+ * The parts of an upgrade that do not run as jobs of the agent: the checks and the preparation that
+ * an administrator asks for, the new primary's last steps, and the clean-up.
  */
 public final class UpgradeService implements Service, UpgradeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeService.class);
@@ -61,7 +61,7 @@ public final class UpgradeService implements Service, UpgradeAccess {
   private Optional<UpgradeCheck> request = Optional.empty();
   private CompletableFuture<Answer> work = CompletableFuture.completedFuture(Answer.PENDING);
 
-  /** Belongs to the periodic thread. */
+  /** Only the periodic thread uses this field. */
   private Optional<MajorUpgradeCommand.FinishUpgrade> finished = Optional.empty();
 
   private Optional<Thread> worker = Optional.empty();
@@ -146,7 +146,10 @@ public final class UpgradeService implements Service, UpgradeAccess {
     }
   }
 
-  /** A request can arrive before this node has learned that the newest entry is committed. */
+  /**
+   * Waits for the committed state. A request can arrive before this node has learned that the
+   * newest entry is committed.
+   */
   private DatabaseState awaitCommitted() throws JobFailed, IOException {
     long start = server.waits().now();
     Optional<DatabaseState> state = context.committed();
@@ -299,7 +302,9 @@ public final class UpgradeService implements Service, UpgradeAccess {
   }
 
   /**
-   * Each node already leaves these settings out of its files, but every later change would fail.
+   * Replaces the ledger's settings that the new major version no longer has, and describes the
+   * result. Each node already leaves them out of its files, but they would make every later change
+   * of settings fail.
    */
   private Optional<String> replaceSettings(ServerSettings settings, int major)
       throws JobFailed, IOException {

@@ -56,7 +56,10 @@ public final class StoreService implements Service, StoreServer.Access {
         Path.of(context.settings().local().stateDirectory(), database().name(), "witness-wal");
   }
 
-  /** A witness of many databases has many of these, so each waits in a virtual thread. */
+  /**
+   * Waits on a virtual thread until there is work, because a witness of many database clusters runs
+   * many of these services.
+   */
   @Override
   public void start(Tasks tasks) {
     tasks.runVirtual(

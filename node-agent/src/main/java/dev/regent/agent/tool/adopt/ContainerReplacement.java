@@ -134,7 +134,10 @@ public final class ContainerReplacement {
     }
   }
 
-  /** {@link #prepare} writes the description last, so that file proves that it has finished. */
+  /**
+   * Returns whether {@link #prepare} still has to run. It writes the description last, so that file
+   * proves that it has finished.
+   */
   private boolean isToBePrepared() throws IOException {
     return !(exists(next) && Files.exists(description)) && !old.isIdle();
   }
@@ -156,7 +159,7 @@ public final class ContainerReplacement {
     // If the new container rejects a setting, this fails before the server is stopped.
     var _ = sockets(next);
     sql.rows("CHECKPOINT");
-    // A container's variables are often passwords.
+    // Keep the description private, because a container's environment often holds passwords.
     AtomicFile.secret(description).create(old.inspect("{{json .}}"), Durability.DURABLE);
   }
 

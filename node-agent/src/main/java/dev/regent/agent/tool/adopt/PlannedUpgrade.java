@@ -22,7 +22,7 @@ public record PlannedUpgrade(int to, Optional<Path> binaries) {
         + binaries.map(path -> " --bin-directory " + path).orElse("");
   }
 
-  /** Returns what would leave a server of this version without a way forward. */
+  /** Returns findings on whether a server of this major version can be upgraded as planned. */
   List<Finding> findings(int major, PostgresSettings settings) {
     if (to <= major) {
       return List.of(

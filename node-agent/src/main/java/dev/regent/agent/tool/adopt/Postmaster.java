@@ -87,7 +87,7 @@ record Postmaster(
       }
       Path data = process.resolve("cwd").toRealPath();
       long pid = Long.parseLong(process.getFileName().toString());
-      // Not the owner of /proc/PID, which any process can turn into root.
+      // Do not use the owner of /proc/PID, because any process can make that appear to be root.
       int uid =
           ProcessStat.realUid(pid).orElseThrow(() -> new NoSuchFileException(process.toString()));
       PostgresFiles files = new PostgresFiles(() -> account(uid), data);

@@ -8,9 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds what a running server got from whatever started it, and will not get from Regent. */
+/**
+ * Finds the options, environment variables and unit settings that a running server was started
+ * with, and will lose when Regent starts it.
+ */
 final class StartCheck {
-  /** Regent sets the two excluded settings itself, or does not need them. */
+  /**
+   * Selects the settings that are set only on the command line. Regent sets cluster_name itself,
+   * and does not need external_pid_file.
+   */
   private static final String ONLY_ON_COMMAND_LINE =
       "SELECT name FROM pg_settings s WHERE source = 'command line'"
           + " AND name NOT IN ('cluster_name', 'external_pid_file') AND NOT EXISTS"
@@ -35,7 +41,10 @@ final class StartCheck {
     return lost(names, "these settings on its command line", "put them into postgresql.conf");
   }
 
-  /** Regent does not copy the variables, because root would then run programs with them. */
+  /**
+   * Returns warnings about the environment variables and unit settings that would be lost. Regent
+   * does not copy the variables, because root would then run programs with them.
+   */
   static List<Finding> ofMachine(Postmaster server) throws IOException {
     List<String> variables =
         server.variableNames().stream()

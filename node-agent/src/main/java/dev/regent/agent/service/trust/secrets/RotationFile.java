@@ -31,14 +31,14 @@ import java.util.stream.Stream;
  * The file in which a data node keeps the secrets of a rotation, and how far it has applied them.
  */
 public record RotationFile(SecretFiles files) {
-  /** A delayed standby can be several rotations behind. */
+  /** How many former passwords are kept. A delayed standby can be several rotations behind. */
   private static final int FORMER_PASSWORDS = 4;
 
   /**
    * The file's content.
    *
    * @param change empty once the rotation is complete
-   * @param formerPasswords the superuser's, the newest first
+   * @param formerPasswords the superuser's former passwords, the newest first
    * @param hasOldSessions whether sessions with former passwords have yet to be ended. Release
    *     0.4.0 does not write it.
    */
@@ -114,7 +114,10 @@ public record RotationFile(SecretFiles files) {
             secrets, RotationStage.KEYS, Optional.of(change), former, read().hasOldSessions()));
   }
 
-  /** Writes the password files and the authority of this stage. A crash repeats the whole step. */
+  /**
+   * Writes the password files and the authority of this stage. After a crash, the whole step is
+   * repeated.
+   */
   public void advance(RotationStage stage) throws IOException {
     Content content = read();
     SharedSecrets secrets = content.change().orElseThrow().at(stage);
@@ -148,7 +151,8 @@ public record RotationFile(SecretFiles files) {
   }
 
   /**
-   * Every stage writes every file, so a read-only one stops the rotation before anything changes.
+   * Replaces a file even if its content is unchanged. A read-only file thus stops the rotation in
+   * its first stage, before any secret changes.
    */
   private static void replace(String file, String text) throws IOException {
     AtomicFile.secret(Path.of(file).toRealPath()).write(text, Durability.DURABLE);
@@ -185,7 +189,10 @@ public record RotationFile(SecretFiles files) {
     AtomicFile.secret(file()).write(NodeJson.write(content), Durability.DURABLE);
   }
 
-  /** Root must not write where PostgreSQL's user could put a link. */
+  /**
+   * Fails if PostgreSQL's user can change the path of a secret file. Root must not write where that
+   * user could put a symbolic link.
+   */
   public void requireClosedTo(Account account) throws IOException {
     for (String path :
         List.of(
