@@ -3,7 +3,10 @@ package dev.regent.controller.journal;
 import dev.regent.protocol.journal.HighWaterMark;
 import java.util.Optional;
 
-/** Stores a voter's high-water mark outside its journal (L6). */
+/**
+ * Stores a voter's high-water mark, its highest promise and revisions, outside its journal. The
+ * mark reveals a journal that has been rolled back (L6).
+ */
 public interface HighWaterMarkStore {
   /** Returns the last stored mark, if there is one. */
   Optional<HighWaterMark> read();

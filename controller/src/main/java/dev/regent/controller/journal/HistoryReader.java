@@ -67,7 +67,10 @@ public final class HistoryReader implements History {
     }
   }
 
-  /** If the journal has the entry, its sequence number is above {@code low} and at most high. */
+  /**
+   * Searches for an entry. The loop keeps this invariant: if the journal has the entry, its
+   * sequence number is above {@code low} and at most {@code high}.
+   */
   private Optional<Row> search(PreparedStatement query, Revision wanted) throws SQLException {
     long low = 0;
     long high = Long.MAX_VALUE;

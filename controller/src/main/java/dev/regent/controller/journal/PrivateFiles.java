@@ -10,8 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Gives mode 0600, whatever the umask, to the daemon's files that may hold a secret. Their
- * directories cannot be closed instead, because PostgreSQL's user has to pass through them.
+ * Gives mode 0600, whatever the umask, to the daemon's files that may hold a secret. Restricting
+ * their directories instead is not possible, because PostgreSQL's user has to traverse them.
  */
 public final class PrivateFiles {
   private static final Set<PosixFilePermission> OWNER_ONLY =

@@ -24,7 +24,10 @@ final class SqliteJournal implements Journal {
   static final String DURABLE =
       "?journal_mode=WAL&synchronous=FULL&busy_timeout=5000&transaction_mode=IMMEDIATE";
 
-  /** The integrity check reads the whole file, so a larger one would delay the start too much. */
+  /**
+   * The size of the largest journal whose integrity is checked at startup. The check reads the
+   * whole file, so it would take too long for a larger one.
+   */
   private static final long CHECKED_BYTES = 256L << 20;
 
   private final JournalFile file;

@@ -21,7 +21,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** Runs a voter's steps in agreement with its keeper (G2). */
+/**
+ * Runs a voter's steps in coordination with its keeper, which may extend the voter's lease grant at
+ * any time while the voter's permit is open (G2).
+ */
 public sealed interface KeeperLink {
   /** The link of a voter that has no keeper, and so issues no permit. */
   KeeperLink NONE = new None();
@@ -45,9 +48,10 @@ public sealed interface KeeperLink {
   /**
    * A keeper that shares {@code store} with the voter.
    *
-   * @param random draws the keys, so it must be cryptographically strong outside the simulator
-   * @param isExcluded whether a node has been excluded. Its guard still has the permit's key, and
-   *     would go on renewing the lease (K6).
+   * @param random generates the permits' keys, so it must be cryptographically strong outside the
+   *     simulator
+   * @param isExcluded whether a node has been excluded. Its permit is then closed, because its
+   *     guard still has the permit's key, and would go on renewing the lease (K6).
    */
   record Shared(
       PermitStore store, Endpoint keeper, RandomGenerator random, Predicate<NodeId> isExcluded)
@@ -57,8 +61,9 @@ public sealed interface KeeperLink {
     }
 
     /**
-     * The keeper may extend the grant while the voter decides. A step that ends the permit is
-     * therefore decided again after the permit is closed, when its last use is certain (trace T34).
+     * Takes one step. The keeper may extend the grant while the voter decides. If a step ends the
+     * permit, the permit is therefore closed first, and the step is decided again if the keeper has
+     * extended the grant meanwhile (trace T34).
      */
     @Override
     public VoterStep decide(
@@ -83,7 +88,10 @@ public sealed interface KeeperLink {
       return extension.map(one -> PermitRules.extended(state, one, now)).orElse(state);
     }
 
-    /** Returns the permit that is to be open after the step. Other terms get another key (G3). */
+    /**
+     * Returns the permit that is to be open after the step. A permit with changed terms gets a new
+     * key (G3).
+     */
     private Optional<PermitTerms> wanted(
         VoterStep step, Optional<PermitTerms> open, MonotonicTime now) {
       VoterState next = step.next();

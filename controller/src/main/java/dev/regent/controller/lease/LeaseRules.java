@@ -62,8 +62,10 @@ public final class LeaseRules {
 
   /**
    * Returns whether this voter would wait for the requested TTL after any restart (V3, V8). It is
-   * not enough that its maximum allows the TTL now. That maximum may come from a proposal that was
-   * never committed, which a later entry takes back. A holder names only committed revisions.
+   * not enough that its maximum TTL allows the TTL now, because that maximum may come from a
+   * proposal that was never committed, which a later entry takes back. The voter must therefore
+   * have the profile at the revision that the request names, and a holder names only committed
+   * revisions.
    */
   private static boolean allows(DatabaseState state, Message.LeaseTerms terms, Clock clock) {
     return state.profile().filter(known -> !terms.since().isAbove(known.since())).isPresent()
@@ -82,8 +84,9 @@ public final class LeaseRules {
   }
 
   /**
-   * Returns whether the slot's occupant is recorded as fenced, which is the exception in V1. A
-   * grant keeps the fenced token in the state until the promotion.
+   * Returns whether the token in the slot is recorded as fenced. Another token may then take the
+   * slot before it expires, which is the exception in V1. The state keeps the fenced token from the
+   * next grant until the promotion.
    */
   private static boolean isFenced(LeaseSlot slot, Phase phase) {
     return phase instanceof Phase.Granted granted

@@ -40,7 +40,10 @@ public record LocalNode(
         .map(Observations.Heard::what);
   }
 
-  /** Returns the verdict on the pooler, which only the report that the voter receives has. */
+  /**
+   * Returns the result of the pooler's health check. It comes from the agent's report to the voter,
+   * because the local {@code report} does not contain it.
+   */
   public Optional<PoolerVerdict> poolerVerdict() {
     return voter
         .observations()
@@ -82,7 +85,10 @@ public record LocalNode(
             .isPresent();
   }
 
-  /** Returns the node that may write during a pause. No other can be granted before it resumes. */
+  /**
+   * Returns the node that may write during a pause. No other node can be granted the primary role
+   * before the pause has ended.
+   */
   private static Optional<NodeId> writableInPause(Phase phase) {
     return switch (phase) {
       case Phase.Paused paused -> paused.primary();
@@ -140,7 +146,10 @@ public record LocalNode(
         .isPresent();
   }
 
-  /** Returns whether this node is in S, and commits wait for at least one member of S. */
+  /**
+   * Returns whether this node is in the synchronous set, and commits wait for at least one member
+   * of that set.
+   */
   public boolean isSynchronous() {
     return syncRole() != SyncRole.REPLICA;
   }

@@ -125,7 +125,11 @@ final class PatroniConfig {
             rules.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", rules)), by));
   }
 
-  /** A key that the body omits keeps the mode that was last requested, in force yet or not. */
+  /**
+   * Returns the requested mode, or nothing if the body has neither mode key. For a key that the
+   * body omits, the mode that was last requested supplies the value, even if it is not in force
+   * yet.
+   */
   private Optional<ProtectionMode> mode() {
     ProtectionMode present =
         node.voter()
@@ -173,7 +177,10 @@ final class PatroniConfig {
     return value(key, PatroniValues::parseBoolean, false, PatroniValues.BOOLEANS);
   }
 
-  /** Empty if the body omits the key, or if its value is refused. */
+  /**
+   * Parses the value of a key. Returns nothing if the body omits the key, or if its value is
+   * refused.
+   */
   private <T> Optional<T> value(
       String key, Function<String, Optional<T>> parser, T ifNull, String expected) {
     if (!body.has(key)) {

@@ -28,7 +28,10 @@ public final class PatroniHistory {
     return changes.reversed().stream().flatMap(change -> change.line().stream()).toList();
   }
 
-  /** A promotion, completed from the entries before it. */
+  /**
+   * A promotion. Its reason, and the timeline that it ended, are filled in from the entries before
+   * it.
+   */
   private static final class Change {
     private static final List<String> CAUSES =
         List.of("primary-revoked", "restart-planned", "restore-switch-started");
@@ -50,7 +53,7 @@ public final class PatroniHistory {
       }
     }
 
-    /** Empty for the first promotion, which ended no timeline. */
+    /** Returns the history line, or nothing for the first promotion, which ended no timeline. */
     Optional<List<Object>> line() {
       Promotion begun = promoted.lastPromoted().orElseThrow();
       return ended.map(before ->

@@ -132,7 +132,10 @@ public final class PatroniRequests {
         : good(switchover);
   }
 
-  /** Ignoring a condition or a misspelled time would restart a server that should keep running. */
+  /**
+   * Parses a restart request. Conditions and unknown fields are refused, because ignoring a
+   * condition or a misspelled {@code schedule} would restart a server that should keep running.
+   */
   private static Parsed restart(JsonNode json, Command restart) {
     for (String field : (Iterable<String>) json::fieldNames) {
       if (RESTART_CONDITIONS.contains(field)) {

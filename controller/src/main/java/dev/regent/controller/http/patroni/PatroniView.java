@@ -58,8 +58,8 @@ public record PatroniView(
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSSxxx").withZone(ZoneOffset.UTC);
 
   /**
-   * Where the server is: {@code location} on a primary, the others on a standby. As in Patroni,
-   * {@code replayed_timestamp} is null until a transaction has been replayed.
+   * The server's WAL positions: {@code location} on a primary, and the other fields on a standby.
+   * As in Patroni, {@code replayed_timestamp} is null until a transaction has been replayed.
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Xlog(

@@ -10,7 +10,10 @@ public enum Probe {
   STANDBY_LEADER,
   REPLICA,
   READ_ONLY,
-  /** This node is in S. Regent always uses quorum commit, so {@code /quorum} means the same. */
+  /**
+   * This node is in the synchronous set. Regent always uses quorum commit, so {@code /quorum} means
+   * the same.
+   */
   SYNCHRONOUS,
   READ_ONLY_SYNC,
   ASYNCHRONOUS,

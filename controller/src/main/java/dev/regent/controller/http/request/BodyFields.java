@@ -207,7 +207,7 @@ public final class BodyFields {
     return parsed(name, text -> Optional.of(text).filter(allowed.asMatchPredicate()), expected);
   }
 
-  /** Returns whether the body gives a value to none but these fields. */
+  /** Returns whether every non-null field of the body has one of these names. */
   boolean hasOnly(String... names) {
     return body.properties().stream()
         .allMatch(field -> field.getValue().isNull() || List.of(names).contains(field.getKey()));

@@ -18,7 +18,10 @@ public record Caller(Optional<AccessRole> role, Optional<String> proof) {
     return needed.isEmpty() || role.filter(own -> own.compareTo(needed.get()) >= 0).isPresent();
   }
 
-  /** Returns the name for the history: the one that the caller gives, followed by its proof. */
+  /**
+   * Returns the name for the history: the name that the caller gives, followed by what
+   * authenticated the caller.
+   */
   public String signed(String by) {
     return proof.map(with -> "%s, with %s".formatted(by, with)).orElse(by);
   }

@@ -13,7 +13,10 @@ import java.util.Optional;
 
 /** Checks and parses a {@link JsonBody}. */
 final class JsonBodyParser {
-  /** Converting a number takes time that grows with the square of its length. */
+  /**
+   * The longest number that is accepted. Converting a number takes time that grows with the square
+   * of its length.
+   */
   private static final int MAX_DIGITS = 100;
 
   private static final ObjectMapper MAPPER =

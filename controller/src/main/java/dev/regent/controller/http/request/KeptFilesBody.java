@@ -2,7 +2,10 @@ package dev.regent.controller.http.request;
 
 import java.util.Optional;
 
-/** A request for what a node keeps, which may name one item to delete. */
+/**
+ * A request for the list of replaced data directories and unarchived WAL that a node retains. It
+ * may name one item to delete.
+ */
 public record KeptFilesBody(Optional<String> delete, String by) {
   public static KeptFilesBody of(BodyFields fields) {
     return new KeptFilesBody(

@@ -31,7 +31,10 @@ public final class LoginLinks {
   private final SequencedMap<String, Grant> links = new LinkedHashMap<>();
   private final SequencedMap<String, Grant> sessions = new LinkedHashMap<>();
 
-  /** {@code owner} is the issuer as it was when it asked for the link. */
+  /**
+   * A link or a session. {@code issuer} checks the issuer's current credentials, and {@code owner}
+   * is the issuer as it was when it asked for the link.
+   */
   private record Grant(Supplier<Caller> issuer, Caller owner, AccessRole role, long since) {}
 
   public LoginLinks(LongSupplier nanos) {
@@ -48,7 +51,7 @@ public final class LoginLinks {
     return add(links, LINK_LIFETIME, new Grant(issuer, issuer.get(), role, nanos.getAsLong()));
   }
 
-  /** Spends a code, and returns the token of its session. */
+  /** Exchanges a code, which can be used only once, for the token of a new session. */
   public synchronized Optional<String> redeem(String code) {
     return Optional.ofNullable(links.remove(AccessToken.digest(code)))
         .filter(grant -> isWithin(grant, LINK_LIFETIME))
@@ -84,7 +87,10 @@ public final class LoginLinks {
     return secret;
   }
 
-  /** Ends the oldest grant of the issuer that has the most, but never one of a higher role. */
+  /**
+   * Removes the oldest link or session of the issuer that has the most. Issuers with a higher role
+   * than {@code asking} are exempt.
+   */
   private static void makeRoom(Collection<Grant> grants, Caller asking) {
     Map<Caller, Long> counts =
         grants.stream()

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes a request with an order from a witness to a data node, because only a data node can sign
- * it (W3). The data node checks the caller's token itself, and the witness adds no right of its
- * own.
+ * Forwards a request from a witness to a data node if its command must be signed, because only a
+ * data node can sign (W3). The data node checks the caller's token itself, and the witness adds no
+ * right of its own.
  */
 public final class OrderForwarding {
   private static final Logger LOG = LoggerFactory.getLogger(OrderForwarding.class);
@@ -58,7 +58,10 @@ public final class OrderForwarding {
     this.database = database;
   }
 
-  /** Returns nothing if this node can give the commands itself. Nodes that it hears come first. */
+  /**
+   * Returns the forwarding for these commands, or nothing if this node can give them itself. Data
+   * nodes with a recent report are tried first.
+   */
   public static Optional<OrderForwarding> of(
       ClusterSettings cluster, LocalNode node, List<Command> commands) {
     VoterState voter = node.voter();
@@ -128,7 +131,10 @@ public final class OrderForwarding {
     }
   }
 
-  /** Patroni's paths mean each node's first database cluster unless they name one. */
+  /**
+   * Returns the path with the database cluster named in its query. Without that, Patroni's paths
+   * would refer to the receiving node's first database cluster.
+   */
   private String target(HttpRequest request) {
     return request.getUri().path() + "?database=" + database;
   }

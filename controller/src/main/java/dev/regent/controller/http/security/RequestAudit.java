@@ -24,7 +24,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class RequestAudit {
   private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
 
-  /** These only read, and the nodes and the command line send them all the time. */
+  /**
+   * The actions that are not logged as commands, because the nodes and the command line send them
+   * all the time. They only read, except that an exchange can deliver a newer trust list.
+   */
   private static final Set<NodeAction> QUESTIONS =
       Set.of(
           NodeAction.NODE_KEYS,
@@ -95,7 +98,8 @@ public final class RequestAudit {
     record.put("status", status);
     arguments.ifPresent(noted -> record.putAll(noted.values()));
     AuditLog log = logs.computeIfAbsent(caller.role(), _ -> logFor(caller));
-    // An operator must not be able to hide a command behind a flood of other requests.
+    // An accepted command is logged regardless of the rate limit, so that an operator cannot hide
+    // it behind a flood of other requests.
     if (status == 202) {
       log.write(record);
     } else {

@@ -4,6 +4,9 @@ import java.util.concurrent.CompletionStage;
 
 /** What the HTTP server needs of a data node for an upgrade. Called by any thread; never blocks. */
 public interface UpgradeAccess {
-  /** Starts the work of a new request. The stage completes within seconds, even if that has not. */
+  /**
+   * Starts the work if the request is new. The stage completes within seconds, with an incomplete
+   * answer if the work is still running.
+   */
   CompletionStage<UpgradeCheck.Answer> check(UpgradeCheck request);
 }

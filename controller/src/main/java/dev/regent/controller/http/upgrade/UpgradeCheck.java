@@ -25,9 +25,9 @@ public record UpgradeCheck(
   public enum Step {
     /** Examine the node, and rehearse the upgrade if it is the primary. This changes nothing. */
     CHECK,
-    /** Examine the node, and make it ready for the ledger's upgrade. */
+    /** Examine the node, and prepare it for the upgrade that the ledger will start. */
     PREPARE,
-    /** Remove a preparation that the ledger has not started. */
+    /** Undo the preparation for an upgrade that the ledger has not started. */
     CANCEL,
     /** Examine the copy of an online upgrade, and make it ready to take over. */
     SWITCH

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Something that is under way, as the status lists it.
+ * An operation in progress, such as a backup or a role change, as the status lists it.
  *
  * @param node the node that it concerns, if it concerns only one
  */

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String> notRedundant) {
   private static final Duration URGENT_TIME_LEFT = Duration.ofMinutes(30);
 
-  /** Without a majority, all else that this node knows may be out of date. */
+  /**
+   * Returns the cluster's own alerts together with {@code problems}. Without a majority, only that
+   * alert is returned, because everything else that this node knows may be out of date.
+   */
   List<AlertView> with(List<AlertView> problems) {
     if (!quorum.held()) {
       return List.of(AlertView.noQuorum(voter.setup().self(), quorum.reason()));

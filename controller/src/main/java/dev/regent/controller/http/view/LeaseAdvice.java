@@ -19,12 +19,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the silences and round trips of the data nodes say about the choice of a profile.
+ * Advice on the choice of a timing profile, based on the primary's observed silences (gaps in its
+ * lease renewals or in PostgreSQL's responses) and on its round-trip times.
  *
  * @param observedMs how long the reporting nodes were the primary during the last days
  * @param shortestSafe the shortest profile that would have caused no more failovers than the
  *     longest one, and suits the round trip. It is absent if it is shorter than the lease in force
- *     and evidence is lacking, or if no profile suits the round trip.
+ *     and the primary has been observed for less than a day, or if no profile suits the round trip.
  * @param text the conclusion, in a sentence or two
  * @param silences the longest silences, the longest first
  * @param roundTrip from the primary to the farthest voter, once it has been measured
@@ -37,7 +38,10 @@ public record LeaseAdvice(
     List<SilenceView> silences,
     Optional<RoundTripView> roundTrip) {
 
-  /** Backups and snapshots, which cause most stalls, usually run once a day. */
+  /**
+   * How long the primary must be observed before a shorter profile is advised. Backups and
+   * snapshots, which cause most stalls, usually run once a day.
+   */
   private static final Duration ENOUGH = Duration.ofDays(1);
 
   private static final int SHOWN = 5;
@@ -102,7 +106,10 @@ public record LeaseAdvice(
     return nodes;
   }
 
-  /** The last report of a primary that was lost still has its round trip, which does not count. */
+  /**
+   * Returns the round trip that the current primary has measured. The last report of an earlier
+   * primary may still contain one, which is ignored.
+   */
   private static Optional<RoundTripView> roundTrip(
       VoterState voter, Map<NodeId, SilenceSummary> nodes) {
     return voter

@@ -12,7 +12,10 @@ final class MembershipViews {
 
   private MembershipViews() {}
 
-  /** A node without a vote is outside Akka Cluster, and therefore knows nothing of its members. */
+  /**
+   * Returns the state of each voter's daemon. The list is empty on a node without a vote, which is
+   * outside Akka Cluster and therefore knows nothing of its members.
+   */
   static List<StatusView.MemberView> members(VoterState voter, MonotonicTime now) {
     if (!voter.setup().order().contains(voter.setup().self())) {
       return List.of();
@@ -32,7 +35,10 @@ final class MembershipViews {
         .toList();
   }
 
-  /** Only the leader hears every voter, so another node may know fewer reasons. */
+  /**
+   * Returns the reasons why planned changes wait. Only the leader hears from every voter, so
+   * another node may know fewer of them.
+   */
   static List<String> obstacles(VoterState voter, MonotonicTime now) {
     return voter
         .replica()

@@ -93,7 +93,11 @@ public final class NodeViews {
         progress(node));
   }
 
-  /** A delayed standby is behind on purpose, and a restore is not about the node's own server. */
+  /**
+   * Returns the progress of the node's long-running step. Catching up is not shown for a delayed
+   * standby, which is behind on purpose. Neither is the copy of a restore, which does not concern
+   * the node's own server.
+   */
   private Optional<ProgressView> progress(NodeId node) {
     Observations heard = voter.observations();
     return heard

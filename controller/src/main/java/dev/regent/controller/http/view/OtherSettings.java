@@ -36,7 +36,10 @@ final class OtherSettings {
     return List.copyOf(differences);
   }
 
-  /** A node can join, or get a watchdog, after an operator has set a shorter profile (H4). */
+  /**
+   * Reports the nodes whose watchdog needs a longer lease than the profile in force has. That
+   * happens if a node joins, or gets a watchdog, after an operator has set a shorter profile (H4).
+   */
   private static List<String> watchdogs(VoterState voter) {
     Duration ttl = voter.setup().lease().ttl();
     return voter.observations().reports().values().stream()

@@ -79,7 +79,10 @@ public record PoolerView(
                 checks(voter, now)));
   }
 
-  /** Of two holders, the earlier one is about to give way. */
+  /**
+   * Returns the node that reports holding the pooler's address. If two do, this is the one that
+   * took it later, because the other is about to release it.
+   */
   private static Optional<String> addressHolder(
       VoterState voter, PoolerPlan plan, MonotonicTime now) {
     return voter.setup().database().dataNodes().stream()

@@ -18,7 +18,10 @@ import java.util.Optional;
 final class PossibleDataLoss {
   private PossibleDataLoss() {}
 
-  /** Returns those standbys. Any voter can find them, because agents report to all voters. */
+  /**
+   * Returns the running standbys that may lack acknowledged writes. Any voter can find them,
+   * because agents report to all voters.
+   */
   static List<NodeId> survivors(VoterState voter, MonotonicTime now) {
     return voter
         .replica()

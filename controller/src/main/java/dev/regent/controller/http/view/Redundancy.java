@@ -22,8 +22,9 @@ import java.util.stream.Stream;
  * Checks whether the cluster would still have a writable primary after the failure of any one node.
  *
  * <p>That requires a serving primary from which every other data node streams. In the synchronous
- * modes, each standby must be in S, and commits must wait for the wanted number of them (I8). Every
- * voter must be available too, because with a silent one the next loss may leave no majority.
+ * modes, each standby must be in the synchronous set, and commits must wait for the wanted number
+ * of them (I8). Every voter must be available too, because with a silent one the next loss may
+ * leave no majority.
  */
 final class Redundancy {
   private Redundancy() {}
@@ -32,7 +33,8 @@ final class Redundancy {
   static List<String> missing(
       VoterState voter, Quorum quorum, List<NodeView> nodes, List<VoterHealth> voters) {
     List<String> known = missing(voter, nodes, voters);
-    // Only the coordinator knows the voters' health, so without it the last good news is stale.
+    // Only the coordinator knows the voters' health. Without a quorum, an empty list may therefore
+    // be out of date.
     return known.isEmpty() && !quorum.held() ? List.of(quorum.reason()) : known;
   }
 
@@ -72,7 +74,8 @@ final class Redundancy {
 
   /** A cluster has fewer than three voters only while it grows again after a disaster (L9). */
   private static Optional<String> tooFewVoters(DatabaseState state) {
-    // A voter whose addition is still open cannot grant leases yet.
+    // While a voter is being added, count the former voters, because the new one cannot grant
+    // leases yet.
     int count = state.voters().former().orElse(state.voters().voters()).size();
     return count < 3
         ? Optional.of("the cluster has only %d of the 3 voters that it needs".formatted(count))
@@ -96,7 +99,10 @@ final class Redundancy {
         : Optional.of("no other node may become the primary");
   }
 
-  /** Returns whether the node is a silent data node, which has been reported already. */
+  /**
+   * Returns whether the node is a data node without a recent report. Such a node is already listed
+   * as silent.
+   */
   private static boolean isSilent(List<NodeView> nodes, NodeId node) {
     return nodes.stream()
         .anyMatch(one ->
@@ -202,7 +208,10 @@ final class Redundancy {
     return streams || node.delayMs().isPresent();
   }
 
-  /** In asynchronous mode, a standby beyond max-lag takes over only on an operator's command. */
+  /**
+   * Reports a standby that is more than max-lag behind in asynchronous mode, because it would take
+   * over only on an operator's command.
+   */
   private static Optional<String> ofLag(VoterState voter, NodeView node, DatabaseState state) {
     long most = voter.setup().database().maxLagBytes();
     return node.lagBytes()

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * The restore in the status of a database, and its events in the history.
  *
- * @param operation the revision of the order
+ * @param operation the revision at which the restore was ordered
  * @param stage restoring, ready, accepted, switching, abandoned or failed
  * @param timeline the timeline whose history the copy replays
  * @param host where the copy accepts read-only connections on {@code port}, while it is ready
@@ -38,7 +38,7 @@ public record RestoreView(
   /**
    * The fields that restores add to the status.
    *
-   * @param lastRestore the order of the last restore that became the live database
+   * @param lastRestore the operation (revision) of the last restore that became the live database
    */
   public record Fields(Optional<RestoreView> restore, Optional<String> lastRestore) {}
 
@@ -76,7 +76,10 @@ public record RestoreView(
             .map(NodeViews::copy));
   }
 
-  /** Returns whether a copy that this node reports is a restore, and not its own data directory. */
+  /**
+   * Returns whether the node is restoring a backup. The copy progress that it reports then belongs
+   * to the restore, and not to its own data directory.
+   */
   static boolean isRestoring(VoterState voter, NodeId node) {
     return voter
         .replica()

@@ -114,11 +114,12 @@ public record StatusView(
       String operation, String at, String command, Optional<String> node, String by) {}
 
   /**
-   * The synchronous set S, the number k, and the rule that PostgreSQL uses (S1).
+   * The synchronous set, the number of its members that must confirm each commit, and the rule that
+   * PostgreSQL uses (S1).
    *
-   * @param wantedConfirmations the k in the configuration, or the one that an operator has ordered
-   *     since
-   * @param planned the tightening that is under way
+   * @param wantedConfirmations the number in the configuration, or the one that an operator has
+   *     ordered since
+   * @param planned the stricter set that is being introduced
    * @param orderedMode the mode that was ordered, until it is in force
    */
   public record SyncView(
@@ -129,7 +130,10 @@ public record StatusView(
       Optional<PlannedSync> planned,
       Optional<String> orderedMode) {}
 
-  /** The synchronous set to which a tightening leads. */
+  /**
+   * The stricter synchronous set that replaces the current one once PostgreSQL enforces it and
+   * enough members have caught up.
+   */
   public record PlannedSync(List<String> members, int confirmations) {}
 
   /**
@@ -146,12 +150,12 @@ public record StatusView(
    *     unknown
    * @param priority decides between candidates that have the same WAL position; null for a witness
    * @param tags the operator's tags: never-primary, never-synchronous, no-readers, maintenance,
-   *     follows NODE and delay TIME
+   *     drained, follows NODE and delay TIME
    * @param follows the standby that it should stream from; null if it should stream from the
    *     primary
    * @param delayMs its apply delay; null if it has none
    * @param task the pending task, such as restart, copy or reload
-   * @param progress the long step that the node is in; null unless the report is fresh
+   * @param progress the node's long-running step, such as a rewind; null unless the report is fresh
    */
   public record NodeView(
       String node,
@@ -229,9 +233,9 @@ public record StatusView(
       Optional<SlotView> slot) {}
 
   /**
-   * A voter's lease slot, as that voter's clock showed it {@code ageMs} ago.
+   * A voter's lease grant, as that voter's clock showed it {@code ageMs} ago.
    *
-   * @param remainingMs the time until the slot expires; 0 if it is free
+   * @param remainingMs the time until the grant expires; 0 if it is free
    * @param silentMs the time since the last renewal of the watched token
    * @param opinion whether the voter may say that the primary is silent (V3)
    */

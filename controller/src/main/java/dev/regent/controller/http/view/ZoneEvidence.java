@@ -36,8 +36,9 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
   }
 
   /**
-   * Warns of zones that must not fail only because of their votes or of missing zones. A fault of a
-   * node raises not-redundant instead, and a limit of the machines is the operator's choice.
+   * Warns of zones that must not fail even if all nodes were healthy, because of where the votes
+   * are or because nodes lack a zone. A faulty node raises the alert not-redundant instead. A limit
+   * that follows from the available machines raises none, because it is the operator's choice.
    */
   static Optional<AlertView> alert(ZoneOutlook outlook) {
     List<ZoneOutlook.Verdict> zones =
@@ -56,7 +57,7 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
                         first.advice().map("; "::concat).orElse(""))));
   }
 
-  /** Returns why this voter cannot promise anything now. */
+  /** Returns why this voter cannot say at the moment that any zone may fail. */
   private Optional<String> doubt(Entry entry) {
     if (!quorum.held()) {
       return Optional.of(voter.setup().self() + " cannot reach a majority");
@@ -74,7 +75,10 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
         .flatMap(Redundancy::ofPrimary);
   }
 
-  /** An entry that is not known to be committed may be lost with the zone. */
+  /**
+   * Returns whether the event can affect which zones may fail. Until its entry is known to be
+   * committed, it may be lost together with a zone.
+   */
   private static boolean mayMatter(LedgerEvent event) {
     return !(event instanceof BackupEvent
         || event instanceof LedgerEvent.OfSchedule
@@ -111,7 +115,10 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
         : Optional.of("the witness %s is not receiving WAL".formatted(witness));
   }
 
-  /** A standby that is drained or has no WAL sender is about to leave S, whatever it reports. */
+  /**
+   * Returns why a standby cannot be relied on. One that is drained or has no WAL sender is about to
+   * leave the synchronous set, whatever it reports.
+   */
   private Optional<String> ofStandby(NodeView node, Phase.Primary primary, DatabaseState state) {
     if (state.isDrained(new NodeId(node.node()))) {
       return Optional.of(node.node() + " is drained");

@@ -21,7 +21,8 @@ import java.util.Optional;
  * @param stage what a running operation is doing
  * @param text what the command ordered
  * @param failure why the operation has failed
- * @param entries the command's own, and those up to its end, oldest first
+ * @param entries the command's own ledger entry, and those that follow until the operation ends,
+ *     oldest first
  */
 public record OperationView(
     String operation,
@@ -30,12 +31,16 @@ public record OperationView(
     String text,
     Optional<String> failure,
     List<HistoryView.EntryView> entries) {
-  /** A command that never ends would otherwise list every entry that follows it. */
+  /**
+   * Limits the listed entries. A command that never ends would otherwise list every entry that
+   * follows it.
+   */
   private static final int MAX_ENTRIES = 50;
 
   /**
-   * Empty if {@code history}, ordered newest first, lacks that entry. The list is read from its
-   * end, one entry at a time, and only until the outcome is known.
+   * Returns the state of an operation, or nothing if {@code history}, ordered newest first, lacks
+   * its entry. The list is read from its end, one entry at a time, and only until the outcome is
+   * known.
    */
   public static Optional<OperationView> of(Revision operation, List<Entry> history) {
     for (Iterator<Entry> later = history.reversed().iterator(); later.hasNext(); ) {

@@ -9,7 +9,10 @@ import java.util.StringJoiner;
 
 /** Describes the events that change PostgreSQL's settings. */
 final class SettingsTexts {
-  /** One command can change a thousand settings, and every reader gets the entry's text. */
+  /**
+   * Limits the text of an entry. One command can change a thousand settings, and every reader of
+   * the history gets that text.
+   */
   private static final int MAX_CHARACTERS = 10_000;
 
   private SettingsTexts() {}

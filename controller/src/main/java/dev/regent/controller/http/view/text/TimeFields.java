@@ -19,7 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The fields of a written time, which may come in any order. Every word must be one of them. */
+/**
+ * The fields of a time given as text, which may come in any order. Every word of the text must
+ * belong to one of the fields.
+ */
 final class TimeFields {
   private static final int MAX_LENGTH = 100;
   private static final Pattern EPOCH =
@@ -91,12 +94,18 @@ final class TimeFields {
         .orElseThrow();
   }
 
-  /** A day that the month does not have falls into another month. */
+  /**
+   * Returns the date in this year. A day that the month does not have, such as February 30, rolls
+   * over into another month.
+   */
   private static LocalDate inYear(Day day, int year) {
     return LocalDate.of(year, day.month(), 1).plusDays(day.ofMonth() - 1L);
   }
 
-  /** Rewrites seconds since 1970. From 2033 on they need an @, because 2027013114 may be a date. */
+  /**
+   * Converts seconds since 1970 to ISO 8601, and returns other text unchanged. Values from the year
+   * 2033 on need a leading {@code @}, because a number such as 2027013114 may be a date.
+   */
   private static String withoutEpoch(String text) {
     Matcher epoch = EPOCH.matcher(text);
     return epoch.matches()

@@ -42,7 +42,10 @@ public final class TimeText {
     return instant(time, fields, now);
   }
 
-  /** Parses a time whose default zone is that of {@code now}. A time of day is its next one. */
+  /**
+   * Parses a time whose default zone is that of {@code now}. A time of day without a date means its
+   * next occurrence.
+   */
   public static Instant upcoming(String text, ZonedDateTime now) {
     TimeFields fields = new TimeFields(text);
     if (fields.hasDate()) {

@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** Resolves a time zone's offset, abbreviation or name. It refuses one with several meanings. */
 final class ZoneNames {
-  /** The abbreviations that the time zone database uses today, after their offset. */
+  /**
+   * The abbreviations that the time zone database uses today. Each group is an offset followed by
+   * its abbreviations.
+   */
   private static final String ABBREVIATIONS =
       "-10 HST, -09 AKST HDT, -08 AKDT PST, -07 MST PDT, -06 CST MDT, -05 CDT CST EST,"
           + " -04 AST CDT EDT, -03:30 NST, -03 ADT, -02:30 NDT, +00 GMT UTC WET Z,"
@@ -36,7 +39,10 @@ final class ZoneNames {
     return time.toInstant(offsets.getFirst());
   }
 
-  /** The user's own zone decides what an abbreviation such as CST means, if it uses that one. */
+  /**
+   * Resolves a zone. An ambiguous abbreviation such as CST is accepted only if the user's own zone
+   * uses it, and then has that zone's meaning.
+   */
   static ZoneId zone(String name, Optional<ZoneId> own) {
     if (name.matches("[-+](\\d|(0\\d|1[0-8])((:[0-5]\\d){0,2}|[0-5]\\d))")) {
       return ZoneOffset.of(name);
@@ -54,7 +60,10 @@ final class ZoneNames {
     return meanings.isEmpty() ? region(name) : meanings.getFirst();
   }
 
-  /** UTC+3 is not accepted, because PostgreSQL reads it as west of Greenwich and people as east. */
+  /**
+   * Resolves a name such as Europe/Berlin. A form such as UTC+3 is not accepted, because PostgreSQL
+   * reads it as west of Greenwich and people read it as east.
+   */
   private static ZoneId region(String name) {
     return ZoneId.getAvailableZoneIds().stream()
         .filter(name::equalsIgnoreCase)
