@@ -24,7 +24,10 @@ public final class Acceptor {
     /** The voter persists these events and then promises. A repeated promise has no events. */
     record Promise(List<JournalEvent> persist) implements PrepareVerdict {}
 
-    /** The voter has made a conflicting promise, or it is shielding a live leader (L8). */
+    /**
+     * The voter has made a conflicting promise, or ({@code shielded}) it still hears from a live
+     * leader and so supports no other candidate (L8).
+     */
     record Refuse(boolean shielded) implements PrepareVerdict {}
 
     /** The voter is a learner and does not answer (L6). */

@@ -60,7 +60,10 @@ public final class Ballot {
         before.receipts());
   }
 
-  /** Records the start of a new term. A few recent ones are enough for a voter that was away. */
+  /**
+   * Adds the entry from which a new term continues to the list of such revisions. Only the last few
+   * are kept, which is enough for a voter that was away.
+   */
   private static Optional<List<Revision>> turning(Entry before) {
     List<Revision> turns = new ArrayList<>(before.turns().orElse(List.of()));
     turns.add(before.revision());

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica's role in the leader election. It is not persisted, because a term is never resumed
- * (L1).
+ * A replica's role in the leader election. It is not persisted, because a leader that restarts
+ * never continues its term (L1).
  */
 public sealed interface Leadership {
   /**
@@ -45,7 +45,10 @@ public sealed interface Leadership {
     return this instanceof Following following ? following.restsUntil() : MonotonicTime.ZERO;
   }
 
-  /** The replica asks whether a majority would promise, without persisting anything (L8). */
+  /**
+   * The replica holds a pre-vote: it asks whether a majority would promise, without persisting
+   * anything (L8).
+   */
   record Asking(Term term, List<Voter> willing, MonotonicTime until) implements Leadership {}
 
   /** The replica has persisted its own promise and is collecting those of the others (L1). */

@@ -23,7 +23,8 @@ import java.util.Optional;
  * @param incarnation identifies this journal. It is absent only before the {@code Created} event.
  * @param promised the highest term that the voter has promised, to {@code promisedTo} (L1)
  * @param accepted the highest entry that the voter has accepted (L2)
- * @param confirmed the newest vector of voters that it confirmed during the formation (L6)
+ * @param confirmed the newest list of founding voters that it confirmed while the ledger was being
+ *     formed (L6)
  * @param admitted false for a learner, which only stores Accepts (L6). It also becomes false when
  *     the ledger replaces this incarnation, so that an old copy of the journal needs a new
  *     admission. A voter that was removed stays admitted, because an older voter set may still
@@ -38,7 +39,10 @@ public record Replica(
     Optional<Confirmation> confirmed,
     boolean admitted) {
 
-  /** A vector of incarnations that the voter confirmed in a formation exchange. */
+  /**
+   * The founding voters, with their incarnations, that this voter confirmed in one attempt ({@code
+   * exchange}) to form the ledger.
+   */
   public record Confirmation(long exchange, List<Voter> vector) {}
 
   /** Returns a replica that has no journal yet. */
@@ -82,7 +86,10 @@ public record Replica(
     };
   }
 
-  /** The form in which {@code event} is stored after the events that led to this replica (M18). */
+  /**
+   * Returns {@code event} as the journal stores it next: without the large settings that this
+   * replica already has (M18).
+   */
   public JournalEvent abridged(JournalEvent event) {
     return event instanceof JournalEvent.EntryAccepted(var entry)
         ? new JournalEvent.EntryAccepted(Abridgement.abridge(entry, settings()))
@@ -155,8 +162,8 @@ public record Replica(
   }
 
   /**
-   * Returns whether this replica promises and acknowledges. A removed voter still does, but only
-   * voter sets that name it count it (M5).
+   * Returns whether this replica makes promises and acknowledges entries. A removed voter still
+   * does, but its answers count only in the older voter sets that name it (M5).
    */
   public boolean isElector() {
     return admitted && (isNamed() || hasLeft());

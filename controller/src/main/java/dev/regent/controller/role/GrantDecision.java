@@ -80,7 +80,10 @@ final class GrantDecision {
                 || WitnessView.isFetching(view.state(), report));
   }
 
-  /** PostgreSQL 12 must restart to disconnect its WAL receiver, so its answer is still to come. */
+  /**
+   * Returns whether the requested target's server is restarting. PostgreSQL 12 must restart to
+   * disconnect its WAL receiver, so the node's answer is still to come.
+   */
   private static boolean isRestartingTarget(Phase.Revoked revoked, NodeReport report) {
     return revoked.prefers(report.session().node())
         && switch (report.postgres().status()) {
@@ -126,7 +129,10 @@ final class GrantDecision {
             possiblyLost(view, revoked, chosen)));
   }
 
-  /** Returns the candidates (S2). An accepted loss makes every node that has answered one (S3). */
+  /**
+   * Returns the candidates (S2). If an operator has accepted data loss, every node that has
+   * answered is a candidate (S3).
+   */
   static List<NodeReport> candidates(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     return revoked.acceptDataLoss()
@@ -152,7 +158,10 @@ final class GrantDecision {
     return wanted.or(() -> best);
   }
 
-  /** An accepted loss only widens the choice, so a successor that loses nothing comes first. */
+  /**
+   * If an operator has accepted data loss, returns the best successor that would lose nothing.
+   * Accepting a loss only widens the choice, so such a successor is still preferred.
+   */
   private static Optional<NodeReport> withoutLoss(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> others =

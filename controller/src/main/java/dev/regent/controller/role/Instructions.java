@@ -85,9 +85,9 @@ public final class Instructions {
   }
 
   /**
-   * Returns whether the node is all but certain to be granted within moments. That needs the daemon
-   * of the old primary, which releases the lease, and whose server takes over again if this node
-   * cannot.
+   * Returns whether the node is almost certain to be granted the primary role within moments. That
+   * holds only if the old primary's daemon is running, because that daemon releases the lease, and
+   * its server takes over again if this node cannot.
    */
   private static boolean isSuccessor(DatabaseState state, Phase.Revoked revoked, NodeId node) {
     return revoked.reason() == RevokeReason.SWITCHOVER
@@ -186,7 +186,10 @@ public final class Instructions {
         nearby(state, holder.node(), node));
   }
 
-  /** Returns the standbys in the node's zone that may serve a copy, unless the primary is there. */
+  /**
+   * Returns the standbys in the node's zone from which it may take a base backup. Returns nothing
+   * if the primary is in that zone.
+   */
   private static Optional<List<NodeId>> nearby(DatabaseState state, NodeId primary, NodeId node) {
     if (state.zone(node).isEmpty() || state.isSameZone(node, primary)) {
       return Optional.empty();

@@ -27,7 +27,8 @@ public final class LeaderPlacement {
    * @param order the voters in order of preference as leader, with witnesses first
    */
   public static Optional<RoleDecision> decide(RoleView view, List<NodeId> order) {
-    // A change of the voters would end the permits, and no daemon could obtain new ones (G7).
+    // Change nothing while the primary's daemon is away. A change of the voters would end the
+    // permits with which its guard renews the lease, and only the daemon can obtain new ones (G7).
     if (UnattendedPrimary.isUnattended(view)) {
       return Optional.empty();
     }
@@ -56,7 +57,8 @@ public final class LeaderPlacement {
 
   /**
    * Transfers the leadership if the leader has had no two-way contact with the primary's agent for
-   * the suspect time, while R1 does not hold. The successor is a voter that has such contact (R7).
+   * the suspect time, although a majority does not suspect the primary (R1). The successor is a
+   * voter that has such contact (R7).
    */
   private static Optional<RoleDecision> outOfTouch(RoleView view) {
     Optional<NodeId> primary = holder(view);
@@ -80,9 +82,10 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Returns whether a voter is seeing the renewals of the primary's daemon. The opposite direction
-   * is checked separately. One round may be missing. If more are missing, the primary may be dead
-   * and R1 about to hold, and a transfer now would delay that failover by an election.
+   * Returns whether a voter is receiving the renewals of the primary's daemon. The opposite
+   * direction is checked separately. One renewal may be missing. If more are missing, the primary
+   * may be dead and about to be suspected (R1), and a transfer now would delay that failover by an
+   * election.
    */
   private static boolean renewsAt(RoleView view, NodeId voter) {
     return view.observations()
@@ -149,8 +152,8 @@ public final class LeaderPlacement {
 
   /**
    * Transfers the leadership to a witness, so that losing the primary's machine does not also lose
-   * the leader. A witness that has given up the leadership rests for three election timeouts on its
-   * own clock (R7), so this leader waits for four.
+   * the leader. A witness that has given up the leadership avoids leading for three election
+   * timeouts on its own clock (R7), so this leader waits for four.
    */
   private static Optional<RoleDecision> preferWitness(RoleView view, List<NodeId> order) {
     NodeId first = order.getFirst();
@@ -160,7 +163,10 @@ public final class LeaderPlacement {
         : Optional.empty();
   }
 
-  /** A drained leader hands over, so that stopping its machine causes no election (Z6). */
+  /**
+   * Transfers the leadership away from a drained node, so that stopping its machine causes no
+   * election (Z6).
+   */
   private static Optional<RoleDecision> leaveDrained(RoleView view, List<NodeId> order) {
     if (!view.state().isDrained(view.self())) {
       return Optional.empty();

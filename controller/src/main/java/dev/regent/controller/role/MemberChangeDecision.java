@@ -52,7 +52,10 @@ final class MemberChangeDecision {
         .map(member -> new LedgerEvent.TaskEnded(member.node()));
   }
 
-  /** An agent reports a restart as done when the server has stopped, before it starts again. */
+  /**
+   * Returns whether the node's server runs in its role. A task ends only then, because an agent
+   * reports a restart as done when the server has stopped, before it starts again.
+   */
   private static boolean isRunning(RoleView view, NodeReport report) {
     return report.session().node().equals(view.serving().holder().node())
         ? report.isWritable()
@@ -60,8 +63,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Closes an open change once the new voter is voting and its lease slot is no longer unknown. The
-   * former voter set is then no longer needed (M2).
+   * Completes the addition of a voter once the new voter is voting and its lease slot is no longer
+   * unknown. The former voter set is then no longer needed (M2).
    */
   private static Optional<LedgerEvent> settle(RoleView view) {
     List<Voter> former = view.state().voters().former().orElse(List.of());
@@ -73,7 +76,10 @@ final class MemberChangeDecision {
         .map(votes -> new LedgerEvent.VotersSettled());
   }
 
-  /** Removes a new voter that lost its journal before it voted, and so can never arrive (M2). */
+  /**
+   * Removes a new voter that lost its journal before it voted, because its addition can then never
+   * be completed (M2).
+   */
   private static Optional<LedgerEvent> takeBack(RoleView view) {
     return view.state().voters().voters().stream()
         .filter(voter -> view.state().voters().isOpen() && LastChange.isLongAgo(view))
@@ -118,7 +124,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Removes a voter. A new voter that never arrived may be removed while its own change is open.
+   * Removes a voter. A new voter that never began to vote may be removed even while its own
+   * addition is incomplete.
    */
   private static Optional<LedgerEvent> removeVoter(RoleView view, List<Member> members) {
     if (!LastChange.isLongAgo(view)

@@ -34,8 +34,8 @@ final class PromotionDecision {
     if (promoted.isPresent()) {
       return accept(view, granted, promoted.get());
     }
-    // A pre-promote hook may refuse every standby in turn. It does not run on the last promoted
-    // node.
+    // If the granted node reports that it must not be promoted, prefer the last promoted node. A
+    // pre-promote hook may refuse every standby in turn, but it does not run on that node.
     Optional<NodeId> instead =
         report
             .flatMap(NodeReport::problem)

@@ -36,7 +36,8 @@ final class RestoreDecision {
 
   private static Optional<LedgerEvent> giveUp(RoleView view, Restore restore) {
     return switch (restore.stage()) {
-      // A node that returned much later would otherwise replace the database unexpectedly.
+      // An accepted restore fails if its node stops reporting. A node that returned much later
+      // would otherwise replace the database unexpectedly.
       case Restore.Accepted _ when RestoreRules.isQuiet(view) ->
           silence(view, restore.node()).map(RestoreEvent.RestoreFailed::new);
       case Restore.Switching _ when view.state().phase() instanceof Phase.Revoked revoked ->

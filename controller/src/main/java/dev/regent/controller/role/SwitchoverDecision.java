@@ -43,7 +43,10 @@ final class SwitchoverDecision {
         : new RoleDecision.Hold(Reason.SWITCHING_OVER);
   }
 
-  /** A primary that is shutting down is going to stop in any case, so it does not keep its role. */
+  /**
+   * Returns whether the primary has declined to stop and is still serving. A primary whose node is
+   * shutting down does not count, because it is going to stop in any case.
+   */
   static boolean hasDeclined(RoleView view, NodeReport primary) {
     return primary.isWritable()
         && primary.open()

@@ -64,7 +64,10 @@ final class UpgradeDecision {
         .orElseGet(() -> new RoleDecision.Hold(Reason.UPGRADING));
   }
 
-  /** A standby that lacked WAL would stream after the upgrade, and have wrong rows (U2). */
+  /**
+   * Returns whether every standby has the WAL up to {@code end}. A standby that lacked some would
+   * still stream after the upgrade, but would have wrong rows (U2).
+   */
   private static boolean allStandbysHave(RoleView view, NodeId primary, WalPosition end) {
     return view.dataNodes().stream()
         .filter(node -> !node.equals(primary))
@@ -158,8 +161,8 @@ final class UpgradeDecision {
   }
 
   /**
-   * After a canceled switch, the source gets time to start again, because any other primary would
-   * end the upgrade (U7).
+   * Returns whether the grant waits for the upgrade's source. After a canceled switch, the source
+   * gets time to start again, because any other primary would end the upgrade (U7).
    */
   static boolean waitsForSource(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());

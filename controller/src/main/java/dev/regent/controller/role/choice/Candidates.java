@@ -58,9 +58,9 @@ public final class Candidates {
 
   /**
    * Selects the candidate with the highest (timeline, max(flushed, replayed)). Among equals, it
-   * excludes those with a much larger replay backlog, and then prefers a node that is neither full
-   * nor damaged (Q3), and one that is not drained (Z6). Priority, the last primary's zone (Z5) and
-   * the name decide the rest.
+   * excludes those with a much larger replay backlog, and then prefers a node that has neither a
+   * full disk nor damaged data (Q3), and one that is not drained (Z6). Priority, the last primary's
+   * zone (Z5) and the name decide the rest.
    */
   public static Optional<NodeReport> best(RoleView view, List<NodeReport> candidates) {
     Optional<WalPosition> furthest =
@@ -81,9 +81,9 @@ public final class Candidates {
   }
 
   /**
-   * Selects the target of a switchover. Every target catches up before it is promoted, so one that
-   * is ahead for a moment is no reason to leave the primary's zone (Z5), unless it has a higher
-   * priority.
+   * Selects the target of a switchover. It prefers the primary's zone (Z5), unless a node in
+   * another zone has a higher priority. Being ahead for a moment does not outweigh the zone,
+   * because every target catches up before it is promoted.
    */
   public static Optional<NodeReport> bestTarget(RoleView view, List<NodeReport> targets) {
     int highest =
@@ -164,7 +164,10 @@ public final class Candidates {
         .toList();
   }
 
-  /** Q3: an impaired node is no target of a switchover, unless the primary stops in any case. */
+  /**
+   * Returns why an impaired node cannot be the target of a switchover (Q3). It may be the target if
+   * the primary is stopping in any case.
+   */
   public static Optional<String> impairment(RoleView view, NodeReport target) {
     return target.impairment().filter(_ -> !view.isPrimaryStopping()).map("it "::concat);
   }

@@ -7,9 +7,9 @@ import java.util.TreeSet;
 
 /**
  * Rules for standbys that stream from another standby. The primary gets no feedback from such a
- * node, so it confirms no writes and is not a member of S (S1). Only the node's own agent can tell
- * whether the upstream standby is usable at the moment, and it streams from the primary until it
- * is.
+ * node, so it confirms no writes and is not in the synchronous set (S1). Only the node's own agent
+ * can tell whether the upstream standby is usable at the moment. While it is not, the node streams
+ * from the primary.
  */
 public final class Cascade {
   private Cascade() {}

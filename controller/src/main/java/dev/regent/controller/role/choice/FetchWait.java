@@ -48,7 +48,10 @@ public final class FetchWait {
         .filter(report -> !hasFailed(view, report));
   }
 
-  /** A node reports a failure until an attempt succeeds, but a long attempt reports progress. */
+  /**
+   * Returns whether the node's fetch has failed. A node keeps reporting a failure until an attempt
+   * succeeds, so the failure is ignored while a new attempt reports progress.
+   */
   private static boolean hasFailed(RoleView view, NodeReport report) {
     return report.copying().isEmpty()
         && report.problem().filter(one -> one.revision().equals(view.revision())).isPresent();

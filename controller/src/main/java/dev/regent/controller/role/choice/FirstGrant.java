@@ -50,9 +50,9 @@ public final class FirstGrant {
   }
 
   /**
-   * Begins the formation as a pause over an adopted primary (H6). A node that was paused before the
-   * formation runs a server that must keep running, and must not be touched until its guard is
-   * armed.
+   * Adopts a running primary, by starting the new cluster in a pause (H6). A node that was paused
+   * before the ledger was formed runs a server that must keep running, and must not be touched
+   * until its guard is armed.
    */
   private static RoleDecision pauseOver(List<NodeReport> holding) {
     List<SystemId> systems =
@@ -98,7 +98,10 @@ public final class FirstGrant {
     return grant(view, Candidates.best(view, holding).orElseThrow(), holding);
   }
 
-  /** The survivor of a recovery may have yet to switch to its upgraded directory (U4). */
+  /**
+   * Returns whether the node still runs the data directory that a major upgrade has replaced. The
+   * survivor of a disaster recovery may not have switched to its upgraded directory yet (U4).
+   */
   private static boolean isOld(RoleView view, NodeReport report) {
     return view.state()
         .upgrade()

@@ -19,7 +19,10 @@ public final class HandOver {
                 && (rank.timeline().equals(end.timeline()) || wasGranted(view, report)));
   }
 
-  /** Returns whether the node is on a timeline that a forced move has given up. */
+  /**
+   * Returns whether the node is on an abandoned timeline, which this site began after the other
+   * site had taken over by force.
+   */
   public static boolean isAbandoned(RoleView view, NodeReport report) {
     return !wasGranted(view, report)
         && view.state()

@@ -75,13 +75,18 @@ public final class PauseDecision {
   }
 
   /**
-   * A guard that has not heard of the pause keeps renewing, and its slots are then not free (G1).
+   * Returns whether every lease from before the pause has expired. Time alone does not show that: a
+   * guard that has not heard of the pause keeps renewing, and its lease slots are then not free
+   * (G1).
    */
   private static boolean isLeaseOver(RoleView view) {
     return LastChange.isLongAgo(view) && view.areSlotsFree();
   }
 
-  /** A profile works under any higher maximum TTL, so an early resume keeps the maximum (V8). */
+  /**
+   * Returns the maximum TTL after the resume. If a profile is set and the old lease may not be over
+   * yet, the maximum stays as it is, because a profile works under any higher maximum TTL (V8).
+   */
   private static Duration nextTtl(RoleView view) {
     return view.state().profile().isPresent() && !isLeaseOver(view)
         ? view.ttl()

@@ -8,7 +8,10 @@ public sealed interface RoleDecision {
   /** Propose this event, and act on it only after it is committed (L5). */
   record Propose(LedgerEvent event) implements RoleDecision {}
 
-  /** Ask all candidates for the report of S2, now that the old holder's lease has ended. */
+  /**
+   * Ask all candidates to disconnect their WAL receivers and report their positions (S2), now that
+   * the old holder's lease has ended.
+   */
   record AskReports() implements RoleDecision {}
 
   /** Transfer the leadership to another voter (R7). */

@@ -36,7 +36,7 @@ public final class Succession {
 
   /**
    * Returns the other nodes that would be candidates if the holder were lost now. A wrong forecast
-   * costs time, but no commit.
+   * costs time, but loses no commit.
    */
   static List<NodeReport> expected(RoleView view, NodeId holder) {
     boolean witnessAnswers = WitnessView.of(view).filter(WitnessView::canAnswer).isPresent();
@@ -58,7 +58,10 @@ public final class Succession {
     return expected(view, holder).stream().anyMatch(report -> Backlog.takesAtMost(limit, report));
   }
 
-  /** Returns whether the holder is sound and every node that could take over is not (Q3). */
+  /**
+   * Returns whether the holder is not impaired, by a full disk or damaged data for example, while
+   * every node that could take over is (Q3).
+   */
   public static boolean isForTheWorse(RoleView view, NodeId holder) {
     return view.fresh(holder).filter(Candidates::isSound).isPresent()
         && expected(view, holder).stream().noneMatch(Candidates::isSound);
@@ -106,8 +109,8 @@ public final class Succession {
   }
 
   /**
-   * The witness answers through the nodes that have fetched its WAL (N4). Such a node must not be
-   * behind any member that has answered.
+   * Returns the nodes that are candidates because they have fetched the witness's WAL, which counts
+   * as the witness's answer (N4). Such a node must not be behind any member of S that has answered.
    */
   private static List<NodeReport> throughWitness(
       SyncSet sync, List<NodeReport> fetched, List<NodeReport> members) {

@@ -34,9 +34,9 @@ public final class UnattendedPrimary {
   }
 
   /**
-   * Returns whether the holder has not reported for so long that a standby should replace it. No
-   * process would notice if its PostgreSQL hung. A leader that has just thawed has no contacts, so
-   * it does not blame the primary for its own pause.
+   * Returns whether the holder has not reported for so long that a standby should replace it,
+   * because no process would notice if its PostgreSQL hung. A leader that was itself frozen has no
+   * contacts at first, and so does not blame the primary for that silence.
    */
   public static boolean isOverdue(RoleView view, NodeId holder) {
     boolean downed = view.observations().membership().state(holder) == Membership.State.DOWNED;

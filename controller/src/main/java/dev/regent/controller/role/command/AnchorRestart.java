@@ -16,9 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Restarts a standby that needs a restart before logical slots can follow to it. The standby asks
- * only while it has no clients. It leaves the synchronous set first, as for {@code regent restart},
- * and is not restarted at all if commits would have to wait for it.
+ * Restarts a standby that needs a restart before the primary's logical replication slots can fail
+ * over to it. The standby requests the restart only while it has no clients. It leaves the
+ * synchronous set first, as for {@code regent restart}, and is not restarted at all if commits
+ * would have to wait for it.
  */
 public final class AnchorRestart {
   /** The ledger must be unchanged for this long, so that the request is newer than any restart. */

@@ -55,7 +55,10 @@ public final class CommandRules {
         .orElseGet(() -> admitted(view, command));
   }
 
-  /** Returns the advice that holds in this state. */
+  /**
+   * Returns the source of hints for refusals. It checks a command against the current state before
+   * a hint recommends it.
+   */
   public static Advice advice(RoleView view) {
     return new Advice(command ->
         decide(view, command) instanceof Verdict.Refuse(var refusal)
@@ -63,7 +66,10 @@ public final class CommandRules {
             : unconfirmedFormat(view, command));
   }
 
-  /** A silent node may not have told the leader that it can read a newer format (M17). */
+  /**
+   * Returns an obstacle if the command needs a newer ledger format and a node is silent. That node
+   * may not have told the leader that it can read the format (M17).
+   */
   private static Optional<String> unconfirmedFormat(RoleView view, Command command) {
     boolean isNew = command.format() >= Format.SCHEDULE && command.format() > view.state().format();
     return view.settings().nodes().stream()
@@ -144,7 +150,10 @@ public final class CommandRules {
             token.get(), RevokeReason.OPERATOR, failover.target(), failover.acceptDataLoss()));
   }
 
-  /** No accepted loss makes such a node a candidate (S2). */
+  /**
+   * Refuses a target whose rewind or new copy is unfinished. Such a node is not a candidate even if
+   * data loss is accepted (S2).
+   */
   private static Optional<Verdict> halfWritten(RoleView view, NodeId target) {
     String why = " cannot be promoted, because a rewind or a new copy of its data is unfinished";
     return view.fresh(target)

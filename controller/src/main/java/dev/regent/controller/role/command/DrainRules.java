@@ -133,7 +133,10 @@ public final class DrainRules {
                     CommandRules.advice(view).availabilityFirst())));
   }
 
-  /** Starts the switchover that a drained primary is due, as soon as an operator could start it. */
+  /**
+   * Starts the pending switchover of a drained primary, as soon as an operator's switchover would
+   * be accepted.
+   */
   public static Optional<RoleDecision> handOver(RoleView view, NodeId primary) {
     if (view.state().tags(primary).drain().filter(NodeTags.Drain.ORDERED::equals).isEmpty()) {
       return Optional.empty();

@@ -109,8 +109,8 @@ public final class MemberRules {
   }
 
   /**
-   * Returns whether protection mode cannot do without this standby. The witness stands in only for
-   * an absence that ends, so a standby must remain that can confirm commits again afterwards.
+   * Returns whether protection mode cannot do without this standby. The witness stands in only
+   * during a temporary absence, so a standby must remain that can confirm commits again afterwards.
    */
   private static boolean wouldStall(RoleView view, NodeId node, Optional<NodeTags> next) {
     DatabaseState state = view.state();
@@ -139,7 +139,8 @@ public final class MemberRules {
         set.zone().isEmpty()
             && view.settings().nodes().stream()
                 .allMatch(other -> other.equals(node) || view.state().zone(other).isEmpty());
-    // Without any zone, nothing would lower k again.
+    // Keep the last zone while the zones have raised the number of confirmations. Without any zone,
+    // nothing would lower that number again.
     if (isLast && view.state().syncRule().required() > view.wantedConfirmations()) {
       return refuse(
           Kind.CONFLICT,

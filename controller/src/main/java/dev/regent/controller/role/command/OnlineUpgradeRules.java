@@ -51,7 +51,10 @@ final class OnlineUpgradeRules {
         ScheduleRules.isSettled(view) ? why + ", or run regent upgrade-postgres " + option : why);
   }
 
-  /** A report from an earlier stage says nothing about the copies as they are now. */
+  /**
+   * Decides on a node's report about the copies. A report from an earlier stage is refused, because
+   * it says nothing about the copies as they are now.
+   */
   static Verdict reported(RoleView view, MajorUpgradeCommand.ReportUpgrade report) {
     return whileReplicating(
         view,

@@ -11,7 +11,10 @@ import dev.regent.protocol.state.OrderChange;
 final class OrderRules {
   private OrderRules() {}
 
-  /** A signed order replaces the last one, so it must not undo a change that its signer missed. */
+  /**
+   * Decides the command. It is refused if its signer had not seen the latest order on the same
+   * subject, because a signed order replaces that one and would undo it.
+   */
   static Verdict decide(RoleView view, OrderCommand command) {
     long stored = OrderChange.lastNumber(view.state(), command.signed().order().subject());
     if (command.seen().filter(seen -> seen != stored).isPresent()) {

@@ -41,7 +41,10 @@ public final class PlannedChanges {
         .toList();
   }
 
-  /** A downed node that the leader does not hear either is gone, so waiting would not help. */
+  /**
+   * Returns why this node delays planned changes. A downed node from which the leader does not hear
+   * either delays nothing: it is gone, so waiting would not help.
+   */
   private static Optional<String> obstacle(RoleView view, NodeId node, Membership.Status status) {
     Optional<String> what =
         switch (status.state()) {

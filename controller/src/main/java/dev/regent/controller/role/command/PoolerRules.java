@@ -30,7 +30,10 @@ public final class PoolerRules {
         .orElseGet(() -> new Verdict.Do(new LedgerEvent.PoolerChanged(next, order.by())));
   }
 
-  /** An order about the address keeps the pool size, and any other order keeps the address. */
+  /**
+   * Merges a command's plan with the current one. A command that sets or removes the address keeps
+   * the pool size unless it names one, and any other command keeps the address.
+   */
   public static PoolerPlan merged(
       PoolerPlan wanted, boolean removesAddress, Optional<PoolerPlan> current) {
     return wanted.address().isPresent() || removesAddress

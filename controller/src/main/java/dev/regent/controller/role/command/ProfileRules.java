@@ -46,8 +46,9 @@ final class ProfileRules {
   }
 
   /**
-   * A guard sets its watchdog up for the lease of its node's file. Under a shorter lease, the
-   * watchdog would reset the machine too late, or could not be used at all (H4).
+   * Returns why a node's watchdog may not suit a lease of this TTL. A guard sets its watchdog up
+   * for the lease in its node's configuration file. Under a shorter lease, the watchdog would reset
+   * the machine too late, or could not be used at all (H4).
    */
   private static Optional<String> obstacle(RoleView view, NodeId node, Duration ttl) {
     Optional<NodeReport> report = view.fresh(node);

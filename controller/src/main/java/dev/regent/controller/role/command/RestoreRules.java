@@ -48,7 +48,11 @@ public final class RestoreRules {
     };
   }
 
-  /** Refuses a second restore. One that is ready may be moved, and a lost one may be replaced. */
+  /**
+   * Refuses a second restore, with three exceptions: a failed restore may be replaced, so may one
+   * whose node has stopped reporting before it was accepted, and one that is ready may get a new
+   * target.
+   */
   private static Optional<Verdict> obstacle(
       RoleView view, Restore current, Command.StartRestore order) {
     boolean isLost = view.fresh(current.node()).isEmpty();
@@ -91,7 +95,10 @@ public final class RestoreRules {
         new RestoreEvent.RestoreOrdered(node, order.target(), timeline, order.by(), tablespaces));
   }
 
-  /** Prefers the node that has a copy, and then a standby, so that the primary has no more load. */
+  /**
+   * Chooses the node for a restore. It prefers the node of the current restore, then one that may
+   * become the primary, and then a standby, which spares the primary the load.
+   */
   private static NodeId defaultNode(RoleView view, NodeId primary) {
     Optional<NodeId> before = view.state().restore().map(Restore::node);
     return view.dataNodes().stream()
@@ -123,7 +130,10 @@ public final class RestoreRules {
                 new RestoreEvent.RestoreAccepted(ready.point(), view.nextTimeline(), order.by())));
   }
 
-  /** A failed restore records only the reason, because the advice would soon be out of date. */
+  /**
+   * Why a copy cannot become the primary, and what to do about it. A failed restore records only
+   * {@code why}, because the advice would soon be out of date.
+   */
   private record Obstacle(String why, String advice) {}
 
   /** Returns why the copy on this node cannot become the primary now. */
@@ -187,9 +197,9 @@ public final class RestoreRules {
   }
 
   /**
-   * Starts the switch if the copy's timeline is still the highest. After a failover it is not, and
-   * the copy first moves to a new one, because its next promotion must skip no timeline that has a
-   * history of its own (B2).
+   * Starts the switch if the copy's timeline is still the highest. After a failover it is not. The
+   * copy then first moves to a new timeline, because its next promotion must not skip a timeline
+   * that has a history of its own (B2).
    */
   private static LedgerEvent prepared(
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {

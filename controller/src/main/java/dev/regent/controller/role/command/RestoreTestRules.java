@@ -30,7 +30,10 @@ final class RestoreTestRules {
     };
   }
 
-  /** A new order replaces one whose node has failed or has become the primary. */
+  /**
+   * Orders a restore test on a standby. It replaces a test whose node has failed or has become the
+   * primary.
+   */
   private static Verdict start(RoleView view, Backups backups, String by) {
     if (backups.last().isEmpty() && backups.summary().filter(it -> it.count() > 0).isEmpty()) {
       return CommandRules.refuse(Kind.CONFLICT, "the first backup has not finished yet");

@@ -53,14 +53,18 @@ public final class SettingsRules {
             CommandRules.refuse(Kind.INVALID, "the rules contain a zero byte; send a text file"));
   }
 
-  /** Signed settings replace all, so they must not undo a change that their signer did not see. */
+  /**
+   * Decides a change of signed settings. They replace all settings, so the command is refused if
+   * the settings have changed since its signer read them.
+   */
   static Verdict decide(RoleView view, Command.Signed order) {
     Revision since = view.state().serverSettings().orElse(ServerSettings.NONE).since();
     if (!since.equals(order.after().since())) {
       return CommandRules.refuse(Kind.CONFLICT, "the settings changed meanwhile; ask again");
     }
     Verdict verdict = decide(view, order.change());
-    // A change of nothing stores the signature of a new authority.
+    // An empty change is allowed here, because it stores the signature of a new certificate
+    // authority.
     boolean isEmpty =
         order.change() instanceof Command.SetParameters set
             && set.set().isEmpty()
@@ -162,7 +166,7 @@ public final class SettingsRules {
     return ServerParameters.finding(name, value, "not changed", view.dataNodes().size());
   }
 
-  /** PostgreSQL ignores case in the names of settings. */
+  /** Converts the names to lowercase, because PostgreSQL ignores case in the names of settings. */
   private static SortedMap<String, String> caseless(SortedMap<String, String> parameters) {
     TreeMap<String, String> lower = new TreeMap<>();
     parameters.forEach((name, value) -> lower.put(lower(name), value));
