@@ -133,8 +133,8 @@ public record AgentState(
   }
 
   /**
-   * Returns whether only time stands between now and the next job. The agent must be idle and not
-   * paused, and a probe must have started since the last job ended.
+   * Returns whether the next job may start as soon as any retry delay has passed. The agent must be
+   * idle and not paused, and a probe must have started since the last job ended.
    */
   boolean mayStartNext() {
     return !paused

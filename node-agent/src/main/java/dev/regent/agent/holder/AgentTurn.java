@@ -221,8 +221,8 @@ final class AgentTurn {
   }
 
   /**
-   * Requests a report, except between two primaries. The leader then waits only for a candidate's
-   * answer and for the promotion, and other reports would delay those.
+   * Requests a report, except during a change of primary. The leader then waits only for a
+   * candidate's answer and for the promotion, and other reports would delay those.
    */
   void reportProgress() {
     if (desired()

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * @param keepers the permits that this daemon has received
  * @param plan the plan that this daemon last gave to the guard
  * @param askedAt when the agent last asked the guard for its deadline
- * @param answeredFor the time of the last question that the guard has answered
- * @param notBefore the last jump of the wall clock. Earlier rounds of the guard confirm nothing
- *     (V5).
+ * @param answeredFor when the agent asked the last question that the guard has answered
+ * @param notBefore when the wall clock last jumped. Rounds that the guard sent earlier confirm
+ *     nothing (V5).
  */
 public record Delegation(
     boolean active,

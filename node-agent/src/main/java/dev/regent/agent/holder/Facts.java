@@ -249,7 +249,10 @@ public record Facts(
         problem);
   }
 
-  /** Forgets the promise of S2, because a newer Instruction has ended it. */
+  /**
+   * Forgets the reported promise to follow no older primary (S2), because a newer Instruction has
+   * ended it.
+   */
   Facts withoutCut() {
     return new Facts(
         observed,

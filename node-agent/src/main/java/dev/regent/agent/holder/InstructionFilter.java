@@ -14,7 +14,10 @@ import java.util.Optional;
 final class InstructionFilter {
   private InstructionFilter() {}
 
-  /** M18: an Instruction that cannot be restored is treated as lost; the leader then sends all. */
+  /**
+   * Handles an Instruction. An abridged one whose omitted settings this node does not have is
+   * treated as lost, and the leader then sends it in full (M18).
+   */
   static void received(AgentTurn turn, NodeId from, Instruction instruction) {
     instruction
         .restored(turn.order().flatMap(Instruction::serverSettings))
@@ -80,8 +83,8 @@ final class InstructionFilter {
   }
 
   /**
-   * Resets the state for a new desired state. Earlier failures no longer apply, and a promise of S2
-   * may end.
+   * Resets the state for a new desired state. Earlier failures no longer apply, and the promise to
+   * follow no older primary (S2) may end.
    */
   private static void startOver(AgentTurn turn, Desired desired) {
     turn.become(turn.work().afresh(turn.now()));

@@ -22,8 +22,9 @@ final class LeaseHolder {
   private LeaseHolder() {}
 
   /**
-   * Confirms the lease if the wall clock has jumped against the boot clock by more than the fence
-   * budget (V5). The jump may be a step by a time daemon, or a pause that the boot clock missed.
+   * Renews the lease at once if the wall clock has jumped against the boot clock by more than the
+   * fence budget (V5). The node fences itself unless that renewal succeeds within the budget. The
+   * jump may be a step by a time daemon, or a freeze of the machine that the boot clock missed.
    */
   static void checkClocks(AgentTurn turn, Instant wall) {
     Duration offset =
@@ -136,12 +137,16 @@ final class LeaseHolder {
     turn.become(turn.lease().sending(round, turn.now().plus(turn.setup().lease().renewInterval())));
     turn.sendVoters(new Message.LeaseRequest(token, turn.session(), round, terms(turn)));
     if (turn.lease().isLive(turn.now())) {
-      // Both have the same interval, so they can share their packets.
+      // Reports and renewals have the same interval, so sending them together lets them share
+      // packets.
       turn.reportSoon();
     }
   }
 
-  /** Returns what this holder asks for once an operator has set a profile (V8). */
+  /**
+   * Returns the TTL that this node requests, and the revision of its profile. It is empty until an
+   * operator has set a profile (V8).
+   */
   static Optional<Message.LeaseTerms> terms(AgentTurn turn) {
     return turn.order()
         .flatMap(Instruction::profile)
@@ -165,9 +170,9 @@ final class LeaseHolder {
     if (!current || voters.isEmpty()) {
       return;
     }
-    // Ignore voters that know a newer voter set (L7). Suppose that the replacement of b by b'
-    // commits at a and w, and a's agent does not hear of it. Then a and the old b would still be a
-    // majority here, while w and b' are a majority of the voters that decide.
+    // Ignore voters that know a newer voter set (L7). Suppose that voter b is replaced by b', that
+    // voters a and w commit this, and that a's agent does not hear of it. Then a and the old b
+    // would still be a majority here, while w and b' are a majority of the new set.
     if (ack.votersSince().isAbove(voters.get().since())) {
       return;
     }

@@ -171,7 +171,10 @@ final class Outcomes {
     }
   }
 
-  /** Lets the poolers log in while the job still confirms the synchronous rule. */
+  /**
+   * Records and reports that the server admits clients, so that the poolers can log in while the
+   * job is still verifying the synchronous rule.
+   */
   static void openedDuringJob(AgentTurn turn) {
     if (turn.work().running().filter(running -> opens(running.job())).isPresent()) {
       opened(turn);
@@ -229,9 +232,9 @@ final class Outcomes {
   }
 
   /**
-   * Records a failure and schedules the retry. The delay doubles with each failure, and a failure
-   * that a retry cannot fix waits much longer, or for a new Instruction. The problem is reported at
-   * the newest revision, because a job that was not canceled is still wanted.
+   * Records a failure and schedules the retry. The delay doubles with each failure. After a failure
+   * that a retry cannot fix, the agent waits 30 s or until the desired state changes. The problem
+   * is reported at the newest revision, because a job that was not canceled is still wanted.
    */
   private static void failed(
       AgentTurn turn, AgentState.Running running, JobResult.Failed failed, AgentState.Work work) {

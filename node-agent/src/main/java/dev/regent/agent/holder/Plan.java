@@ -157,9 +157,9 @@ final class Plan {
   }
 
   /**
-   * Returns whether one reload may also admit clients, because k = 0 is committed (R6). After a
-   * failure the steps are separate, so that faulty access rules do not hold up the synchronous
-   * rule.
+   * Returns whether the reload that applies the synchronous rule may also admit clients, because
+   * the ledger requires no synchronous standby (R6). After a failure the steps are separate, so
+   * that faulty pg_hba.conf rules do not hold up the synchronous rule.
    */
   private static boolean opensAtOnce(AgentTurn turn, Desired.Serve serve) {
     boolean waitsForNobody = serve.sync().isAlone() && serve.rule().required() == 0;
@@ -170,10 +170,11 @@ final class Plan {
   }
 
   /**
-   * Returns whether the synchronous rule is known to be in force. While the ledger is waiting to
-   * follow PostgreSQL, x must be read under the current revision, even if the rule is older (S1).
-   * The same applies when the rule waits for no standby, because the ledger may be about to end its
-   * guarantee (M12).
+   * Returns whether the synchronous rule is known to be in force. If the ledger's synchronous set
+   * does not match the rule yet, the leader is waiting for a WAL position that was read with the
+   * rule in force. That position must be read under the current revision, even if the rule is older
+   * (S1). The same applies when the rule waits for no standby, because the ledger may be about to
+   * end its guarantee (M12).
    */
   static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
@@ -185,7 +186,10 @@ final class Plan {
         .isPresent();
   }
 
-  /** Admits clients once k = 0, or k members of S have flushed past the end of recovery (R6). */
+  /**
+   * Admits clients once the required number of synchronous standbys, which may be zero, have
+   * flushed up to the end of recovery (R6).
+   */
   private static Optional<Job> open(AgentTurn turn, Desired.Serve serve) {
     Observation seen = turn.facts().observed().orElseThrow();
     if (seen.acceptsClients()) {
@@ -206,7 +210,10 @@ final class Plan {
         : Optional.empty();
   }
 
-  /** Orders the checkpoint that a rewind needs, while the former primary is still recovering. */
+  /**
+   * Orders one checkpoint after the promotion. A rewind of the former primary needs it, and it can
+   * run while that node is still recovering.
+   */
   private static Optional<Job> checkpointOnce(AgentTurn turn, Token token) {
     boolean pending =
         turn.facts().promoted().filter(done -> done.token().equals(token)).isPresent()
@@ -248,8 +255,9 @@ final class Plan {
 
   /**
    * Keeps the server in recovery with its WAL receiver durably disconnected (S2). This need not
-   * wait for a report request, because no standby should follow a revoked primary. A task of a
-   * restore comes first, so that the node reports on the directory that the ledger means (B3, B4).
+   * wait for a report request, because no standby should follow a revoked primary. A pending step
+   * of a restore comes first, so that the node reports on the data directory that the ledger
+   * expects to be in place (B3, B4).
    */
   private static Optional<Job> stand(AgentTurn turn) {
     Optional<NodeTask> restore =
@@ -271,7 +279,11 @@ final class Plan {
     return mayCut ? Optional.of(new Job.Cut(turn.obeyed(), closes)) : inRecovery(turn);
   }
 
-  /** The node answers first, so that an operator can still promote it if the store is lost. */
+  /**
+   * Returns the job that fetches the witness's WAL, if one is due. The node answers the leader's
+   * report request before it fetches, so that an operator can still promote it if the witness's
+   * store is lost.
+   */
   private static Optional<Job> fetch(AgentTurn turn) {
     boolean isDue =
         turn.facts()
@@ -334,7 +346,7 @@ final class Plan {
 
   /**
    * Returns whether this node knows the primary's address. The addresses of the other site come
-   * only from this node's file.
+   * only from this node's configuration file.
    */
   static boolean isKnown(AgentTurn turn, Desired.Follow follow) {
     return turn.setup().database().server(follow.primary().node()).isPresent();

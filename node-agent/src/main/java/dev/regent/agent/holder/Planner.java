@@ -59,7 +59,8 @@ final class Planner {
   }
 
   /**
-   * Stopping the WAL receiver is right in whatever state an attempt to follow has left the server.
+   * Returns whether the WAL receiver is to be stopped after an attempt to follow. That needs no new
+   * probe, because it is right in whatever state the attempt has left the server.
    */
   private static boolean cutsAfterFollowing(AgentTurn turn) {
     return turn.work().last().filter(last -> last.job() instanceof Job.Follow).isPresent()
@@ -117,7 +118,8 @@ final class Planner {
               .isPresent();
       case Job.StopForSwitchover stop ->
           desired.filter(Desired.HandOff.class::isInstance).isPresent();
-      // A checkpoint can take an hour, and commits may be waiting for a new synchronous rule.
+      // A checkpoint is canceled when the synchronous rule changes. It can take an hour, and
+      // commits may be waiting for the new rule.
       case Job.Checkpoint checkpoint ->
           desired
               .filter(d -> d instanceof Desired.Serve serve && Plan.isInForce(turn, serve))
@@ -131,16 +133,19 @@ final class Planner {
     };
   }
 
-  /** A fetch can take an hour, and a primary that has returned needs its standby. */
+  /**
+   * Returns whether a fetch of the witness's WAL may continue. It is canceled once this node is to
+   * follow a primary again, because a fetch can take an hour and that primary needs its standby.
+   */
   private static boolean isFetchWanted(AgentTurn turn) {
     return turn.order().flatMap(Instruction::witness).flatMap(WitnessOrder::counted).isPresent()
         && turn.desired().filter(Desired.Follow.class::isInstance).isEmpty();
   }
 
   /**
-   * Releases a revoked token (V4, V7). The token is marked dead first, and the slots are released
-   * only when the server is certainly not writable. The Release is repeated at each heartbeat
-   * interval until the Instruction changes.
+   * Releases a revoked token (V4, V7). The token is marked dead first, and the voters' lease grants
+   * are released only when the server is certainly not writable. The Release is repeated at each
+   * heartbeat interval until the Instruction changes.
    */
   private static void release(AgentTurn turn) {
     if (!(turn.desired().orElse(new Desired.Observe()) instanceof Desired.Yield yield)) {

@@ -89,7 +89,10 @@ final class Reporter {
         facts.progress().bytesPerSecond(), facts.withoutProgress(now).toMillis());
   }
 
-  /** Hides an unresponsive server's status until the suspect time has passed (I12). */
+  /**
+   * Returns the server's state for a report. An unresponsive server is reported as PRIMARY if it
+   * has the lease, and otherwise as STARTING, until the suspect time has passed (I12).
+   */
   private static PostgresView patient(AgentState state, PostgresView view, MonotonicTime now) {
     boolean early =
         view.status() == PostgresStatus.UNRESPONSIVE

@@ -35,7 +35,8 @@ final class UpgradeSteps {
           Optional.of(Kind.SWITCH)
               .filter(_ -> upgrade.mayHaveSwitched())
               .filter(_ -> !(desired instanceof Desired.Rest || desired instanceof Desired.Retire))
-              // A crash between the two renames leaves no data directory at all.
+              // The switch also runs if there is no data directory, as after a crash between its
+              // two renames.
               .filter(_ ->
                   hasOldDirectory(turn, upgrade)
                       || (turn.status() == PostgresStatus.ABSENT && !isDone));

@@ -10,8 +10,9 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Signs and checks the datagrams between a guard and a keeper (G3). One has a byte for its kind,
- * the ID of its key, its round, and the HMAC-SHA256 of those three. It is not thread-safe.
+ * Signs and checks the datagrams between a guard and a keeper (G3). A datagram has a byte for its
+ * kind, the ID of its key, its round, and the HMAC-SHA256 of those three. This class is not
+ * thread-safe.
  */
 final class Datagrams {
   static final int BYTES = 1 + Long.BYTES + Long.BYTES + 32;
@@ -20,7 +21,7 @@ final class Datagrams {
 
   private final Mac mac;
 
-  /** What a datagram says. */
+  /** The kind of a datagram. */
   enum Kind {
     REQUEST,
     ACK

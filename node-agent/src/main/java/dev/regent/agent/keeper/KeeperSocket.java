@@ -24,7 +24,10 @@ import java.util.function.Supplier;
  * and only one thread may use it at a time.
  */
 public final class KeeperSocket implements AutoCloseable {
-  /** A flood must not keep a guard from checking its deadline. */
+  /**
+   * The most datagrams that one call handles, so that a flood cannot keep a guard from checking its
+   * deadline.
+   */
   private static final int BATCH = 64;
 
   private final DatagramChannel channel;
@@ -75,7 +78,10 @@ public final class KeeperSocket implements AutoCloseable {
     }
   }
 
-  /** Answers the requests that have arrived, and passes on the acknowledgments of own rounds. */
+  /**
+   * Answers the requests that have arrived, and passes on the acknowledgments of this guard's own
+   * rounds.
+   */
   public void receive(BiConsumer<PermitKey, Round> acknowledged) throws IOException {
     for (int count = 0; count < BATCH; count++) {
       SocketAddress sender = channel.receive(buffer.clear());

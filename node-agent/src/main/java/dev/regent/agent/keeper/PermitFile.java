@@ -77,7 +77,10 @@ public final class PermitFile {
     return Files.getAttribute(file, "fileKey", LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** After a reboot, any user could have created the target of a link. */
+  /**
+   * Returns whether this is a permit file of this process's user. After a reboot, any user could
+   * have created the link's target in {@code /dev/shm}.
+   */
   private static boolean isOwn(Path file) throws IOException {
     return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
         && Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS)
@@ -86,7 +89,10 @@ public final class PermitFile {
         && Files.size(file) == PermitMemory.BYTES;
   }
 
-  /** Writes the page, so that a file system that fills up later cannot fail an access to it. */
+  /**
+   * Creates the file and fills it with zeros. That allocates its page, so an access to the mapping
+   * cannot fail if the file system fills up later.
+   */
   private static Path create(Path directory, Path file) throws IOException {
     Path draft = Files.createTempFile(directory, "regent-", ".new");
     Files.write(draft, new byte[PermitMemory.BYTES]);

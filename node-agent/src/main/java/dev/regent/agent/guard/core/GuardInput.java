@@ -13,7 +13,8 @@ public sealed interface GuardInput {
   record TakeOver(long connection) implements GuardInput {}
 
   /**
-   * A pipe has closed. This ends the renewals from it, but is no reason to kill the server (H3).
+   * A daemon's connection has closed. That daemon's renewals end, but this is no reason to kill the
+   * server (H3).
    */
   record ConnectionClosed(long connection) implements GuardInput {}
 

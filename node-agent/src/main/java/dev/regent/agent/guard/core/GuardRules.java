@@ -32,7 +32,10 @@ public final class GuardRules {
     return state.rights().isLive(token, now);
   }
 
-  /** Returns whether a promotion may be signaled (H4). It is called like {@link #mayAct}. */
+  /**
+   * Returns whether a promotion may be signaled (H4). Like {@link #mayAct}, it is called again
+   * immediately before the action.
+   */
   public static boolean mayPromote(GuardState state, Token token, MonotonicTime now) {
     return mayAct(state, token, now) && WatchdogRules.objection(state, now).isEmpty();
   }
@@ -67,8 +70,8 @@ public final class GuardRules {
     };
   }
 
-  // Fires if the deadline has passed (H3). The token is dead before the kill starts (V7), and the
-  // VIP is removed first (P1).
+  // If the deadline has passed, the guard fires, that is, it kills the server (H3). The token is
+  // dead before the kill starts (V7), and the VIP is removed first (P1).
   private static GuardStep expire(GuardState state, MonotonicTime now) {
     if (!state.rights().isExpired(now)) {
       return GuardStep.to(state);
@@ -87,7 +90,7 @@ public final class GuardRules {
     return vip == VipState.ABSENT ? VipState.ABSENT : VipState.UNWANTED;
   }
 
-  // Serves the newest daemon, and closes the pipe of the previous one (H3).
+  // Serves the newest daemon, and closes the connection of the previous one (H3).
   private static GuardStep takeOver(GuardState state, long connection) {
     GuardState served = state.withDaemon(Optional.of(connection));
     GuardStep welcome = GuardStep.to(served, new GuardEffect.Welcome(connection));

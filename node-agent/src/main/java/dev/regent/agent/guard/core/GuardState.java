@@ -96,7 +96,11 @@ public record GuardState(
         session, daemon, obeyed, changed, server, work.nextEpoch(), paused, vip, watchdog, renewal);
   }
 
-  /** Only a promoted server stays open, so an exit or a new start ends the unattended renewal. */
+  /**
+   * Returns the state with another server process. Unless the server is promoted, it no longer
+   * counts as open to clients, so an exit or a new start ends the guard's renewals without a
+   * daemon.
+   */
   GuardState withServer(ServerProcess changed) {
     Optional<Renewal> kept =
         changed instanceof ServerProcess.Promoted ? renewal : renewal.map(Renewal::closed);

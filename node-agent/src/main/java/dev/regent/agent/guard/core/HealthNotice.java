@@ -17,7 +17,8 @@ import java.time.Duration;
 public record HealthNotice(
     Endpoint endpoint, DatabaseName database, boolean primary, boolean pooler, Duration validFor) {
   /**
-   * A pooler without a daemon would miss a failover, so it passes only as long as a restart takes.
+   * How long the pooler's check passes without a daemon, on a node that is not the primary. Such a
+   * pooler would miss a failover, so it gets only as much time as a restart of the daemon takes.
    */
   private static final Duration RESTART = Duration.ofSeconds(10);
 
@@ -27,9 +28,9 @@ public record HealthNotice(
   }
 
   /**
-   * Returns the checks that the guard passes. It calls a server the primary only while it renews
-   * its lease without a daemon (G4), so it never sends clients to a former primary. No failover is
-   * possible during that time, so the pooler's target stays right too.
+   * Returns the checks that the guard answers with success. The primary's check passes only while
+   * the guard renews the lease without a daemon (G4), so clients are never sent to a former
+   * primary. No failover is possible during that time, so the pooler's target stays right too.
    *
    * @param age the time since this notice arrived
    */

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public record KnownTokens(
     Optional<Armed> armed, Optional<Token> highest, List<Token> dead, boolean fired) {
-  /** The rights of a guard that has never been armed. */
+  /** The state of a guard that has never been armed. */
   public static final KnownTokens NONE =
       new KnownTokens(Optional.empty(), Optional.empty(), List.of(), false);
 

@@ -31,7 +31,10 @@ final class RenewalRules {
     return GuardCommandRules.done(state.withRenewal(Optional.of(renewal)), asker);
   }
 
-  /** Sends a round if one is due, and forgets the renewal of a dead token. It ends every step. */
+  /**
+   * Sends a round if one is due, and forgets the renewal of a dead token. It is called after every
+   * input.
+   */
   static GuardStep tend(GuardStep step, MonotonicTime now) {
     GuardState state = step.next();
     if (state.renewal().isEmpty()) {
@@ -44,7 +47,8 @@ final class RenewalRules {
     return now.isAtLeast(live.get().nextRound()) ? step.then(send(state, live.get(), now)) : step;
   }
 
-  // Without its daemon, a server that is not open would never serve, so its lease must lapse.
+  // Sends a round, unless the server is closed to clients and the daemon has not renewed for the
+  // grace period. Only the daemon can open the server, so the lease must then lapse.
   private static GuardStep send(GuardState state, Renewal renewal, MonotonicTime now) {
     RenewalPlan.Timing timing = renewal.plan().timing();
     if (!renewal.open() && now.isAtLeast(renewal.fedAt().plus(timing.grace()))) {
@@ -79,7 +83,8 @@ final class RenewalRules {
     return refreshVip(state.arm(armed).withRenewal(Optional.of(renewed)), renewed, now);
   }
 
-  // The daemon refreshes the VIP with each of its renewals. The guard does when it has missed one.
+  // The daemon refreshes the VIP with each of its renewals. The guard takes that over once the
+  // daemon has missed a renewal.
   private static GuardStep refreshVip(GuardState state, Renewal renewal, MonotonicTime now) {
     RenewalPlan.Timing timing = renewal.plan().timing();
     if (state.vip() != VipState.WANTED || now.isBefore(renewal.fedAt().plus(timing.interval()))) {

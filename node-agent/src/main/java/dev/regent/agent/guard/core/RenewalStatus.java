@@ -10,7 +10,7 @@ import java.util.Optional;
  * What a guard tells its daemon about its own renewals.
  *
  * @param round when the newest round that a majority of the keepers acknowledged was sent, or zero
- * @param selfSufficient whether the lease would outlast the daemon at this moment
+ * @param selfSufficient whether the guard would keep the lease renewed if the daemon died now
  * @param unanswered the voters whose keepers have not answered for a long time
  */
 public record RenewalStatus(

@@ -9,9 +9,9 @@ public final class VipLifetime {
   private VipLifetime() {}
 
   /**
-   * Returns floor(remaining lease - 1.5 s). Zero means no lifetime. It is used if the result would
-   * not outlast two renewals, because one late renewal would then remove the VIP from a healthy
-   * primary.
+   * Returns the remaining lease minus 1.5 s, rounded down to whole seconds. Returns zero, which
+   * means no limit, if that would not outlast two renewal intervals. One late renewal would
+   * otherwise remove the VIP from a healthy primary.
    */
   public static Duration of(Duration remainingLease, Duration renewInterval) {
     Duration whole = Duration.ofSeconds(remainingLease.minus(MARGIN).toSeconds());

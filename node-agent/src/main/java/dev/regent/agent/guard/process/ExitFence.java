@@ -44,15 +44,19 @@ final class ExitFence {
   }
 
   /**
-   * A machine that shuts down sends SIGTERM. The guard then stops the server that it started, which
-   * would otherwise get SIGQUIT when the guard exits. It also disarms the watchdog, which would
-   * reset the machine while that still writes to its disks.
+   * Registers a shutdown hook for the SIGTERM that the guard gets when the machine shuts down. The
+   * hook cleanly stops the server that the guard started, which would otherwise get SIGQUIT when
+   * the guard exits. It also disarms the watchdog, which could otherwise reset the machine while it
+   * is still writing to its disks.
    */
   void atShutdown() {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "last-act"));
   }
 
-  /** The guard's loop keeps running meanwhile, and still kills at the deadline (H3). */
+  /**
+   * Requests a fast shutdown of the server and waits for it. The guard's loop keeps running
+   * meanwhile, and still kills at the deadline (H3).
+   */
   private void stop() {
     List<ProcessHandle> servers = ProcessHandle.current().children().toList();
     servers.forEach(server -> files.settings().account().signal(server.pid(), Libc.SIGINT));

@@ -13,9 +13,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
- * Answers the checks of the primary and the pooler while the daemon is away (G9). Requests are
- * served by a thread of normal priority for which the deciding thread never waits, so none delays
- * fencing.
+ * Answers the HTTP health checks for the primary and the pooler while the daemon is down or frozen
+ * (G9). Requests are served by a thread of normal priority for which the guard's loop never waits,
+ * so no request delays fencing.
  */
 final class GuardHealth {
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -38,7 +38,8 @@ final class GuardHealth {
 
   void hear(HealthNotice notice) {
     if (heard.isEmpty()) {
-      // HAProxy's second failed check can come after 250 ms, which is too soon for a cold start.
+      // The code that answers is loaded in advance. HAProxy's second failed check can come after
+      // 250 ms, which leaves no time to load it then.
       worker.begin(() -> {
         var _ = Libc.preferNewerListener();
         var _ = HealthAnswers.to("GET / HTTP/1.0", notice.database(), Passing.NONE);
@@ -74,7 +75,10 @@ final class GuardHealth {
         .orElse(Passing.NONE);
   }
 
-  /** An exception that left this thread would make the guard fence the server. */
+  /**
+   * Answers health checks until none passes. Failures are caught and logged, because an uncaught
+   * exception would make the guard fence the server.
+   */
   private void serve(HealthNotice notice) {
     try (HealthListener listener = new HealthListener(notice.database())) {
       String share = listener.listen(notice.endpoint()) ? "the" : "only some of the";

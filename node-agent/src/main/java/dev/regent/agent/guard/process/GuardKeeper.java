@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs this node's keeper on the guard's deciding thread. Another thread opens its file and its
- * socket, because that may wait.
+ * Runs this node's keeper on the thread of the guard's loop. Another thread opens the permit file
+ * and the socket, because that may block.
  */
 final class GuardKeeper {
   private final Selector selector;
@@ -65,7 +65,10 @@ final class GuardKeeper {
     log.say("keeper listening: udp=" + endpoint);
   }
 
-  /** A socket that was just closed keeps its port until the selector has dropped it. */
+  /**
+   * Opens the keeper's socket, with one retry. A socket that was just closed keeps its port until
+   * the selector has deregistered it.
+   */
   private KeeperSocket bind(Endpoint endpoint, PermitStore store) throws IOException {
     try {
       return KeeperSocket.open(endpoint, store, clock::now);
@@ -77,8 +80,9 @@ final class GuardKeeper {
   }
 
   /**
-   * Stops answering and closes the permit, because an older voter does not know the file. An open
-   * permit would be honored again after the next upgrade, whatever that voter has granted (G8).
+   * Stops answering and closes the permit, for a daemon of an older release whose voter does not
+   * know the permit file. A permit that stayed open would be honored again after the next upgrade,
+   * whatever that voter has granted in between (G8).
    */
   void abandon() {
     running.ifPresent(one -> one.store().close());

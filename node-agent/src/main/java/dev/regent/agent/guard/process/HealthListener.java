@@ -38,7 +38,10 @@ final class HealthListener implements AutoCloseable {
     this.selector = Selector.open();
   }
 
-  /** Returns whether all connections come here, rather than some of them to a frozen daemon. */
+  /**
+   * Starts to listen. Returns whether all new connections will come here. If not, some of them can
+   * go to a frozen daemon.
+   */
   boolean listen(Endpoint endpoint) throws IOException {
     ServerSocketChannel server = ServerSocketChannel.open();
     server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
@@ -77,7 +80,11 @@ final class HealthListener implements AutoCloseable {
     }
   }
 
-  /** Returns whether the connection stays open. Closing it with unread input would reset it. */
+  /**
+   * Reads from a client, answers its request, and returns whether the connection stays open. After
+   * the answer, input is discarded until the client closes, because closing a connection with
+   * unread input would reset it.
+   */
   private boolean read(SocketChannel client, SelectionKey key, Passing passing) {
     try {
       if (!(key.attachment() instanceof ByteBuffer received)) {

@@ -17,8 +17,9 @@ final class MemoryProtection {
     } catch (IOException notAllowed) {
       warn("could not exempt the guard from the OOM killer: " + notAllowed.getMessage());
     }
-    // The limit on locked memory does not apply to root, but it does apply to the threads that act
-    // as PostgreSQL's user. If new mappings had to be locked, the JVM would crash on such a thread.
+    // Future mappings are locked only if the limit on locked memory is unlimited. That limit does
+    // not apply to root, but it does apply to the threads that act as PostgreSQL's user, and the
+    // JVM would crash if a mapping failed on such a thread.
     if (Account.isRoot() && !Libc.keepInMemory(isLockedMemoryUnlimited())) {
       warn("could not lock the guard's memory; it needs the capability CAP_IPC_LOCK");
     }

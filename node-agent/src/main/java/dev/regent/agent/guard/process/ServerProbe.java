@@ -14,9 +14,9 @@ import java.util.List;
  * Finds out which processes work in the data directory, and whether the server is still in
  * recovery.
  *
- * <p>A scan of all processes costs more with every session. Another postmaster would have to
- * replace {@code postmaster.pid}, so most scans are left out while that file names the known,
- * living one. Fencing does not use this class, and always scans.
+ * <p>A scan of all processes gets more expensive with every database session. Another postmaster
+ * would have to replace {@code postmaster.pid}, so most scans are skipped while that file names the
+ * known postmaster and that process is alive. Fencing does not use this class, and always scans.
  */
 final class ServerProbe {
   private static final int PROBES_PER_SCAN = 10;

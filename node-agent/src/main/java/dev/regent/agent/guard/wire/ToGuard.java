@@ -7,10 +7,11 @@ import dev.regent.protocol.Endpoint;
 /** A message from a daemon to its guard. */
 public sealed interface ToGuard {
   /**
-   * The first message on a pipe, with which a daemon takes the guard over.
+   * The first message on a connection, with which a daemon takes the guard over.
    *
-   * @param knowsKeepers false from a release that would overlook a keeper's extensions (G8)
-   * @param sharesPort false from a release that cannot listen for HTTP beside its guard (G9)
+   * @param knowsKeepers false if the daemon's release would overlook a keeper's extensions (G8)
+   * @param sharesPort false if the daemon's release cannot listen on the HTTP port while its guard
+   *     does (G9)
    */
   record Hello(int version, boolean knowsKeepers, boolean sharesPort) implements ToGuard {}
 

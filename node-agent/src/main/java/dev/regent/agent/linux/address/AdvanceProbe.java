@@ -29,7 +29,10 @@ public final class AdvanceProbe {
     freeUntil = free ? Optional.of(clock.get().plus(VALID_FOR)) : Optional.empty();
   }
 
-  /** Returns the result of {@link #run} once, if it can be used, and otherwise probes again. */
+  /**
+   * Returns the result of the last {@link #run} if it is recent and found no conflict, and
+   * otherwise probes again. Each such result is used only once.
+   */
   public DuplicateAddressProbe result() {
     boolean usable = freeUntil.filter(clock.get()::isBefore).isPresent();
     freeUntil = Optional.empty();

@@ -9,9 +9,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Refuses connections to an address that this machine has just given up. Clients send to this
- * machine until the next holder has announced itself. The kernel would drop their attempts, and
- * they would repeat them only after a second, however soon the next primary is ready.
+ * Refuses connections to an address that this machine has just given up. Clients keep sending to
+ * this machine until the next holder has announced itself. The kernel would silently drop their
+ * connection attempts, and the clients would retry only after a second, however soon the next
+ * primary is ready.
  *
  * <p>This class answers no ARP or neighbor solicitation, so it attracts no traffic (P1).
  */

@@ -46,7 +46,10 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   private static final int ESRCH = 3;
   private static final int EADDRNOTAVAIL = 99;
 
-  /** Describes an address, and looks at the device's other addresses. */
+  /**
+   * Describes an address on a device, and finds out whether the device has another address in the
+   * same subnet.
+   */
   static DeviceAddress on(NetworkInterface device, InetAddress address, int prefix) {
     return new DeviceAddress(
         address, prefix, device.getIndex(), Subnets.hasNeighbor(device, address, prefix));
@@ -66,7 +69,10 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
     return seconds.stream().anyMatch(left -> left <= limit.toSeconds());
   }
 
-  /** Reads a struct ifaddrmsg with its attributes, if it describes this address. */
+  /**
+   * Returns the remaining valid lifetime from a struct ifaddrmsg and its attributes, if they
+   * describe this address.
+   */
   private Optional<Long> validSeconds(ByteBuffer answer) {
     Optional<ByteBuffer> lifetimes = Netlink.attribute(answer, HEADER_BYTES, LIFETIMES);
     boolean isThis =

@@ -80,7 +80,7 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
   private record Question(VirtualAddress address, Neighbours neighbours, RawSocket socket) {
     private static final int MOST_BYTES = 128;
 
-    /** A flood of packets must not keep the probe from ending. */
+    /** The most packets that one call reads, so that a flood cannot keep the probe from ending. */
     private static final int MOST_PACKETS = 1024;
 
     static Optional<Question> about(VirtualAddress address) throws IOException {

@@ -6,7 +6,11 @@ import java.nio.ByteBuffer;
 final class InternetChecksum {
   private InternetChecksum() {}
 
-  /** Covers an even number of bytes, and the sum of a pseudo-header's other fields. */
+  /**
+   * Returns the checksum of a range with an even number of bytes.
+   *
+   * @param otherFields the sum of the pseudo-header's fields that are not in the range
+   */
   static short of(ByteBuffer bytes, int from, int to, int otherFields) {
     int sum = otherFields;
     for (int at = from; at < to; at += 2) {

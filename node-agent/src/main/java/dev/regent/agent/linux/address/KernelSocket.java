@@ -42,7 +42,10 @@ final class KernelSocket implements AutoCloseable {
 
   private final int descriptor;
 
-  /** The guard never makes these calls, so it does not link them. */
+  /**
+   * Holds the calls that the guard never makes. They are in a class of their own, so that the guard
+   * does not link them.
+   */
   private static final class Listening {
     static final MethodHandle SET_OPTION =
         bind(

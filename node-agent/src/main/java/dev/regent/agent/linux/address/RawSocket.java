@@ -104,15 +104,18 @@ final class RawSocket implements AutoCloseable {
   }
 
   /**
-   * The kernel takes tens of milliseconds to close a packet socket, for which clients need not
-   * wait. The caller waits only if many sockets are still to be closed.
+   * Closes the socket on a background thread, because the kernel takes tens of milliseconds to
+   * close a packet socket. The caller waits only if many sockets are still to be closed.
    */
   @Override
   public void close() {
     CLOSER.execute(socket::close);
   }
 
-  /** With a protocol, the socket would listen at once, and binding it would then block. */
+  /**
+   * Opens a packet socket without a protocol. With one, the socket would start to receive at once,
+   * and binding it would then block.
+   */
   private static KernelSocket unbound(int type) throws IOException {
     try {
       return KernelSocket.open(AF_PACKET, type, 0);

@@ -61,7 +61,10 @@ final class ResetFrame {
     return Optional.of(out.array());
   }
 
-  /** Clients do not send a SYN with IP options, with extension headers or in fragments. */
+  /**
+   * Returns whether the frame holds TCP without IP options, extension headers or fragmentation.
+   * Clients use none of these in a SYN.
+   */
   private static boolean isPlainTcp(ByteBuffer frame, boolean isIpv4) {
     return isIpv4
         ? frame.get(IP) == 0x45

@@ -51,13 +51,14 @@ public final class VirtualAddress {
     return name + " " + address;
   }
 
-  /** Returns whether the device has it, and the kernel will remove it within the limit. */
+  /** Returns whether the device has the address, and the kernel will remove it within the limit. */
   public boolean expiresWithin(Duration limit) throws IOException {
     return onDevice().expiresWithin(limit);
   }
 
   /**
-   * Loads the code for {@link #remove}, which is impossible once an upgrade has replaced its files.
+   * Loads the classes that {@link #remove} needs. They could not be loaded once an upgrade of
+   * Regent has replaced their files.
    *
    * @throws IOException with the reason why a removal could not reset the clients' connections
    */
@@ -65,7 +66,10 @@ public final class VirtualAddress {
     TcpReset.rehearse();
   }
 
-  /** Returns whether this machine has the address. If unknown, false causes a new probe. */
+  /**
+   * Returns whether this machine has the address. If that cannot be determined, it returns false,
+   * so that the caller probes for the address again.
+   */
   public boolean isHere() {
     try {
       return isOnDevice();
@@ -94,7 +98,8 @@ public final class VirtualAddress {
     }
   }
 
-  // This must not overlap a removal, which would cut off clients that have just connected.
+  // This is synchronized with remove, because an overlapping removal would cut off clients that
+  // have just connected.
   private synchronized void put(Duration lifetime) throws IOException {
     refusesUntil = System.nanoTime();
     onDevice().put(lifetime);

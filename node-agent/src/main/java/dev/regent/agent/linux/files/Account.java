@@ -57,7 +57,10 @@ public record Account(int uid, int gid, List<Integer> groups) {
     return known;
   }
 
-  /** A user without a login on this host, such as a container's. It is in none of its groups. */
+  /**
+   * Returns a user without a login on this host, such as a container's. It has only the
+   * unprivileged group. In a process that is not root, this returns {@link #SELF}.
+   */
   public static Account numbered(int uid) {
     return isRoot() ? new Account(uid, UNPRIVILEGED.gid, List.of()) : SELF;
   }
@@ -80,7 +83,10 @@ public record Account(int uid, int gid, List<Integer> groups) {
         groups.isEmpty() ? "--clear-groups" : "--init-groups");
   }
 
-  /** The same in a new session, so that the program cannot type into root's terminal. */
+  /**
+   * Like {@link #commandPrefix}, but also starts a new session, so that the program cannot inject
+   * input into root's terminal.
+   */
   public List<String> detachedPrefix() {
     return isSelf()
         ? List.of()
@@ -121,7 +127,7 @@ public record Account(int uid, int gid, List<Integer> groups) {
     return Killer.kill(() -> processesIn(directory), manner, bound);
   }
 
-  /** The same, sparing one process and its descendants. */
+  /** Like {@link #killAll}, but spares one process and its descendants. */
   public Killer.Outcome killAllBut(Path directory, long spared, Duration bound) {
     return Killer.killAllBut(() -> processesIn(directory), spared, bound);
   }

@@ -21,7 +21,10 @@ import java.util.concurrent.atomic.LongAdder;
 final class AccountThreads {
   private static final Map<Account, Executor> POOLS = new ConcurrentHashMap<>();
 
-  /** The guard uses this class too, and has no other counters on its class path. */
+  /**
+   * Counts the tasks that ran with another user's IDs. It is a plain counter, because the guard
+   * uses this class too and does not have the daemon's counters on its class path.
+   */
   static final LongAdder VISITS = new LongAdder();
 
   private AccountThreads() {}
@@ -56,9 +59,9 @@ final class AccountThreads {
   }
 
   /**
-   * The thread takes its own IDs back before it wakes the caller. Waking a virtual thread can start
-   * a carrier thread, which would keep the account's IDs and run any of the daemon's code with
-   * them.
+   * Runs the work with the account's IDs, and restores the thread's own IDs before the caller is
+   * woken. Waking a virtual thread can start a carrier thread, which would inherit the account's
+   * IDs and run any of the daemon's code with them.
    */
   private static <T> T runAs(Account account, Work<T> work) {
     try {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a data volume that is not mounted from an empty data directory. Both look the same, but a
- * database that is copied to the former lands on the root disk.
+ * Distinguishes a data volume that is not mounted from an empty data directory. Both look the same,
+ * but a database that is copied to an unmounted volume's path lands on the root disk.
  *
  * @param directory the data directory, or the target of the link in its place; it need not exist
  * @param fstab a file in the format of fstab(5)
@@ -44,7 +44,10 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
     return Optional.empty();
   }
 
-  /** The same, and also if the volume that {@link #remember} noted is no longer mounted. */
+  /**
+   * Like {@link #missing()}, but also reports the volume that {@link #remember} noted if it is no
+   * longer mounted.
+   */
   public Optional<String> missing(Path note) throws IOException {
     List<String> noted = lines(note);
     if (noted.size() == 2 && noted.getFirst().equals(directory.toString())) {
@@ -56,7 +59,10 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
     return missing();
   }
 
-  /** Notes which volume holds the directory now. A full disk must not keep a node from starting. */
+  /**
+   * Notes which volume holds the directory now. A failure is only logged, because a full disk must
+   * not keep a node from starting.
+   */
   public void remember(Path note) {
     try {
       OWN_FILES.writeIfDifferent(note, directory + "\n" + mounts.holding(real(directory)) + "\n");
@@ -65,7 +71,10 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
     }
   }
 
-  /** The root of a chroot is not in the mount table. */
+  /**
+   * Returns whether a volume is missing from the mount table. The root directory always counts as
+   * mounted, because the table does not list it in a chroot.
+   */
   private boolean isUnmounted(Path volume) throws IOException {
     return volume.getParent() != null && !mounts.isMountPoint(real(volume));
   }
@@ -82,7 +91,10 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
         : List.of();
   }
 
-  /** Empty for a name that this process cannot encode, which is none of its own directories. */
+  /**
+   * Parses a mount point. Returns empty for a name that this process cannot encode, which therefore
+   * cannot contain one of its directories.
+   */
   private static Optional<Path> path(String name) {
     try {
       return Optional.of(Path.of(name).normalize());

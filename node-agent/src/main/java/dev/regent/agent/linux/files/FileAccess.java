@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 /**
  * Decides with whose IDs a file operation runs. That is PostgreSQL's user, with one exception.
  *
- * <p>The data directory often lies in a directory of root's, and Regent keeps copies and notes
- * beside it. So root creates, renames and removes a directory <em>entry</em> when all of this
- * holds:
+ * <p>The data directory often lies in a directory that root owns, and Regent keeps copies and notes
+ * beside it. Root therefore creates, renames and removes a directory <em>entry</em> when both of
+ * these hold:
  *
  * <ol>
  *   <li>PostgreSQL's user was refused, and cannot change the containing directory. That directory
@@ -28,7 +28,10 @@ import java.util.stream.Stream;
  * @param configured the paths from Regent's configuration
  */
 record FileAccess(Account account, List<Path> configured) {
-  /** An operation on the given path, which stands for the one that the caller named. */
+  /**
+   * An operation on a file. The path that it receives may be another route, through an open file
+   * descriptor, to the file that the caller named.
+   */
   interface Operation<T> {
     T on(Path path) throws IOException;
   }
@@ -54,9 +57,10 @@ record FileAccess(Account account, List<Path> configured) {
   }
 
   /**
-   * Where the user may begin if the directories above are closed to it: at its log file, or at the
-   * directory around a configured path, which a container mounts. The user cannot change the way
-   * there, and the kernel checks everything from there on.
+   * Returns the file or directory that root may open for the user if the directories above it are
+   * closed to that user. It is either the configured log file, or the parent of a configured path,
+   * which a container mounts. The user must be unable to redirect the path to it, and the kernel
+   * checks the user's permissions from there on.
    */
   private Optional<Path> entrance(Path path, boolean onContent) throws IOException {
     for (Path place : account.isSelf() ? List.<Path>of() : configured) {
@@ -92,7 +96,10 @@ record FileAccess(Account account, List<Path> configured) {
     }
   }
 
-  /** Also a missing directory on the way to a configured path. No link of the user's led here. */
+  /**
+   * Returns whether the entry is a configured path, a sibling named after one, or a directory on
+   * the way to one. Its parent must not have been reached through a link that the user controls.
+   */
   private boolean isConfigured(Path entry, OpenFile directory) throws IOException {
 
     return configured.stream()
@@ -109,7 +116,11 @@ record FileAccess(Account account, List<Path> configured) {
     return PathControl.of(path).isFixedFor(account) && Files.isSameFile(path, directory.path());
   }
 
-  /** A tablespace, or the target of a link in place of the data directory or of pg_wal. */
+  /**
+   * Returns whether the entry is a directory that the user owns, or is named after such a directory
+   * beside it. That covers tablespaces, and the target of a link in place of the data directory or
+   * of pg_wal.
+   */
   private boolean isBesideOwned(Path entry, OpenFile directory) throws IOException {
     String base = baseName(entry);
     try (Stream<Path> entries = Files.list(directory.path())) {
@@ -123,14 +134,20 @@ record FileAccess(Account account, List<Path> configured) {
     return false;
   }
 
-  /** The name of the place after which Regent named a sibling; otherwise the name itself. */
+  /**
+   * Returns the name of the path after which Regent named this sibling, or the entry's own name if
+   * it is no such sibling.
+   */
   static String baseName(Path entry) {
     return name(entry)
         .replaceFirst("^\\.(.+)\\.regent-lock$", "$1")
         .replaceFirst("(?<=.)\\.(regent_[\\w.]+|guard\\.lock)$", "");
   }
 
-  /** Says who was refused, which the operator of a root daemon would not expect. */
+  /**
+   * Returns an exception that names the user who was refused. The operator of a daemon that runs as
+   * root would not expect a permission error.
+   */
   AccessDeniedException explained(Path path, AccessDeniedException denied) {
     AccessDeniedException explained =
         new AccessDeniedException(

@@ -92,7 +92,7 @@ public record Rejoin(
     }
   }
 
-  /** Frees the slot on the primary for a copy. A server that has readers keeps running. */
+  /** Stops using the slot on the primary, which a copy needs. A consistent server keeps running. */
   void releaseSlot() throws JobFailed, IOException {
     if (isConsistent()) {
       new WalReceiverStop(server, directory).stop();
@@ -145,7 +145,7 @@ public record Rejoin(
       placeAnchor(job);
       starter.startAlone();
       joinRunning(job, upstream, copy);
-      // A rewind that was about to begin may no longer be needed.
+      // An earlier attempt may have marked the directory for a rewind that is no longer needed.
       directory.markIntact();
     }
   }
@@ -269,13 +269,16 @@ public record Rejoin(
     copy.take(upstream);
   }
 
-  /** Keeps the WAL that must outlast the data directory (D3), and drops what a rewind has kept. */
+  /** Saves the unarchived WAL (D3), and deletes the segments that were kept for a rewind. */
   void prepareReplacement(UpstreamServer upstream) throws JobFailed, IOException {
     keepUnarchived(upstream, ARCHIVING);
     new CheckpointWal(server).discard();
   }
 
-  /** The primary has every commit of this directory, so it may be repaired in place (D1). */
+  /**
+   * Repairs the directory in place from a backup, or else takes a new copy. A repair in place is
+   * allowed because the primary has every commit of this directory (D1).
+   */
   private void repairOrRebuild(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
     BackupRepair repair = new BackupRepair(copy, upstream);
@@ -316,8 +319,8 @@ public record Rejoin(
   }
 
   /**
-   * Starts the server with its upstream, as a directory needs that becomes consistent only with the
-   * upstream's WAL.
+   * Starts the server with its upstream already configured. A copied or rewound directory needs
+   * this, because it becomes consistent only with the upstream's WAL.
    */
   void startFollowing(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
     upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
@@ -340,10 +343,7 @@ public record Rejoin(
     admit(job);
   }
 
-  /**
-   * Places the anchor for logical slots. A failure is logged, and never keeps the standby from
-   * following.
-   */
+  /** Creates this node's {@link LogicalAnchor}. A failure is only logged. */
   private void placeAnchor(Job.Follow job) throws IOException {
     try {
       new LogicalAnchor(server).place(job.upstream().endpoint());
@@ -361,7 +361,10 @@ public record Rejoin(
     }
   }
 
-  /** An unfinished rewind or overwrite may leave no pg_control. That directory is replaced. */
+  /**
+   * Returns the directory's system identifier, or the upstream's if an unfinished rewind or
+   * overwrite has left no pg_control. Such a directory is replaced anyway.
+   */
   private SystemId systemId(Upstream upstream) throws JobFailed, IOException {
     boolean broken =
         new Rewind(server, directory).isUnfinished()

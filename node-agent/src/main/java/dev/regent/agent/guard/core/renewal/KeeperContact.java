@@ -16,7 +16,10 @@ public record KeeperContact(
     return keeper.voter().node();
   }
 
-  /** Counts the acknowledgment of any round, because a round trip may outlast the interval. */
+  /**
+   * Counts an acknowledgment. It may be for an earlier round, because a round trip can take longer
+   * than the renewal interval.
+   */
   public KeeperContact acknowledged(MonotonicTime sentAt, MonotonicTime now) {
     return new KeeperContact(
         keeper,

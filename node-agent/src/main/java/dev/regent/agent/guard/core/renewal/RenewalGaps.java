@@ -5,14 +5,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Measures the time between the renewals that reach a guard by either path. It is evidence for the
- * choice of a profile, and no decision depends on it.
+ * Measures the time between successful renewals, whether the daemon or the guard made them. The
+ * result helps the operator to choose a timing profile, and no decision depends on it.
  *
  * @param round when the newest successful round was sent
  * @param latest the latest unusual gap
  */
 public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
-  /** No profile would cause a failover because of a renewal that is less late than this. */
+  /**
+   * How late a renewal must be to count as a gap. A shorter delay would cause a failover under no
+   * profile.
+   */
   public static final Duration UNUSUAL = Duration.ofMillis(320);
 
   /** Gaps this close together count as one, with the length of the longest. */

@@ -11,13 +11,19 @@ import java.util.List;
  * What a guard needs to renew a lease by itself (G4).
  *
  * @param voters the set in which acknowledgments are counted (L7)
- * @param keepers replace those of the same nodes. The guard keeps the others, because a new daemon
- *     gets no permit from a voter whose daemon is away.
+ * @param keepers the keepers to ask. Each replaces the guard's entry for the same node. The guard
+ *     retains its other entries, because a new daemon gets no permit from a voter whose daemon is
+ *     down.
  * @param open whether the daemon has seen the server admit clients as the primary
  */
 public record RenewalPlan(
     Token token, VoterSet voters, List<Keeper> keepers, Timing timing, boolean open) {
-  /** A voter's permit, and how long after the sending of an acknowledged round the guard kills. */
+  /**
+   * A keeper that the guard asks for renewals, with its voter's permit.
+   *
+   * @param validFor the time from the sending of an acknowledged round to the deadline that it
+   *     allows
+   */
   public record Keeper(Voter voter, Permit permit, Duration validFor) {}
 
   /**

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 record ClientListFile(Path directory, InetAddress address) {
   private static final int MOST_BYTES = 2 << 20;
 
-  /** Returns the generations that are whole. */
+  /** Reads the file. A generation that is truncated or invalid is left out. */
   KnownClients read() throws IOException {
     KnownClients known = KnownClients.none(address.getAddress().length);
     ByteBuffer bytes;

@@ -53,7 +53,10 @@ public final class ClientTracker implements AutoCloseable {
     addresses.forEach(address -> tracked.computeIfAbsent(address, this::start));
   }
 
-  /** Says that an address was added or refreshed. Otherwise, noticing it takes up to a second. */
+  /**
+   * Tells the tracker that an address was added or refreshed. Without this call, it takes up to a
+   * second to notice a new address.
+   */
   public void added() {
     tracked.values().forEach(TrackedAddress::wake);
   }

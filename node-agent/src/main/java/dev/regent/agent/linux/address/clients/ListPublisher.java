@@ -20,10 +20,10 @@ import java.util.concurrent.locks.LockSupport;
  * arrives.
  */
 final class ListPublisher implements AutoCloseable {
-  /** Lets the voters' messages pass between the parts of a long list. */
+  /** The pause between the parts of a long list, which lets the voters' messages pass. */
   private static final Duration BETWEEN_PARTS = Duration.ofMillis(5);
 
-  /** An interrupt does not end the wait for a SYN. */
+  /** The longest wait for a SYN. It is limited because an interrupt does not end that wait. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
   private final InetAddress address;

@@ -16,7 +16,10 @@ final class TickleRound {
    */
   private static final int BATCH = 64;
 
-  /** Keeps the burst within the queues of switches, and of a neighbor that is being looked up. */
+  /**
+   * The pause between batches. It keeps the burst from overflowing the queues of switches, and the
+   * kernel's queue for a neighbor whose hardware address is still being resolved.
+   */
   private static final Duration BETWEEN_BATCHES = Duration.ofMillis(1);
 
   private TickleRound() {}

@@ -117,7 +117,10 @@ final class TrackedAddress implements AutoCloseable {
     return Duration.ZERO;
   }
 
-  /** Finds a missing capability on a standby too, long before a failover. */
+  /**
+   * Checks that a raw socket can be opened. This runs on standbys too, so that a missing capability
+   * is reported long before a failover.
+   */
   private void prepare() throws IOException {
     if (!isPrepared) {
       TickleSocket.check(address);

@@ -108,7 +108,10 @@ public final class Connections {
       this.server = server.clone();
     }
 
-    /** Skips a client that has the server's address: it runs on the holder, and is lost with it. */
+    /**
+     * Adds a connection, unless the client has the server's address. Such a client runs on the
+     * address's holder, and is lost with it.
+     */
     public void add(byte[] client, int clientPort, int serverPort) {
       int row = rowBytes(server.length);
       if (Arrays.equals(client, server)) {

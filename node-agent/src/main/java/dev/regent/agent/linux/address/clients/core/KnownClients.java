@@ -15,7 +15,10 @@ import java.util.stream.Stream;
  * @param generations the older one comes first
  */
 public record KnownClients(int addressBytes, List<Generation> generations) {
-  /** Leaves room for new connections beside the largest list. */
+  /**
+   * The most connections in one generation. It leaves room for new connections on top of the
+   * largest list from the kernel's table.
+   */
   public static final int MOST_IN_GENERATION = Connections.MOST + 10_000;
 
   private static final int GENERATIONS = 2;
@@ -24,7 +27,10 @@ public record KnownClients(int addressBytes, List<Generation> generations) {
     generations = List.copyOf(generations);
   }
 
-  /** The messages that carried one number, and how many connections they had. */
+  /**
+   * The parts of the list that arrived under one generation number, and their total number of
+   * connections.
+   */
   public record Generation(long number, List<Connections> parts, int size) {
     private Generation with(Connections part) {
       Connections kept = part.slice(0, MOST_IN_GENERATION - size);

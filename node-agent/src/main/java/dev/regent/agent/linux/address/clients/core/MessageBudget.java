@@ -4,10 +4,11 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 
 /**
- * Limits the messages about new connections. Below the limit, each connection is reported at once.
- * Above it, those of one {@link #INTERVAL} share a message.
+ * Limits the rate of messages about new connections. Below the limit, each connection is reported
+ * at once. Above it, the connections of one {@link #INTERVAL} share a message.
  *
- * @param spentUntil the time at which the messages so far would have ended at an even pace
+ * @param spentUntil the time at which the messages so far would have ended at a pace of one per
+ *     interval
  */
 public record MessageBudget(MonotonicTime spentUntil) {
   public static final Duration INTERVAL = Duration.ofMillis(10);

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rounds of bare ACKs that a new holder still owes the previous holder's clients (E2).
+ * The rounds of bare ACKs that an address's new holder still has to send to the previous holder's
+ * clients (E2).
  *
  * @param round how many rounds have been sent
- * @param due the time of the next one
+ * @param due the time of the next round
  */
 public record Takeover(Connections clients, int round, MonotonicTime due) {
   /**
@@ -25,13 +26,19 @@ public record Takeover(Connections clients, int round, MonotonicTime due) {
           Duration.ofSeconds(2),
           Duration.ofSeconds(6));
 
-  /** Returns the work of a node that has just found the address on itself, if there is any. */
+  /**
+   * Returns the rounds for a node that has just received the address, or empty if no clients are
+   * known.
+   */
   public static Optional<Takeover> begin(KnownClients known, MonotonicTime now) {
     Connections clients = known.all();
     return clients.size() == 0 ? Optional.empty() : Optional.of(new Takeover(clients, 0, now));
   }
 
-  /** Returns what is left after a round that ended at this time. */
+  /**
+   * Returns the remaining rounds after one that ended at {@code now}, or empty if that was the
+   * last.
+   */
   public Optional<Takeover> afterRound(MonotonicTime now) {
     return round < PAUSES.size()
         ? Optional.of(new Takeover(clients, round + 1, now.plus(PAUSES.get(round))))
