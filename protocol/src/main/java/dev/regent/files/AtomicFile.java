@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A file that is written whole: the content goes into a draft in the same directory, and the draft
- * is then renamed. Each draft has a name of its own, so two writers never mix their content.
+ * A file that is replaced atomically: the content goes into a temporary file, the draft, in the
+ * same directory, and the draft is then renamed. Each draft has a unique name, so two writers never
+ * mix their content.
  *
  * <p>A draft is never more accessible than the finished file. No symbolic link at the name of the
  * file or of the draft is followed.
@@ -128,7 +129,10 @@ public final class AtomicFile {
             draft, Set.of(CREATE_NEW, WRITE), PosixFilePermissions.asFileAttribute(SECRET));
   }
 
-  /** The mode comes last, so that it never applies to the wrong group. */
+  /**
+   * Sets the draft's group, owner and mode. The mode comes last, so that it never applies to the
+   * wrong group.
+   */
   private void setAttributes(Path draft) throws IOException {
     PosixFileAttributeView view =
         Files.getFileAttributeView(draft, PosixFileAttributeView.class, NOFOLLOW_LINKS);

@@ -1,6 +1,6 @@
 /**
- * Atomic and durable writes of Regent's own files. The package is in the first module because the
- * controller and the guard's process both need it. Files that PostgreSQL's user controls are
+ * Atomic and durable writes of Regent's own files. The package is in the protocol module because
+ * the controller and the guard's process both need it. Files that PostgreSQL's user controls are
  * written by the agent's {@code PostgresFiles} instead.
  */
 @NullMarked

@@ -35,9 +35,7 @@ public final class Format {
   /** A profile that is stored in the ledger (V8). */
   public static final int PROFILES = BACKUPS;
 
-  /**
-   * Everything that was added after format 8. Each addition has a name of its own for this number.
-   */
+  /** Format 9. Each feature that uses it has its own constant with this value. */
   public static final int NINTH = 9;
 
   /** The managed pooler. */
@@ -64,13 +62,16 @@ public final class Format {
   /** A witness that keeps WAL. */
   public static final int WITNESS_WAL = 15;
 
-  /** How clients reach the cluster. Each addition has a name of its own for this number. */
+  /**
+   * Format 16, for the ways in which clients reach the cluster. Each feature that uses it has its
+   * own constant with this value.
+   */
   public static final int SIXTEENTH = 16;
 
   /** A virtual address for the pooler. */
   public static final int POOLER_ADDRESS = SIXTEENTH;
 
-  /** Everything that was added after format 16. Each addition has a name of its own for it. */
+  /** Format 17. Each feature that uses it has its own constant with this value. */
   public static final int SEVENTEENTH = 17;
 
   /** Orders with a data node's signature. */
@@ -79,7 +80,7 @@ public final class Format {
   /** A reinitialization in place. */
   public static final int COPY_IN_PLACE = SEVENTEENTH;
 
-  /** Everything that was added after format 17. Each addition has a name of its own for it. */
+  /** Format 18. Each feature that uses it has its own constant with this value. */
   public static final int EIGHTEENTH = 18;
 
   /** The zones of the nodes (Z1). */

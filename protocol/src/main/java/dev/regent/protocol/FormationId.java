@@ -1,8 +1,9 @@
 package dev.regent.protocol;
 
 /**
- * Identifies a ledger: voters with another ID belong to another formation (L6). It is the hash of
- * the genesis, followed by one suffix for each recovery from the loss of a majority (L9).
+ * Identifies a ledger. Voters with another ID belong to another formation, which is a separately
+ * founded ledger (L6). The ID is the hash of the first entry, followed by one suffix for each
+ * recovery from the loss of a majority (L9).
  */
 public record FormationId(String hash) {
   /** Returns the ID of a formation that replaces this one. */

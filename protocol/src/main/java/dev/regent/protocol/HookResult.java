@@ -28,7 +28,9 @@ public record HookResult(
     return new HookResult(node, PROTECTIVE_ACTION, true, text);
   }
 
-  /** Records a command that has changed the trust list. Older releases show it in the same way. */
+  /**
+   * Records a command that has changed the trust list. Older releases show it like a hook's result.
+   */
   public static HookResult accessChanged(NodeId node, String text) {
     return new HookResult(node, ACCESS_CHANGED, true, text);
   }

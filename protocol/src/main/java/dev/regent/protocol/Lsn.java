@@ -30,7 +30,8 @@ public record Lsn(long value) implements Comparable<Lsn> {
     return new Lsn(value & -blockBytes);
   }
 
-  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  // Written by hand, because a record's generated equals is slow without the optimizing JIT
+  // compiler, and commits that are relayed to the witness wait for this comparison.
   @Override
   public boolean equals(Object other) {
     return other instanceof Lsn that && value == that.value;

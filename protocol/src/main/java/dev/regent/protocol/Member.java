@@ -3,7 +3,7 @@ package dev.regent.protocol;
 import java.util.Optional;
 
 /**
- * The ledger's record of one node of a database cluster: its addresses and its intended part (M8).
+ * The ledger's record of one node of a database cluster: its addresses and its intended role (M8).
  *
  * @param cluster the address on which its daemon listens for the other nodes
  * @param http the address of its HTTP API
@@ -13,7 +13,8 @@ import java.util.Optional;
  *     once it is no longer needed (M9).
  * @param tags the operator's restrictions on the node; empty until some are set
  * @param task the pending one-time operation on its PostgreSQL server
- * @param zone the machines with which the node can fail together; empty if that is unknown (Z1)
+ * @param zone the group of machines that can fail together with the node; empty if that is unknown
+ *     (Z1)
  */
 public record Member(
     NodeId node,

@@ -44,7 +44,7 @@ public record NodeTags(
       new NodeTags(
           false, false, false, false, Optional.empty(), Optional.empty(), Optional.empty());
 
-  /** PostgreSQL stores the delay in milliseconds, in 31 bits. */
+  /** The maximum delay. PostgreSQL stores it in milliseconds, in 31 bits. */
   public static final Duration LONGEST_DELAY = Duration.ofDays(24);
 
   /** Returns whether the node may be a synchronous standby (S1). */

@@ -25,7 +25,10 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     COPY_IN_PLACE,
     /** Reload the server's configuration files. */
     RELOAD,
-    /** As the revoked primary of a history that a restore replaces, archive the last WAL (B3). */
+    /**
+     * Archive the last WAL of the revoked primary, whose history a restore is about to replace
+     * (B3).
+     */
     ARCHIVE_LAST_WAL,
     /** Set the data directory aside, and put the restored copy in its place (B3). */
     USE_RESTORE,

@@ -121,7 +121,10 @@ public record ServerSettings(
     return "ServerSettings[%s, %s]".formatted(since, parameters.keySet());
   }
 
-  /** Returns whether this is a command or an extension's setting, which may hold a password. */
+  /**
+   * Returns whether a setting may hold a password, because it is a command, a connection string or
+   * an extension's setting.
+   */
   public static boolean mayHoldSecret(String name) {
     return SECRET.matcher(name).find();
   }

@@ -1,8 +1,8 @@
 package dev.regent.protocol;
 
 /**
- * The ballot number of a ledger leader (L1). At most one candidate wins each term. Term zero
- * belongs to the formation.
+ * The ballot number of a ledger leader (L1). At most one candidate wins each term. Term zero is
+ * that of the ledger's first entry, before any election.
  */
 public record Term(long number) implements Comparable<Term> {
   public static final Term ZERO = new Term(0);

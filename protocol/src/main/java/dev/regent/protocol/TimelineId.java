@@ -4,7 +4,10 @@ package dev.regent.protocol;
 public record TimelineId(int number) implements Comparable<TimelineId> {
   public static final TimelineId NONE = new TimelineId(0);
 
-  /** How many timelines lost nodes are assumed to have reserved unnoticed, at most (L9). */
+  /**
+   * The assumed maximum number of timelines that lost nodes may have reserved without the surviving
+   * node or the backup recording it (L9).
+   */
   public static final int UNSEEN = 10;
 
   public TimelineId {
@@ -20,7 +23,8 @@ public record TimelineId(int number) implements Comparable<TimelineId> {
     return new TimelineId(number + UNSEEN);
   }
 
-  // The generated method is slow without the optimizing compiler, and relayed commits wait for it.
+  // Written by hand, because a record's generated equals is slow without the optimizing JIT
+  // compiler, and commits that are relayed to the witness wait for this comparison.
   @Override
   public boolean equals(Object other) {
     return other instanceof TimelineId that && number == that.number;

@@ -227,7 +227,7 @@ record TakeoverCheck(
     try {
       return PathControl.of(file).changeableBy(wanted.account()).isEmpty();
     } catch (IOException unknown) {
-      // The takeover reports it, if the file is really missing.
+      // If the file is really missing, the takeover reports that later.
       return false;
     }
   }
@@ -241,7 +241,10 @@ record TakeoverCheck(
     }
   }
 
-  /** Raising these three settings requires a restart, which the operator must schedule. */
+  /**
+   * Adds obstacles for wal_level, max_wal_senders and max_replication_slots if they are too low.
+   * Raising them requires a restart, which the operator must schedule.
+   */
   private void addTooLow(List<Finding> obstacles) {
     if (facts.setting("wal_level").equals("minimal")) {
       obstacles.add(raise("wal_level", "minimal", "replica"));

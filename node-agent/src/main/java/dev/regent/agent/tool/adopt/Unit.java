@@ -30,7 +30,8 @@ record Unit(String name, Path directory) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * At shutdown the order is reversed, so Regent switches over before this unit stops a primary.
+   * Orders the unit before Regent's. At shutdown the order is reversed, so Regent switches over
+   * before this unit stops a primary.
    */
   private static final String ORDER = "Before=regent.service\n";
 

@@ -112,7 +112,8 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
     TimelineId recorded = new TimelineId(record.map(ClusterRecord::highestTimeline).orElse(0));
     copy.promote(TimelineId.max(copy.highestArchivedTimeline(), recorded).withUnseen().next());
     if (source.isClone()) {
-      // Without its slot's name, not even DROP SUBSCRIPTION reaches the publisher.
+      // Disable the subscriptions and detach them from their slots, so that the clone never
+      // contacts the publisher, not even for DROP SUBSCRIPTION.
       copy.sql()
           .run(
               List.of(Sql.of("UPDATE pg_subscription SET subenabled = false, subslotname = NULL")));
@@ -158,7 +159,11 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
     place.files().write(layout.sharedSettings(), SharedSettings.text(kept));
   }
 
-  /** A backup that Regent did not take has no schedule or retention to continue with. */
+  /**
+   * Returns whether the new cluster keeps backing up to the same repository. A clone does not. Nor
+   * does a cluster restored from a backup that Regent did not take, because its schedule and
+   * retention are unknown.
+   */
   public boolean continuesBackups() {
     return !source.isClone() && record.isPresent();
   }
@@ -168,7 +173,10 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
     return place.settings().secrets();
   }
 
-  /** The other voters are added one at a time, once this node is the primary (M1). */
+  /**
+   * Installs the restored data directory, and a ledger in which this node is the only voter. The
+   * other voters are added one at a time, once this node is the primary (M1).
+   */
   @Override
   public void install(LoadResult.Loaded settings) throws IOException {
     LocalSettings local = settings.local();
@@ -245,7 +253,10 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
         .map(old -> new PoolerPlan(old.port(), old.poolSize()));
   }
 
-  /** The log of a failed restore is kept, but not the repository's keys. */
+  /**
+   * Deletes the temporary files, including the repository's keys. The log of a failed restore is
+   * kept.
+   */
   @Override
   public void close() throws BackupFailed, JobFailed, IOException {
     tool.discard();

@@ -190,7 +190,8 @@ public final class Survivor {
     if (server.isServed()) {
       throw new Refused("this node's daemon is running; stop it, and run the command again");
     }
-    // The next daemon then starts PostgreSQL in recovery, in a session that has obeyed nothing.
+    // Stop the guard, so that the next daemon starts PostgreSQL in recovery, under a new guard
+    // session that has obeyed no earlier instruction.
     GuardStopper.stop(server.guard());
     new GuardFiles(server.guard()).storePaused(false);
     stored.append(replica -> SoleVoter.of(replica, event(replica, by), Instant.now()));

@@ -58,7 +58,9 @@ public record DebianCluster(Path configuration, String systemctl) implements Dis
             .anyMatch(STARTS::equals);
   }
 
-  /** These files belong to the cluster's owner, which is usually the user postgres. */
+  /**
+   * Returns access to a configuration directory as its owner, which is usually the user postgres.
+   */
   static PostgresFiles filesOfOwner(Path configuration) {
     return new PostgresFiles(() -> {
       Optional<Integer> owner = PathControl.of(configuration).firstOwner();

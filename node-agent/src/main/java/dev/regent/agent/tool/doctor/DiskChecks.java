@@ -26,7 +26,7 @@ final class DiskChecks {
 
   private static final String ROOM = "room for a copy";
 
-  /** About what a network of 1 Gbit/s carries. */
+  /** The assumed copy rate, which is about what a network of 1 Gbit/s carries. */
   private static final long COPY_BYTES_PER_SECOND = 100L << 20;
 
   private DiskChecks() {}
@@ -75,7 +75,10 @@ final class DiskChecks {
     }
   }
 
-  /** Says which way a new copy would take on this volume, and about how long (D1). */
+  /**
+   * Reports whether a reinitialization would fit beside the data directory or would have to work in
+   * place, and about how long it would take (D1).
+   */
   static Diagnosis room(PostgresFiles files, Path data, boolean hasBackups) {
     try {
       return room(data, files.sizeOfTree(data), Room.spare(data), hasBackups);
@@ -107,7 +110,9 @@ final class DiskChecks {
             + "; to avoid that, enlarge the volume");
   }
 
-  /** Warns of a file system on which an allocated file guarantees no room (F3). */
+  /**
+   * Warns of a file system on which allocating the reserve file does not guarantee the space (F3).
+   */
   static Optional<Diagnosis> reserve(Path data) {
     Path wal = data.resolve("pg_wal");
     return Volumes.type(wal)

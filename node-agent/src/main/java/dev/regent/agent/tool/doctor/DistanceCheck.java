@@ -53,7 +53,10 @@ final class DistanceCheck {
     return Diagnosis.look(ABOUT, found + ", so an election can take longer. " + advice);
   }
 
-  /** Opening a TCP connection takes one round trip, however busy the other daemon is. */
+  /**
+   * Measures the round trip to a node by opening TCP connections. That takes one round trip,
+   * however busy the other daemon is.
+   */
   private static Optional<Map.Entry<NodeId, Duration>> measure(NodeSettings node) {
     Endpoint at = node.httpEndpoint();
     InetSocketAddress address = new InetSocketAddress(at.host(), at.port());

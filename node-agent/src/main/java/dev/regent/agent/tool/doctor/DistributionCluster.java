@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 
 /** A PostgreSQL server that the distribution's own service starts at boot. */
 public sealed interface DistributionCluster permits DebianCluster, RedHatCluster {
-  /** Returns those that use a port. {@code root} is the root of the machine's file system. */
+  /**
+   * Returns the servers that start on this port at boot. {@code root} is the root of the machine's
+   * file system.
+   */
   static List<DistributionCluster> startedOn(int port, Path root) {
     return Stream.<DistributionCluster>concat(
             DebianCluster.startedOn(port, root).stream(),

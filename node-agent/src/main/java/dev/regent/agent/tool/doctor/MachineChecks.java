@@ -83,7 +83,7 @@ final class MachineChecks {
   }
 
   /**
-   * Tries the timeout that the guard will set.
+   * Checks that the watchdog device accepts the timeout that the guard will set.
    *
    * @param running whether the node runs, in which case its guard may have the device open
    */

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
 
 /** Checks that this node can listen on its ports and can reach the other nodes. */
 final class PortChecks {
-  /** A dead machine costs a timeout for each of its ports, so they are all tried together. */
+  /**
+   * How many ports are tried concurrently. In sequence, a dead machine would cost a timeout for
+   * each of its ports.
+   */
   static final int AT_ONCE = 64;
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -76,7 +79,10 @@ final class PortChecks {
     return Stream.concat(listeners, keepers).toList();
   }
 
-  /** The pooler's ports are in no configuration file, so they are known once the daemon has run. */
+  /**
+   * Returns the pooler's plan as the daemon last published it. The pooler's ports are in no
+   * configuration file, so they are unknown until the daemon has run.
+   */
   private static Optional<PoolerPlan> pooler(LoadResult.Loaded settings, LocalPostgres postgres) {
     Path run = Path.of(settings.local().runDirectory(), postgres.database().name(), "postgres");
     try {
@@ -112,7 +118,8 @@ final class PortChecks {
 
   /** Tries all ports of the other nodes concurrently. It does not test the opposite direction. */
   static List<Diagnosis> others(LoadResult.Loaded settings) {
-    // The nodes of a secured cluster admit each other by address, and a machine may have several.
+    // In a secured cluster, connect from this node's configured address. The nodes admit each other
+    // by address, and a machine may have several.
     String from =
         settings
             .cluster()

@@ -33,7 +33,10 @@ record RedHatCluster(Path configuration, Path link) implements DistributionClust
         .toList();
   }
 
-  /** An administrator's copy of the unit overrides the package's, and drop-ins override both. */
+  /**
+   * Finds PGDATA in a service's unit files. An administrator's copy of the unit overrides the
+   * package's, and drop-ins override both.
+   */
   private static Optional<RedHatCluster> of(Path link, Path root) {
     Path own = root.resolve("etc/systemd/system").resolve(link.getFileName());
     Path packaged = root.resolve("usr/lib/systemd/system").resolve(link.getFileName());
@@ -44,7 +47,10 @@ record RedHatCluster(Path configuration, Path link) implements DistributionClust
         .map(data -> new RedHatCluster(root.resolve(data), link));
   }
 
-  /** A service whose data directory was never initialized starts no server. */
+  /**
+   * Returns the server's port, or nothing if its data directory was never initialized, in which
+   * case the service starts no server.
+   */
   private Optional<Integer> port() {
     PostgresFiles files = DebianCluster.filesOfOwner(configuration);
     try {

@@ -17,7 +17,10 @@ final class SharedMemoryCheck {
   /** The setting RemoveIPC does not apply to system users. */
   private static final int LAST_SYSTEM_UID = 999;
 
-  /** The default differs between distributions, so logind.conf does not tell the value. */
+  /**
+   * Asks logind for RemoveIPC. Reading logind.conf is not enough, because the default differs
+   * between distributions.
+   */
   private static final List<String> QUERY =
       List.of(
           "busctl",
@@ -29,7 +32,10 @@ final class SharedMemoryCheck {
 
   private SharedMemoryCheck() {}
 
-  /** A container has shared memory of its own, which logind does not see. */
+  /**
+   * Checks a server's user. A server in a container is skipped, because logind does not see the
+   * container's shared memory.
+   */
   static Optional<Diagnosis> of(LocalPostgres postgres, Path root) {
     if (postgres.container().isPresent()
         || !Files.isDirectory(root.resolve("run/systemd/system"))) {

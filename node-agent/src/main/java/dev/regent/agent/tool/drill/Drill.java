@@ -24,8 +24,8 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
     Optional<NodeId> redundantPrimary();
 
     /**
-     * Begins a wait. The result tells from the time waited whether to give up, which it does not
-     * while a long step such as a recovery advances.
+     * Begins a wait, and returns a predicate that takes the time waited and says whether to give
+     * up. It does not give up while a long step, such as a recovery, is making progress.
      */
     Predicate<Duration> giveUpAfter(Duration limit);
 
@@ -45,7 +45,7 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
     void run() throws DrillFailed;
   }
 
-  /** Reports each result as soon as it is known. */
+  /** Runs the drill, and reports each result as soon as it is known. */
   public void run(Consumer<Result> report) throws DrillFailed {
     NodeId original = awaitRedundancy();
     Optional<NodeId> target = Optional.of(self).filter(node -> !node.equals(original));

@@ -108,7 +108,10 @@ public final class DrillClient implements AutoCloseable {
     }
   }
 
-  /** Like an application, it cancels a slow statement and does not read warnings (S6). */
+  /**
+   * Inserts one row. Like a typical application, the client cancels a slow statement and ignores
+   * warnings (S6).
+   */
   private void insert(PreparedStatement insert) throws SQLException {
     insert.setQueryTimeout(1);
     insert.setInt(1, ++lastRow);

@@ -53,7 +53,10 @@ record ConfigurationText(
             indent(6, members.stream().map(ConfigurationText::asDataNode).toList()));
   }
 
-  /** Members that share a machine cannot all have the default ports. */
+  /**
+   * Returns a member's entry in the list of nodes. Members that share a machine get consecutive
+   * ports, because they cannot all have the default ones.
+   */
   private String asNode(PatroniMember member) {
     long earlier =
         members.stream()
@@ -163,7 +166,10 @@ record ConfigurationText(
         .collect(Collectors.joining());
   }
 
-  /** A lone surrogate is escaped, so that it can be written and then refused by its key. */
+  /**
+   * Quotes a string for the configuration file. An unpaired surrogate is escaped, so that the file
+   * can be written and validation can then name the key with the bad value.
+   */
   private static String quote(String text) {
     return ConfigUtil.quoteString(text)
         .codePoints()

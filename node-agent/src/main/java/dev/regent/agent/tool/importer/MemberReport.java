@@ -65,7 +65,10 @@ final class MemberReport {
     }
   }
 
-  /** Returns the key that supplies the value. */
+  /**
+   * Returns the key that supplies the value of a path. If that is the member's own key, the one in
+   * the dynamic configuration is noted as ignored.
+   */
   private String noteOverridden(String path) {
     String source = member.file().source(path);
     if (source.equals(path)) {

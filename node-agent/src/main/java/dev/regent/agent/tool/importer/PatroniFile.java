@@ -42,7 +42,10 @@ record PatroniFile(Path file, YamlValue root) {
     }
   }
 
-  /** A cluster has one dynamic configuration, whichever member's file supplied it. */
+  /**
+   * Returns this file with the given dynamic configuration in place of its own. A cluster has only
+   * one, whichever member's file supplied it.
+   */
   PatroniFile withDynamicConfiguration(YamlValue dcs) {
     YamlValue without = root.patchedWith(bootstrap(new YamlValue.Null()));
     return new PatroniFile(file, without.patchedWith(bootstrap(dcs)));

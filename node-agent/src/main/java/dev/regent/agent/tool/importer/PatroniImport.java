@@ -110,7 +110,10 @@ public final class PatroniImport {
     return outputs;
   }
 
-  /** A node may have the name of the shared file. */
+  /**
+   * Returns the name of a node's file. A node named "cell" or "cluster" gets a longer suffix, so
+   * that its file does not have the name of the shared file.
+   */
   private static String fileOf(String node) {
     return node + (List.of("cell", "cluster").contains(node) ? ".node.conf" : ".conf");
   }

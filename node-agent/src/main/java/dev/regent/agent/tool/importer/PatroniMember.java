@@ -68,7 +68,10 @@ record PatroniMember(
         .orElse(listen.listensEverywhere() ? "localhost" : listen.hosts().getFirst());
   }
 
-  /** Regent's names start with a letter and have letters, digits, {@code -} and {@code _}. */
+  /**
+   * Converts a name to one that Regent accepts, which starts with a letter and has only letters,
+   * digits, {@code -} and {@code _}.
+   */
   static String name(String text) {
     String allowed = text.replaceAll("[^A-Za-z0-9_-]", "-").replaceFirst("^(?![A-Za-z])", "n");
     return allowed.substring(0, Math.min(allowed.length(), MAX_NAME_LENGTH));
@@ -87,7 +90,10 @@ record PatroniMember(
             Stream.of(1, 2, 3).flatMap(n -> Stream.ofNullable(program.group(n))).findFirst());
   }
 
-  /** Patroni's {@code parse_mode}, for which anything unknown means off, even {@code on}. */
+  /**
+   * Returns the watchdog mode as Patroni's {@code parse_mode} reads it. Any unknown value means
+   * off, even {@code on}.
+   */
   Optional<String> watchdogMode() throws Unreadable {
     return file.text("watchdog.mode")
         .map(mode -> mode.toLowerCase(Locale.ROOT))

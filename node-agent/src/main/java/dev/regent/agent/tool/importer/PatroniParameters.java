@@ -30,7 +30,7 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
   private static final long MEGABYTE = 1 << 20;
   private static final long SEGMENT_MEGABYTES = 16;
 
-  /** Patroni uses its default instead of a lower value. */
+  /** The minimum of each of these parameters. Patroni replaces a lower value with its default. */
   private static final Map<String, Integer> MINIMUM =
       Map.of(
           "max_connections", 25,
@@ -41,11 +41,17 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
           "max_replication_slots", 4,
           "max_worker_processes", 2);
 
-  /** With those above, the parameters that Patroni takes from the dynamic configuration only. */
+  /**
+   * The parameters that Patroni takes only from the dynamic configuration, in addition to those in
+   * {@link #MINIMUM}.
+   */
   private static final Set<String> DYNAMIC_ONLY =
       Set.of("wal_level", "wal_keep_size", "track_commit_timestamp");
 
-  /** Patroni takes these from {@code recovery_conf} only. Regent sets the others of their kind. */
+  /**
+   * The recovery settings that Patroni takes only from {@code recovery_conf}. The remaining
+   * recovery settings are not listed, because Regent sets them itself.
+   */
   private static final Set<String> RECOVERY =
       Set.of(
           "archive_cleanup_command",
@@ -104,7 +110,10 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
             path, MANUAL, "Patroni rejects this value and uses its default. Check it.");
   }
 
-  /** An extension's setting may be a string, to which Patroni passes Python's True or False. */
+  /**
+   * Returns a value as text, with a YAML boolean as on or off. For an extension's setting, which
+   * may be a string, a boolean stays Python's True or False, as Patroni passes it.
+   */
   private static String text(String name, YamlValue value) {
     return value instanceof YamlValue.Bool(boolean on) && !name.contains(".")
         ? (on ? "on" : "off")
@@ -132,7 +141,10 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
     };
   }
 
-  /** PostgreSQL 13 and later do not start with {@code wal_keep_segments}. */
+  /**
+   * Converts {@code wal_keep_segments} to {@code wal_keep_size}, because PostgreSQL 13 and later do
+   * not start with the former.
+   */
   private void convertWalKeepSegments() {
     String segments = settings.remove("wal_keep_segments");
     if (segments != null) {
@@ -144,7 +156,10 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
     return MINIMUM.containsKey(name) || DYNAMIC_ONLY.contains(name);
   }
 
-  /** Regent adds its own socket directory to the user's, so that setting is imported. */
+  /**
+   * Returns whether Regent sets a parameter itself. unix_socket_directories is imported anyway,
+   * because Regent only adds its own directory to the operator's.
+   */
   private static boolean isSetByRegent(String name) {
     return !name.equals("unix_socket_directories")
         && (ServerParameters.isOwned(name)

@@ -25,7 +25,10 @@ record PatroniTags(String node, YamlValue tags) {
             + DEFAULT_PRIORITY;
   }
 
-  /** Regent keeps these properties in the ledger, so each needs a command. */
+  /**
+   * Returns the report's lines for the tags. Regent keeps such properties in the ledger and not in
+   * files, so the operator must run a command for each tag that is on.
+   */
   List<KeyMapping> fates() {
     List<KeyMapping> fates = new ArrayList<>();
     for (String tag : List.of("nofailover", "nosync", "noloadbalance", "clonefrom", "nostream")) {

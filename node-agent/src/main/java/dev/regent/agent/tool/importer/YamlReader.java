@@ -75,7 +75,10 @@ final class YamlReader {
     }
   }
 
-  /** Bytes of another encoding can happen to form what YAML takes for a control or a line break. */
+  /**
+   * Reads the file. If it is not valid UTF-8, the characters that YAML treats as controls or line
+   * breaks are replaced, because bytes of another encoding can form them by chance.
+   */
   private static String text(Path file) throws IOException {
     String text = TextFile.read(file);
     return text.indexOf(TextFile.UNDECODABLE) < 0

@@ -24,7 +24,11 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
     return clash(another).or(() -> wrongZone(another));
   }
 
-  /** A running cluster, which names no version here, checks the zone when it adds the node. */
+  /**
+   * Returns why the other machine's zone does not fit. A draft of a running cluster, which has
+   * PostgreSQL version 0, does not require a zone here; the cluster checks that when it adds the
+   * node.
+   */
   private Optional<String> wrongZone(ClusterMachine another) {
     ClusterMachine first = machines.getFirst();
     if (first.postgres() != 0 && first.zone().isPresent() != another.zone().isPresent()) {
@@ -61,7 +65,8 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
     if (another.role() == NodeRole.WITNESS) {
       return Optional.empty();
     }
-    // A running cluster names no version here. Its terms do, with all other requirements.
+    // A draft of a running cluster has version 0. There, the version is checked with the other
+    // requirements in the Terms.
     if (first.postgres() != 0 && another.postgres() != first.postgres()) {
       return Optional.of(
           ("this machine has PostgreSQL %d, but the version is %d on"

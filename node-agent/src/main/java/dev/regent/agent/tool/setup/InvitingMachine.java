@@ -54,10 +54,10 @@ public record InvitingMachine(
   static final Duration LIFETIME = Duration.ofHours(1);
 
   /**
-   * The place that the machine is to take.
+   * The role in the cluster that the invited machine is to fill.
    *
    * @param replaced the node whose name the machine gets
-   * @param absent the listed nodes whose names and addresses the machine may have
+   * @param absent the listed nodes whose names and addresses the machine may reuse
    * @param requirements empty for a witness
    */
   public record Vacancy(
@@ -188,7 +188,10 @@ public record InvitingMachine(
     return new ClusterDraft(database, vip.map(VipSettings::text), machines);
   }
 
-  /** The files are read now, because they may have changed during the hour of the invitation. */
+  /**
+   * Sends the machine its terms and its offer, and waits until it has written its files. The
+   * configuration is read again, because it may have changed during the hour of the invitation.
+   */
   private void prepare(
       JoinConnection guest, InvitedMachine invited, Vacancy vacancy, ClusterFile shared)
       throws SetupRefused, NodeRequest.Refused, IOException {
@@ -198,7 +201,8 @@ public record InvitingMachine(
           case LoadResult.Loaded loaded -> loaded.cluster();
         };
     TrustList list = TrustFile.read(TrustFile.of(settings.local()));
-    // The lowest possible number lets the daemon's own entries take the place of these.
+    // Give these entries the lowest possible number, so that those which the daemon adds later
+    // replace them.
     TrustList next =
         list.with(invited.entries(new TrustOverlay(files, list, self().id())), Instant.EPOCH);
     Offer offer = offer(vacancy.role(), SharedFileName.beside(node).toOffered(shared.text()));
@@ -210,8 +214,9 @@ public record InvitingMachine(
   }
 
   /**
-   * The cluster does not need these lines, but operators who distribute the file rely on them. The
-   * Ansible role of release 0.3.0 waits for the words "Copy this file to".
+   * Adds the new node to this machine's shared file. The cluster does not need that, but operators
+   * who distribute the file rely on it. The Ansible role of release 0.3.0 waits for the words "Copy
+   * this file to".
    */
   private void keep(ClusterFile grown) {
     try {

@@ -27,7 +27,10 @@ import java.util.function.Consumer;
  * token admits one machine. A machine that has disconnected may return with the same token.
  */
 final class JoinServer implements AutoCloseable {
-  /** The most connections that have not shown a token yet. The oldest one makes room. */
+  /**
+   * The maximum number of connections that have not presented a token yet. Beyond it, the oldest
+   * one is closed.
+   */
   static final int MAX_STRANGERS = 16;
 
   private final ServerSocket door;

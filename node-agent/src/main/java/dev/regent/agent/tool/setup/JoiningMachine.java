@@ -117,7 +117,10 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
     return server;
   }
 
-  /** In a cluster of release 0.3.0, the operator has to copy the shared file to the other nodes. */
+  /**
+   * Waits until the running nodes admit this machine. In a cluster of release 0.3.0, the operator
+   * must first copy the shared file to them.
+   */
   private void awaitIntroduction(LoadResult.Loaded draft)
       throws SetupRefused, InterruptedException {
     long end = System.nanoTime() + InvitingMachine.LIFETIME.toNanos();

@@ -100,7 +100,7 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return state.resolve(TrustFile.NAME);
   }
 
-  /** An invited machine is a node only according to this list. */
+  /** Writes the trust list, which may be the only file that lists an invited machine as a node. */
   void writeTrustList(String text) throws IOException {
     AtomicFile.readable(trustList()).create(text, Durability.DURABLE);
   }
@@ -250,7 +250,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return String.join("\n", lines) + "\n";
   }
 
-  /** PostgreSQL does not start without a directory that it is given, so it must exist already. */
+  /**
+   * Returns the lines that add the distribution's socket directory, if it exists. PostgreSQL would
+   * not start with a missing socket directory.
+   */
   private List<String> socketLines() {
     return Files.isDirectory(root.resolve(SOCKETS))
         ? List.of(

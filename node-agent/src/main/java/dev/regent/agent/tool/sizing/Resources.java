@@ -34,7 +34,10 @@ public record Resources(long memoryBytes, int cores, long walVolumeBytes) {
         memory, Runtime.getRuntime().availableProcessors(), volume / servers.size());
   }
 
-  /** Any data node may become the primary, so the settings must fit the least of each resource. */
+  /**
+   * Returns the smaller amount of each resource. Any data node may become the primary, so the
+   * settings must fit all of them.
+   */
   public Resources min(Resources other) {
     return new Resources(
         Math.min(memoryBytes, other.memoryBytes),

@@ -14,7 +14,10 @@ public final class ServerMemory {
 
   private ServerMemory() {}
 
-  /** A container that is stopped has no control group, so it counts as the machine. */
+  /**
+   * Returns the memory available to a server. A stopped container has no control group, so it is
+   * treated like a server without a container.
+   */
   public static Memory of(Optional<Container> container) throws IOException {
     Optional<RunningContainer> running =
         container.isPresent() ? container.get().look() : Optional.empty();

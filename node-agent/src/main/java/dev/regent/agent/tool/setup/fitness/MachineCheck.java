@@ -76,7 +76,11 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
         .noneMatch(directory -> server.files().isRegularFile(directory.resolve(file)));
   }
 
-  /** Some distributions ship pg_config only with the development files. */
+  /**
+   * Returns the directories in which to look for libraries or extensions. They come from pg_config
+   * if it is installed, and from {@code usual} otherwise, because some distributions ship pg_config
+   * only with the development files.
+   */
   private List<Path> places(String option, String... usual) throws IOException {
     Stream<String> own = Stream.of(usual);
     if (Files.isExecutable(Path.of(server.program("pg_config")))) {

@@ -93,12 +93,18 @@ public record Requirements(
     }
   }
 
-  /** A copy puts every other tablespace beside its data directory. */
+  /**
+   * Returns whether a tablespace needs its own location on the new node. Any other tablespace is
+   * copied into or next to the data directory.
+   */
   private static boolean hasOwnPlace(String location) {
     return location.startsWith("/") && !location.contains(".regent_" + Layout.TABLESPACES);
   }
 
-  /** Each node's daemon installs Regent's own library. */
+  /**
+   * Returns the preloaded libraries, except Regent's commit library, which each node's daemon
+   * installs itself.
+   */
   private static SortedSet<String> libraries(SqlSession session) throws JobFailed {
     return column(session, LIBRARIES).stream()
         .flatMap(list -> Stream.of(list.split(",", -1)))
