@@ -52,8 +52,8 @@ public final class SettingsFiles {
   }
 
   /**
-   * The last value of each of these settings in the data directory's files and their includes, as
-   * far as those can be followed. Escape sequences in a value are not decoded.
+   * Returns the last value of each of these settings in the data directory's files and their
+   * includes, as far as those can be followed. Escape sequences in a value are not decoded.
    */
   public static SortedMap<String, String> values(Layout layout, Set<String> names)
       throws IOException {

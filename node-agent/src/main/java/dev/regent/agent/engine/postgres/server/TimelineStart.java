@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a clean change of the primary from a failover, by the last record before the new timeline.
- * A timeline's first segment starts with a copy of its parent's last records.
+ * Distinguishes a clean change of primary from a failover, by the last WAL record before the new
+ * timeline. A timeline's first segment starts with a copy of its parent's last records.
  *
  * @param tool names the log file of pg_waldump, which two callers must not share
  */
@@ -28,7 +28,8 @@ public record TimelineStart(ServerContext server, Tool tool) {
   public boolean followsShutdown(TimelineHistory history, long segmentBytes) throws IOException {
     Lsn begin = history.begin().orElse(Lsn.ZERO);
     long back = Math.min(LAST_RECORD_BYTES, begin.value() % segmentBytes);
-    // Unless a file is named, pg_waldump takes the segment size from any, even an empty one.
+    // Name the segment file explicitly. Otherwise pg_waldump takes the segment size from any file
+    // in the directory, even an empty one.
     WalFiles wal = new WalFiles(server.layout().wal(), segmentBytes);
     List<String> command =
         List.of(

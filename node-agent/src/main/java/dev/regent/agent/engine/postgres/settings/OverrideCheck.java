@@ -27,7 +27,10 @@ record OverrideCheck(ServerContext server) {
 
   private static final int LINES_MAX = 10_000;
 
-  /** The operator did not choose this line: initdb writes it into every postgresql.conf. */
+  /**
+   * The values that are not reported, because initdb writes them into every postgresql.conf and the
+   * operator did not choose them.
+   */
   private static final Map<String, String> FROM_INITDB = Map.of("shared_buffers", "128MB");
 
   /** One line of a configuration file. */
@@ -107,7 +110,10 @@ record OverrideCheck(ServerContext server) {
     return server.settings().extraSettings().containsKey(line.name());
   }
 
-  /** Every distribution's file has paths, ports and names, which Regent is expected to replace. */
+  /**
+   * Returns whether a setting is one that the operator controls. Every distribution's
+   * postgresql.conf has paths, ports and names, which Regent is expected to replace.
+   */
   private boolean isTheOperators(String name) {
     return !ServerParameters.isOwned(name)
         && !name.equals("cluster_name")

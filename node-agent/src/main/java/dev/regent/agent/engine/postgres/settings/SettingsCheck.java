@@ -65,13 +65,16 @@ public final class SettingsCheck implements PeriodicChecks.Check {
             found.isEmpty() ? Optional.empty() : Optional.of(Quote.forMessage(summary(found))));
   }
 
-  /** Reloads and checks the files at once, because PostgreSQL only logs the errors in them. */
+  /**
+   * Reloads the configuration and checks its files at once, because PostgreSQL only logs the errors
+   * in them.
+   */
   public void reload() throws JobFailed {
     server.reload();
     try {
       run(server.sql());
     } catch (JobFailed failed) {
-      // Repeating the job would hold up the node's other jobs.
+      // The job still succeeds, because repeating it would hold up the node's other jobs.
       LOG.warn("The reloaded settings were not checked: {}", failed.getMessage());
     }
   }
@@ -100,7 +103,10 @@ public final class SettingsCheck implements PeriodicChecks.Check {
         .equals(server.layout().config().toString());
   }
 
-  /** Leaves out what {@link AsynchronousCommits} reports. */
+  /**
+   * Returns the problem with a setting, if any. A weak {@code synchronous_commit} is skipped,
+   * because {@link AsynchronousCommits} reports it.
+   */
   private Optional<String> judge(String name, String value, String place) {
     if (name.equalsIgnoreCase("synchronous_commit") && AsynchronousCommits.isWeak(value)) {
       return Optional.empty();
@@ -139,8 +145,9 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Tells an invalid value from one that waits for a restart, which gets the same error. A text is
-   * left out, because it can be invalid in this session's database alone.
+   * Distinguishes an invalid value from one that is waiting for a restart, for which PostgreSQL
+   * reports the same error. String settings never count as invalid, because such a value may be
+   * invalid only in this session's database.
    */
   private static boolean isInvalid(SqlSession session, String name) throws JobFailed {
     return session.isTrue(

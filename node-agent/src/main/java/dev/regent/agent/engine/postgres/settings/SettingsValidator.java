@@ -62,7 +62,8 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
     Set<String> here = new HashSet<>(changed);
     here.removeAll(server.settings().extraSettings().keySet());
     try {
-      // postgres prints no value at all if any value is invalid or any name unknown.
+      // Asking for any one setting validates them all, because postgres prints no value if any
+      // value is invalid or any name is unknown.
       var _ = trial.value("port");
       List<String> problems = new ArrayList<>(new StartRequirements(trial, here).problems());
       for (String name : RecoveryMinimums.SETTINGS) {
@@ -98,7 +99,8 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
                   .formatted(name, now))
           : Optional.empty();
     } catch (JobFailed down) {
-      // The server's next start raises any value that is too low.
+      // The value cannot be compared while the server is down. Its next start raises any value that
+      // is too low.
       return Optional.empty();
     }
   }

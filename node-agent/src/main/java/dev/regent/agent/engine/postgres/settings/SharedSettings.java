@@ -161,8 +161,8 @@ public final class SharedSettings implements PeriodicChecks.Check {
   }
 
   /**
-   * Leaves out what this version no longer knows. The ledger has that until an upgrade has
-   * finished.
+   * Returns the settings without those that this major version no longer knows. The ledger still
+   * contains such settings until an upgrade has finished.
    */
   public static ServerSettings known(ServerSettings settings, int major) {
     return new ServerSettings(
@@ -185,7 +185,7 @@ public final class SharedSettings implements PeriodicChecks.Check {
             .map(text -> text.replaceFirst(".*\n", "").replaceFirst("\n\\z", "")));
   }
 
-  /** The file in which a data directory has these settings. */
+  /** Returns the text of the file that stores these settings in a data directory. */
   public static String text(ServerSettings settings) {
     return HEAD
         + settings.parameters().entrySet().stream()

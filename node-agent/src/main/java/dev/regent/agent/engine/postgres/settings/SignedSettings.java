@@ -58,8 +58,9 @@ public final class SignedSettings {
   }
 
   /**
-   * Retires the stored settings. Without an authority, settings change unsigned, so the stored ones
-   * must not take effect again later.
+   * Renames the stored settings' files, so that they are no longer used. Without a certificate
+   * authority, settings are changed without signatures, so the stored ones must not take effect
+   * again later.
    */
   public static void setAside(Path state) throws IOException {
     try (DirectoryStream<Path> kept = Files.newDirectoryStream(state, FILE + "*.json")) {
@@ -93,7 +94,10 @@ public final class SignedSettings {
     return webhook.signed(security.authority().sign(webhook.signedText(database)));
   }
 
-  /** A witness cannot sign, so it cannot make a data node call an address of its choice. */
+  /**
+   * Returns whether a data node has signed the webhook. A witness cannot sign, so it cannot make a
+   * data node call an address of its choice.
+   */
   public boolean hasSigned(Webhook webhook) {
     return webhook
         .signature()
@@ -129,8 +133,9 @@ public final class SignedSettings {
   }
 
   /**
-   * Returns the settings that count on this node, given the ledger's. Until the present authority
-   * has signed any, those are the ones in the data directory, which PostgreSQL also uses.
+   * Returns the settings that apply on this node, given those in the ledger. Until the current
+   * authority has signed any settings, those in the data directory apply, which PostgreSQL also
+   * uses.
    *
    * @return nothing if none are signed and the node has no copy of the database
    */
@@ -165,7 +170,8 @@ public final class SignedSettings {
    * Applies an administrator's change to the settings in force on this node, and signs the result.
    * Unsigned settings from the ledger are never used as the basis.
    *
-   * @param now makes the number differ from that of an earlier, refused order; empty for a dry run
+   * @param now the current time, which makes the signature's sequence number differ from that of an
+   *     earlier, refused change; empty for a dry run
    * @throws IOException if this node does not know which settings are in force
    */
   public synchronized Command.Signed sign(

@@ -8,8 +8,9 @@ import java.util.TreeMap;
 /** The settings that keep a second server from disturbing the live one and its surroundings. */
 public enum Isolation {
   /**
-   * A restored copy in recovery. A hot standby cannot lower {@code max_worker_processes}, but
-   * schedulers start only when recovery ends, and this server exits instead (B1).
+   * A restored copy in recovery. A hot standby cannot lower {@code max_worker_processes}, so
+   * background workers stay enabled. Job schedulers start only when recovery ends, however, and
+   * this server exits at that point (B1).
    */
   INSPECTION,
   /** A restored copy that ends its recovery, to be tested or to become the live database. */
@@ -34,7 +35,8 @@ public enum Isolation {
     settings.put("logging_collector", "off");
     settings.put("shared_buffers", "128MB");
     if (!RemovedSettings.isGone("stats_temp_directory", major)) {
-      // A server that starts deletes the statistics that it finds there.
+      // Use a directory of its own, because a starting server deletes the statistics that it finds
+      // there.
       settings.put("stats_temp_directory", "pg_stat_tmp");
     }
     settings.put("unix_socket_directories", run.toString());
@@ -43,7 +45,9 @@ public enum Isolation {
 
   private Map<String, String> ofPurpose() {
     return switch (this) {
-      // pg_wal_replay_resume() at the target promotes. A status above 125 is fatal to the server.
+      // Calling pg_wal_replay_resume() at the target would promote the copy. The
+      // recovery_end_command prevents that, because an exit status above 125 is fatal to the
+      // server.
       case INSPECTION ->
           Map.of(
               "archive_mode", "off",
@@ -64,7 +68,8 @@ public enum Isolation {
               "max_logical_replication_workers", "0",
               "max_wal_senders", "0",
               "max_worker_processes", "0");
-      // WAL that counts as archived is not archived later, when this version serves.
+      // The archive_command discards this server's WAL, so that it is not archived later, when this
+      // version serves.
       case ONLINE_COPY ->
           Map.of(
               "archive_command", "exit 0",

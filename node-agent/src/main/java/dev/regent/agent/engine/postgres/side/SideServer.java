@@ -59,7 +59,7 @@ public final class SideServer {
     server.files().deleteUnsynced(layout.socketLock(server.settings().endpoint().port()));
     Map<String, String> settings = new LinkedHashMap<>(others);
     settings.putAll(isolation.settings(Versions.of(layout), layout.run()));
-    // The log is searched for errors.
+    // Fix the log's language and level, because lastErrors searches it for errors.
     settings.put("lc_messages", "C");
     settings.put("log_min_messages", "warning");
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig=QUIT"));

@@ -16,27 +16,39 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the {@link LogicalAnchor} of a standby that has lost it.
  *
- * <p>From PostgreSQL 16 on, the running standby creates one. An earlier version can get one only
- * when it starts, so this node asks the coordinator for a restart by the warning {@code
- * anchor-restart}. It asks only if a user's slot would gain from that and no client would notice.
+ * <p>From PostgreSQL 16 on, the running standby creates an anchor. An earlier version can get one
+ * only when it starts, so this node asks the coordinator for a restart by raising the warning
+ * {@code anchor-restart}. It asks only if a user's slot would gain from that and no client would
+ * notice.
  */
 final class AnchorRepair {
   private static final Logger LOG = LoggerFactory.getLogger(AnchorRepair.class);
 
   private static final int FIRST_TO_DECODE_IN_RECOVERY = 16;
 
-  /** A new slot waits for the transactions that are running on the primary. */
+  /**
+   * The time limit for creating the slot. It is long, because a new slot waits for the transactions
+   * that are running on the primary.
+   */
   private static final Duration CREATE_LIMIT = Duration.ofHours(1);
 
   private static final Duration CREATE_PAUSE = Duration.ofSeconds(10);
 
-  /** No client may have been seen for this long, because some connect only for a moment. */
+  /**
+   * How long no client may have been seen before a restart is requested. Some clients connect only
+   * for a moment.
+   */
   static final Duration QUIET = Duration.ofSeconds(10);
 
-  /** A restart that has brought no anchor is not repeated before this has passed. */
+  /**
+   * How long to wait before requesting another restart, if the last one did not produce an anchor.
+   */
   private static final Duration RESTART_PAUSE = Duration.ofHours(1);
 
-  /** A standby that lags by more would be out of the synchronous set for long. */
+  /**
+   * No restart is requested above this replay lag, because the standby would be out of the
+   * synchronous set for too long.
+   */
   private static final long MOST_LAG_BYTES = 64L << 20;
 
   private final ServerContext server;
@@ -128,7 +140,10 @@ final class AnchorRepair {
     return Optional.empty();
   }
 
-  /** Readers, cascading standbys and backups all count as clients. */
+  /**
+   * Returns whether no client has been seen for {@link #QUIET}. Readers, cascading standbys and
+   * backups all count as clients.
+   */
   private boolean isQuiet(SqlSession own) throws JobFailed {
     boolean hasClients =
         own.isTrue(
@@ -144,10 +159,14 @@ final class AnchorRepair {
     return quietSince.filter(since -> server.waits().passed(since, QUIET)).isPresent();
   }
 
-  /** The creation has a thread of its own, so that the notes stay current while it waits. */
+  /**
+   * Creates the anchor on a separate thread, so that the {@link SlotNotes} stay current while the
+   * creation waits.
+   */
   private void create(SqlSession primary) throws JobFailed {
     if (creation.filter(Thread::isAlive).isPresent()) {
-      // Decoding begins at a list of running transactions, which an idle primary does not write.
+      // The creation is waiting for a WAL record that lists the running transactions, which an idle
+      // primary does not write by itself.
       primary.run("SELECT pg_log_standby_snapshot()");
     } else if (createdAt.isEmpty() || server.waits().passed(createdAt.get(), CREATE_PAUSE)) {
       createdAt = Optional.of(server.waits().now());

@@ -24,8 +24,9 @@ final class AnchorSchedule {
   private static final Duration STEPS_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * An anchor stays behind for this many rounds. A failover sets slots back to the positions in the
-   * new primary's notes, and the other nodes must still be able to serve those.
+   * An anchor advances only to the lowest target of this many rounds. A failover sets slots back to
+   * the positions in the new primary's {@link SlotNotes}, and the other nodes must still be able to
+   * serve those positions.
    */
   private static final int ROUNDS_BEHIND = 3;
 
@@ -81,9 +82,10 @@ final class AnchorSchedule {
   }
 
   /**
-   * Keeps the anchor within seven eighths of the WAL that a slot may retain, where replacing it
-   * would take a restart. This gives up a consumer that is about to be invalidated, which would
-   * otherwise take the anchor, and with it the protection of all other slots, along.
+   * Keeps the anchor within seven eighths of the WAL that a slot may retain, in the versions in
+   * which replacing it would take a restart. This sacrifices a consumer whose slot is about to be
+   * invalidated. Otherwise the anchor would be invalidated with that slot, and all other slots
+   * would lose their protection.
    */
   private void stayWithinLimit(SqlSession standby) throws JobFailed {
     if (AnchorRepair.needsNoRestart(server)) {
@@ -102,7 +104,10 @@ final class AnchorSchedule {
     }
   }
 
-  /** An advance that times out achieves nothing, so a long way is covered in steps. */
+  /**
+   * Advances this node's anchor in limited steps, because an advance that times out makes no
+   * progress at all.
+   */
   private void advanceInSteps(SqlSession session, Lsn to) throws JobFailed {
     long start = server.waits().now();
     Lsn at = LogicalAnchor.position(session, self).orElse(to);

@@ -23,7 +23,10 @@ public final class IdleSlots {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int MOST_NAMED = 10;
 
-  /** Regent's slot for a data node begins like this. Dropping it may cost that node a new copy. */
+  /**
+   * The name prefix of Regent's slots for data nodes. Dropping such a slot may force that node to
+   * be reinitialized.
+   */
   private static final String NODE_SLOT = "regent_";
 
   private final Waits waits;
@@ -36,16 +39,16 @@ public final class IdleSlots {
   }
 
   /**
-   * An inactive slot that holds something back.
+   * An inactive slot that holds back WAL or VACUUM.
    *
    * @param holdsVacuum whether it has an {@code xmin} or a {@code catalog_xmin}
    */
   public record Slot(String name, Lsn position, boolean holdsVacuum) {}
 
   /**
-   * Returns the inactive slots of a PostgreSQL server that hold something back. Regent's logical
-   * slots are left out, because they only follow other slots, or belong to an upgrade that has its
-   * own warning.
+   * Returns the inactive slots of a PostgreSQL server that hold back WAL or VACUUM. Regent's
+   * logical slots are left out, because they only follow other slots, or belong to an upgrade that
+   * has its own warning.
    *
    * @param followed the primary's slots, whose copies on a standby never have a consumer
    */
@@ -66,7 +69,9 @@ public final class IdleSlots {
         .toList();
   }
 
-  /** Takes the inactive slots that hold something back now, and sets or clears the warning. */
+  /**
+   * Sets or clears the warning, given the inactive slots that currently hold back WAL or VACUUM.
+   */
   public void update(List<Slot> inactive) {
     Map<Slot, Long> next = new HashMap<>();
     List<String> idle = new ArrayList<>();

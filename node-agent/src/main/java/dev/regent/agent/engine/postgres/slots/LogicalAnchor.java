@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The anchor is Regent's own logical slot of a node, from which a new primary recreates the users'
- * logical slots.
+ * A node's anchor: the logical slot that Regent keeps for that node, and from which a new primary
+ * recreates the users' logical slots.
  *
  * <p>A server in recovery cannot create a logical slot before PostgreSQL 16, but it keeps one that
  * is in its directory when it starts, and can advance it. An anchor is never advanced past a user's
- * slot, so a copy of it lacks nothing, for any database and plugin. The primary has an anchor for
- * each data node, which keeps the catalog rows that decoding on that node would need.
+ * slot, so a copy of it misses no changes, for any database and plugin. The primary has an anchor
+ * for each data node, which keeps the catalog rows that decoding on that node would need.
  */
 public record LogicalAnchor(ServerContext server) {
   static final Duration ADVANCE_LIMIT = Duration.ofSeconds(10);
@@ -116,7 +116,10 @@ public record LogicalAnchor(ServerContext server) {
     }
   }
 
-  /** Also replaces an anchor that is ahead of a user's slot. Only the node itself may do that. */
+  /**
+   * Works like {@link #ensure}, but also replaces an anchor that is ahead of a user's slot. Only
+   * the node that the anchor belongs to may do that.
+   */
   static void ensureBehindAll(SqlSession primary, NodeId self) throws JobFailed {
     drop(primary, self, Sql.of("NOT (?)", BEHIND_ALL));
     ensure(primary, self);
@@ -136,8 +139,9 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /**
-   * Copies this node's anchor from the upstream into a stopped directory that has none, as after a
-   * rewind or a base backup. Slots that the anchor cannot serve are named before the server starts.
+   * Copies this node's anchor from the upstream into a stopped data directory that has none, as
+   * after a rewind or a base backup. Slots that the anchor cannot serve are reported in a warning
+   * before the server starts.
    */
   public void place(Endpoint upstream) throws JobFailed, IOException {
     AnchorRepair.withdrawRequest(server);
@@ -148,7 +152,8 @@ public record LogicalAnchor(ServerContext server) {
       if (!isPossible(session)) {
         return;
       }
-      // A node at a second site does not follow the slots, so notes on them would go stale.
+      // A node at a second site does not track the upstream's slots, so it records none: the list
+      // would go stale.
       boolean follows =
           server.peers().now().stream().anyMatch(peer -> peer.endpoint().equals(upstream))
               && !session.isTrue("SELECT pg_is_in_recovery()");
@@ -169,7 +174,10 @@ public record LogicalAnchor(ServerContext server) {
     }
   }
 
-  /** Leaves the upstream with an anchor for this node whose WAL this directory has or will get. */
+  /**
+   * Makes sure that the upstream has an anchor for this node, whose WAL this data directory either
+   * has or will receive by streaming.
+   */
   private void prepare(SqlSession upstream) throws JobFailed, IOException {
     NodeId self = server.settings().node();
     long start = server.waits().now();
@@ -192,7 +200,10 @@ public record LogicalAnchor(ServerContext server) {
     }
   }
 
-  /** A rewind brings all of the upstream's WAL, but a base backup only brings the newest. */
+  /**
+   * Returns whether the local pg_wal has the WAL from the anchor's restart position on, without a
+   * gap. A rewind copies all of the upstream's WAL, but a base backup copies only the newest.
+   */
   private boolean hasWalOfAnchor(SqlSession upstream) throws JobFailed, IOException {
     Set<String> here =
         server.files().list(server.layout().wal()).stream()

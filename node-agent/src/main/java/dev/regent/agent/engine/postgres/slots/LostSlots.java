@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the list of lost slots from the {@link SlotRegister}, and lets that list follow the
- * primary. {@link SlotTakeover} can name only the slots in this node's own notes, which are
- * outdated if the node was down or could not reach the old primary.
+ * Completes the list of lost slots from the {@link SlotRegister}, and passes that list on to each
+ * new primary. {@link SlotTakeover} can name only the slots in this node's own {@link SlotNotes},
+ * which are outdated if the node was down or could not reach the old primary.
  */
 final class LostSlots {
   private static final Logger LOG = LoggerFactory.getLogger(LostSlots.class);
@@ -38,9 +38,11 @@ final class LostSlots {
   }
 
   /**
-   * Compares the former primary's register with this server, and then replaces it.
+   * Compares the former primary's register with this server's slots, and then replaces the
+   * register.
    *
-   * @param notes as the takeover left them, because a client may have created a slot since
+   * @param notes the notes as the takeover left them, and not the current slots, because a client
+   *     may have created a slot since
    * @param hasLogical whether this server can have logical slots
    */
   void asPrimary(SqlSession own, SlotNotes notes, boolean hasLogical)
@@ -63,7 +65,8 @@ final class LostSlots {
   }
 
   /**
-   * A server that refuses writes, as before a wraparound, must not stop the other work on slots.
+   * Updates the register. An SQL error is only logged, because a server that refuses writes, as
+   * before a wraparound, must not stop the other work on slots.
    */
   static void updateRegister(ServerContext server, SqlSession own) throws JobFailed, IOException {
     try {
@@ -84,8 +87,9 @@ final class LostSlots {
   }
 
   /**
-   * A former primary that returns hands over the slots that this node had not seen. Such a slot
-   * begins before this timeline, unlike one that a client has created here.
+   * Removes from the lost slots those that a returning former primary has handed over, and that
+   * this node had never seen. Such a slot begins before this timeline, unlike one that a client has
+   * created here.
    */
   private void forgetHandedOver(SqlSession own) throws JobFailed, IOException {
     Map<String, String> lost = warnings.lost();
@@ -107,7 +111,8 @@ final class LostSlots {
   }
 
   /**
-   * Stops naming the slots that the new primary names, so that the operator dismisses them once.
+   * Stops reporting the lost slots that the new primary also reports, so that the operator has to
+   * dismiss them only once.
    */
   void leaveTo(NodeId primary, SqlSession there) throws JobFailed, IOException {
     if (!warnings.lost().isEmpty()) {

@@ -59,7 +59,10 @@ final class SlotCopies {
     this.start = server.waits().now();
   }
 
-  /** Returns the slots that could not be recreated, each with the reason. */
+  /**
+   * Recreates the slots, and returns the names of those that could not be recreated, each with the
+   * reason.
+   */
   Map<String, String> create(List<UserSlot> slots) throws JobFailed, IOException {
     Map<String, String> failures = new TreeMap<>();
     try (ExecutorService threads =
@@ -164,7 +167,10 @@ final class SlotCopies {
         slot.plugin());
   }
 
-  /** A copy never has this option, and no SQL function sets it. */
+  /**
+   * Sets the slot's {@code failover} option with a replication command. A copied slot never has
+   * this option, and no SQL function sets it.
+   */
   private synchronized void setFailover(UserSlot slot) throws JobFailed {
     walSender.runWithin(LIMIT, "ALTER_REPLICATION_SLOT ? (FAILOVER)", Sql.identifier(slot.name()));
   }

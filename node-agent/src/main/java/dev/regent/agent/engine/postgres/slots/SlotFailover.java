@@ -57,7 +57,10 @@ public final class SlotFailover {
   private final AtomicBoolean busy = new AtomicBoolean();
   private final Map<String, String> notHandedOver = new TreeMap<>();
 
-  /** The slots that the primary has lost or dropped, and whose copies here are still to go. */
+  /**
+   * The slots that the primary has lost or dropped, and whose copies on this node have yet to be
+   * dropped.
+   */
   private final Set<String> gone = new TreeSet<>();
 
   private volatile boolean hasLogical;
@@ -170,7 +173,8 @@ public final class SlotFailover {
     notHandedOver.clear();
     warnings.notHandedOver(notHandedOver);
     if (!server.config().isOpen()) {
-      // The promotion may still need the notes, and the anchor where it is.
+      // Change nothing until the server admits clients. The promotion may still need the notes, and
+      // needs the anchor to stay at its position.
       return;
     }
     SlotTakeover.catchUp(server, own);
@@ -245,7 +249,10 @@ public final class SlotFailover {
     }
   }
 
-  /** Has the primary keep the catalog rows that decoding on this node would need. */
+  /**
+   * Makes the primary keep the catalog rows that decoding on this node would need, and returns
+   * whether this node is ready to take the logical slots over.
+   */
   private SlotNotes.Seen readiness(SqlSession there) throws JobFailed {
     if (!hasLogical || !LogicalAnchor.isPossible(there)) {
       return SlotNotes.Seen.UNREADY;
@@ -285,7 +292,10 @@ public final class SlotFailover {
     return conninfo.startsWith(Quote.hostAndPort(peer.endpoint()) + " ");
   }
 
-  /** A slot that was created just before a failover is known only to the old primary. */
+  /**
+   * Recreates on the new primary the slots that only this recently demoted primary has. A slot that
+   * was created just before a failover is known only to the old primary.
+   */
   private void handOver(Peer primary, List<UserSlot> here, List<UserSlot> theirs)
       throws JobFailed, IOException {
     List<UserSlot> missing =
@@ -299,7 +309,10 @@ public final class SlotFailover {
     warnings.notHandedOver(notHandedOver);
   }
 
-  /** Drops only slots that the primary has or had, because a standby may have its own consumers. */
+  /**
+   * Drops this standby's obsolete copies of the primary's slots. It drops only slots that the
+   * primary has or had, because a standby may have its own consumers.
+   */
   private void dropStale(
       SqlSession own, List<UserSlot> here, List<UserSlot> theirs, SlotNotes known)
       throws JobFailed {
@@ -325,7 +338,8 @@ public final class SlotFailover {
   private static void followPhysical(SqlSession own, List<UserSlot> theirs) throws JobFailed {
     for (UserSlot slot : theirs) {
       if (!slot.isLogical()) {
-        // A new slot keeps WAL from the last restartpoint on, which must not be too late.
+        // A recreated slot keeps WAL only from the last restartpoint on, so drop the slot only if
+        // that restartpoint is not past the consumer's position.
         if (own.isTrue("SELECT redo_lsn <= ? FROM pg_control_checkpoint()", slot.position())) {
           Slots.dropIfHoldingVacuum(own, slot.name());
         }

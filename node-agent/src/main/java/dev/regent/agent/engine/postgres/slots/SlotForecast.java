@@ -22,7 +22,10 @@ final class SlotForecast {
 
   private SlotForecast() {}
 
-  /** Finds what follows from the position of this node's anchor, which needs no running server. */
+  /**
+   * Finds the risks that follow from the position of this node's anchor alone, which needs no
+   * running server.
+   */
   static Map<String, String> byPosition(SlotNotes notes, Optional<Lsn> anchor) {
     Map<String, String> risks = new TreeMap<>();
     notes.invalidated().forEach(name -> risks.put(name, INVALIDATED));
@@ -100,7 +103,10 @@ final class SlotForecast {
     }
   }
 
-  /** A slot retains WAL from the beginning of the segment that contains its position. */
+  /**
+   * Returns why this node's copy of a physical slot would not serve its consumer, if it would not.
+   * A slot retains WAL from the beginning of the segment that contains its position.
+   */
   private static Optional<String> ofPhysical(SqlSession own, UserSlot slot) throws JobFailed {
     String retains =
         own.value(

@@ -35,7 +35,10 @@ public record SlotNotes(
   public enum Seen {
     PRIMARY,
     STANDBY,
-    /** A standby whose anchor may lack catalog rows. */
+    /**
+     * A standby for whose anchor the primary may not have kept the catalog rows that decoding
+     * needs.
+     */
     UNREADY
   }
 
@@ -75,7 +78,10 @@ public record SlotNotes(
     return parse(layout.files().read(layout.slotNotes()).orElse(""));
   }
 
-  /** A standby has no other record of logical slots, so its notes must survive a power loss. */
+  /**
+   * Writes the notes. A standby's notes on logical slots are synced to disk, because it has no
+   * other record of those slots after a power loss.
+   */
   void write(ServerContext server) throws IOException {
     if (as != Seen.PRIMARY && hasLogical()) {
       server.files().writeIfDifferent(server.layout().slotNotes(), text());
@@ -147,8 +153,9 @@ public record SlotNotes(
   }
 
   /**
-   * Earlier releases escaped nothing, so a database name may have added lines of its own. Such a
-   * line must not name a library outside PostgreSQL's directory as its plugin.
+   * Parses a line in the format of earlier releases, which escaped nothing, so a database name may
+   * have injected lines of its own. Only plain plugin names are accepted, so that such a line
+   * cannot name a library outside PostgreSQL's directory.
    */
   private static Optional<UserSlot> unescapedSlot(String line) {
     return fields(line).filter(slot -> PLAIN_PLUGIN.matcher(slot.plugin()).matches());

@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 
 /**
  * The names of the primary's logical slots, kept as the comment on Regent's own role. The comment
- * travels in the WAL, so a new primary has it even if its daemon never saw the old one.
+ * is replicated through the WAL, so a new primary has it even if its daemon never saw the old
+ * primary.
  *
- * @param writer the primary that wrote it
+ * @param writer the primary that wrote the register
  * @param slots the users' logical slots, including invalidated ones
  * @param lost the slots that role changes have lost, until the operator dismisses them
  */
@@ -41,7 +42,8 @@ record SlotRegister(String writer, List<String> slots, List<String> lost) {
   }
 
   /**
-   * Writes the primary's current slots, if the register has others. The commit waits for nobody.
+   * Writes the primary's current and lost slots to the register, if they have changed. The commit
+   * does not wait for a standby.
    */
   static void update(SqlSession primary, NodeId self, Collection<String> lost) throws JobFailed {
     List<String> slots =

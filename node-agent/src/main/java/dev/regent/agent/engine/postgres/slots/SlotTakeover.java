@@ -34,7 +34,7 @@ public final class SlotTakeover {
     return new SlotTakeover(server, SwitchoverSlots.received(server));
   }
 
-  /** Makes up for the takeover on a server that an operator promoted while Regent was paused. */
+  /** Runs the takeover belatedly on a server that an operator promoted while Regent was paused. */
   public static void catchUp(ServerContext server, SqlSession session)
       throws JobFailed, IOException {
     SlotTakeover takeover = new SlotTakeover(server, Optional.empty());
@@ -63,7 +63,10 @@ public final class SlotTakeover {
     }
   }
 
-  /** A primary that restarts still has its slots, unless a restore has replaced its directory. */
+  /**
+   * Returns whether there are slots to recreate. A primary that restarts still has its slots,
+   * unless a restore has replaced its directory.
+   */
   private boolean isNeeded() {
     return notes.as() == SlotNotes.Seen.PRIMARY
         ? notes.hasLogical() && !server.files().isDirectory(new LogicalAnchor(server).directory())
@@ -103,7 +106,7 @@ public final class SlotTakeover {
     }
     if (!wanted.isEmpty()) {
       lost.putAll(new SlotCopies(server, server.sessions().own(), own).create(wanted));
-      // If the server has died, this fails before any slot is given up.
+      // If the server has died, this query fails before any slot is recorded as lost.
       here = UserSlot.of(own);
     }
     new SlotWarnings(server).recordLost(lost);

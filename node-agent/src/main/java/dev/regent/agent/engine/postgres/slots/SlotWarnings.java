@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Names users' slots in this node's warnings. Each map gives the reason for a slot's name. */
+/**
+ * Sets this node's warnings about users' slots. Each map parameter maps a slot's name to the
+ * reason.
+ */
 record SlotWarnings(ServerContext server) {
   /** Returns PostgreSQL's message without its details and the statement. */
   static String reason(Exception failed) {
@@ -71,7 +74,7 @@ record SlotWarnings(ServerContext server) {
   }
 
   /**
-   * Records slots that a promotion has lost. Only the operator ends this warning, because a
+   * Records slots that a promotion has lost. Only the operator can clear this warning, because a
    * consumer that creates its slot again would otherwise hide the gap.
    */
   void recordLost(Map<String, String> slots) throws IOException {

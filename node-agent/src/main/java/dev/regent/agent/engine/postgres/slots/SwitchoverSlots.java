@@ -14,14 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the final state of the users' slots to the target of a switchover. The target's own notes
- * are a few seconds old, so they could lack a new slot or still have a dropped one. The target's
- * server writes the list to a file in its data directory.
+ * Passes the final state of the users' slots to the target of a switchover. The target's own {@link
+ * SlotNotes} are a few seconds old, so they could lack a new slot or still have a dropped one. The
+ * target's server writes the list to a file in its data directory.
  */
 public final class SwitchoverSlots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchoverSlots.class);
 
-  /** Base backups leave out files with this prefix. */
+  /** The file with the list. Base backups omit it, because its name begins with pgsql_tmp. */
   private static final String FILE = "pgsql_tmp.regent_slots";
 
   private final ServerContext server;
@@ -52,7 +52,8 @@ public final class SwitchoverSlots implements AutoCloseable {
         String notes = SlotNotes.of(SlotNotes.Seen.STANDBY, server.sql()).text();
         String file = session.get().value("SHOW data_directory") + "/" + FILE;
         session.get().run("COPY (SELECT ?) TO ?", URLEncoder.encode(notes, UTF_8), file);
-        // The target must not take a slot that has just been dropped for a lost one.
+        // Update the register too, so that the target does not report a slot that has just been
+        // dropped as lost.
         LostSlots.updateRegister(server, server.sql());
       }
     } catch (JobFailed | IOException failed) {

@@ -22,7 +22,7 @@ public record UserSlot(
   /** Matches the names of Regent's own slots. */
   static final String OURS = "^(regent|regentlogical)_";
 
-  /** The slots of an online upgrade, which stay on one node, begin like this. */
+  /** The name prefix of an online upgrade's slots, which stay on one node. */
   public static final String OF_UPGRADE = "regentupgrade_";
 
   /** A condition on {@code pg_replication_slots} that selects the users' permanent slots. */

@@ -21,8 +21,9 @@ public final class MaintenanceDatabase {
   public static final List<String> ALL = List.of(USUAL, SUBSTITUTE, LAST_RESORT);
 
   /**
-   * Selects the first of them that takes connections, or null. An interrupted DROP DATABASE leaves
-   * the limit -2, and the limit 0 keeps the poolers out.
+   * Selects the first database of {@link #ALL} that accepts connections, or null. A connection
+   * limit of -2, which an interrupted DROP DATABASE leaves, disqualifies a database. So does the
+   * limit 0, which keeps the poolers out.
    */
   public static final Sql PREFERRED =
       Sql.of(
@@ -32,7 +33,7 @@ public final class MaintenanceDatabase {
           Sql.array(ALL),
           Sql.array(ALL));
 
-  /** The database does not exist, or it is closed or invalid. */
+  /** The SQLSTATEs which mean that the database does not exist, or is closed or invalid. */
   private static final Set<String> UNUSABLE = Set.of("3D000", "55000");
 
   private MaintenanceDatabase() {}
@@ -46,7 +47,10 @@ public final class MaintenanceDatabase {
     return Optional.of(session.preparedRow(PREFERRED).getFirst()).filter(name -> !name.isEmpty());
   }
 
-  /** Logs in to {@code first} or, if that is unusable, to the first of the others that is not. */
+  /**
+   * Logs in to {@code first} or, if that database is unusable, to the first usable one of the
+   * others.
+   */
   public static SqlSession open(String first, Login login) throws JobFailed {
     try {
       return login.to(first);

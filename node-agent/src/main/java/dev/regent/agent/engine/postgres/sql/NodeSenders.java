@@ -4,8 +4,8 @@ import dev.regent.agent.engine.postgres.layout.RolePasswords;
 import dev.regent.agent.engine.sql.Sql;
 
 /**
- * Tells the WAL senders of Regent's nodes from those of other replication clients, which may choose
- * any {@code application_name} (S7).
+ * Distinguishes the WAL senders of Regent's nodes from those of other replication clients, which
+ * may choose any {@code application_name} (S7).
  */
 public final class NodeSenders {
   /**

@@ -34,8 +34,8 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
   private static final String START = COLUMN + "\n";
 
   /**
-   * Begins each psql session. The owner of the database can change neither the session's role nor
-   * what a name refers to, and no password verifier is logged.
+   * Begins each psql session. It ensures that the database's owner can change neither the session's
+   * role nor what a name refers to, and that no password verifier is logged.
    */
   public static final String PREAMBLE =
       "SET ROLE NONE; SET search_path = pg_catalog; SET client_encoding = 'SQL_ASCII';"
@@ -53,7 +53,10 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
     return rowsIn(run(Sql.of(template, values), SessionOptions.forSuperuser(major())));
   }
 
-  /** Runs a query about pg_settings, in which {@link SessionOptions} would hide some values. */
+  /**
+   * Runs a query about pg_settings. It connects without the {@link SessionOptions}, which would
+   * hide some of the server's values.
+   */
   public List<List<String>> settings(@CompileTimeConstant String query) throws IOException {
     return rowsIn(run(Sql.of(query), ""));
   }
@@ -87,7 +90,10 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
     throw first.orElseThrow();
   }
 
-  /** The server cannot be asked for its version before the options are chosen. */
+  /**
+   * Returns psql's major version. The server cannot be asked, because the connection options depend
+   * on the version.
+   */
   private int major() throws IOException {
     String text = psql(List.of("--version"), "");
     return Release.in(text)
@@ -144,7 +150,7 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
         "dbname=%s options=%s".formatted(database, Quote.conninfo(options)));
   }
 
-  /** No statement has been sent, so another database can be tried. */
+  /** Thrown when psql could not log in. No statement has run, so another database can be tried. */
   private static final class LoginFailed extends IOException {
     private static final long serialVersionUID = 1L;
 

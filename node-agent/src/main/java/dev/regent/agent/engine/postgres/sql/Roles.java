@@ -60,7 +60,7 @@ public record Roles(RolePasswords secrets) {
     return statements;
   }
 
-  /** Lets the agent log in again, whatever became of its role. */
+  /** Returns the statements that let the agent log in again, by creating or correcting its role. */
   public List<Sql> ownLogin() {
     return ensured(all().getFirst());
   }
@@ -124,7 +124,10 @@ public record Roles(RolePasswords secrets) {
             .toList());
   }
 
-  /** Returns the statements that correct what was seen. There are usually none. */
+  /**
+   * Returns the statements that correct the roles, given the rows from {@link #seen}. There are
+   * usually none.
+   */
   public List<Sql> repair(List<List<String>> seen) {
     List<Sql> statements = new ArrayList<>();
     for (Role role : all()) {

@@ -17,11 +17,11 @@ import javax.crypto.SecretKeyFactorySpi;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Remembers the salted passwords of SCRAM logins, as RFC 5802 allows. Deriving one takes nine
- * tenths of a login's CPU time, and an upgrade logs in to every database many times.
+ * Caches the salted passwords of SCRAM logins, as RFC 5802 allows. Deriving one takes nine tenths
+ * of a login's CPU time, and an upgrade logs in to every database many times.
  *
  * <p>The JDBC driver has no such cache, but it asks the JVM's security providers for PBKDF2. This
- * one passes each new request on to the JDK's own implementation.
+ * class is such a provider, and passes each uncached request on to the JDK's own implementation.
  */
 public final class SaltedPasswords extends SecretKeyFactorySpi {
   private static final String ALGORITHM = "PBKDF2WithHmacSHA256";
@@ -37,7 +37,8 @@ public final class SaltedPasswords extends SecretKeyFactorySpi {
   }
 
   /**
-   * Does nothing if it has been called before, or if the JVM is set up without the usual provider.
+   * Registers the cache as the JVM's first security provider. Does nothing if it is already
+   * registered, or if the JVM lacks the SunJCE provider.
    */
   public static void install() {
     if (Security.getProvider("SunJCE") != null) {

@@ -41,12 +41,16 @@ public final class SqlSession implements AutoCloseable {
   public static final char UNREADABLE = 0xFFFD;
 
   /**
-   * The driver holds a whole result in the heap, and a daemon whose heap is full exits. The largest
-   * expected results are a chunk of an upgrade's bundle with 1.4 MB, and the names in pg_wal.
+   * The size limit of a result. The driver holds a whole result in the heap, and a daemon whose
+   * heap is full exits. The largest expected results are a 1.4 MB chunk of an upgrade's bundle, and
+   * the list of files in pg_wal.
    */
   private static final int MAX_RESULT_MIB = 4;
 
-  /** A short value takes up to 200 bytes of the heap. This many WAL segments hold 2.4 TB. */
+  /**
+   * The limit on the number of values in a result, since even a short value takes up to 200 bytes
+   * of the heap. It is enough to list the segments of 2.4 TB of WAL.
+   */
   private static final int MAX_RESULT_VALUES = 150_000;
 
   private static final String PROGRAM_LIMIT_EXCEEDED = "54000";
@@ -123,7 +127,10 @@ public final class SqlSession implements AutoCloseable {
     return rows.getFirst();
   }
 
-  /** The only row of a query that is repeated often: the server plans it once. */
+  /**
+   * Returns the only row of a frequently repeated query. The query is prepared, so that the server
+   * plans it only once.
+   */
   public List<String> preparedRow(Sql sql) throws JobFailed {
     Sql name = prepared.get(sql.text());
     if (name == null) {
@@ -176,7 +183,7 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  /** The same for a query with one value. */
+  /** Works like {@link #runWithin}, for a query that returns one value. */
   public String valueWithin(Duration limit, @CompileTimeConstant String template, Object... values)
       throws JobFailed {
     extendDeadline(limit);

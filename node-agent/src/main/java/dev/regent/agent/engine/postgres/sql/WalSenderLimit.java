@@ -24,7 +24,7 @@ public final class WalSenderLimit {
 
   private WalSenderLimit() {}
 
-  /** Disconnects as few clients as it takes to leave that many WAL senders free. */
+  /** Disconnects as few clients as it takes to leave {@code wanted} WAL senders free. */
   public static void makeRoom(SqlSession session, int wanted) throws JobFailed {
     for (List<String> ended :
         session.rows(
@@ -44,7 +44,7 @@ public final class WalSenderLimit {
     }
   }
 
-  /** The same for a standby's WAL receiver, unless that is connected already. */
+  /** Frees a WAL sender for a standby's WAL receiver, unless that receiver is already connected. */
   public static void makeRoomFor(SqlSession upstream, NodeId standby) throws JobFailed {
     if (upstream.isTrue(
         "SELECT count(*) = 0 FROM pg_stat_replication WHERE application_name = ? AND ?",
@@ -54,7 +54,10 @@ public final class WalSenderLimit {
     }
   }
 
-  /** If it takes longer, the connection is refused and attempted again later. */
+  /**
+   * Waits briefly for a terminated WAL sender to exit. If it takes longer, the new connection is
+   * refused and attempted again later.
+   */
   private static void awaitEnd(SqlSession session, String pid) throws JobFailed {
     for (int step = 0;
         step < STEPS

@@ -78,7 +78,8 @@ record BackupCopy(ServerContext server) {
 
   /**
    * Removes the program's {@code restore_command} once the standby streams. A promotion would wait
-   * for that command, and a cut does not stop it (S2).
+   * for that command, and stopping the WAL receiver for a failover would not stop it from fetching
+   * WAL (S2).
    */
   void finish() throws JobFailed, IOException {
     server.sql().run("ALTER SYSTEM RESET restore_command");

@@ -20,27 +20,36 @@ import org.slf4j.event.Level;
 
 /**
  * Repairs a standby in place from the managed backups, if that is faster than a copy of the primary
- * or if no copy fits beside it (D1). A node without data is repaired from an empty directory. The
- * result is a restored backup, which replays the archive and then streams, as after {@link
- * BackupCopy}.
+ * or if no copy fits beside the data directory (D1). A node without data is repaired from an empty
+ * directory. The result is a restored backup, which replays the archive and then streams, as after
+ * {@link BackupCopy}.
  *
  * <p><b>Failure modes.</b> An interrupted repair is continued. After three failures it is given up,
- * and the primary is copied in place. A lack of room is reported, and does not count. The directory
- * is an {@link Overwrite} throughout.
+ * and the primary is copied in place. A lack of disk space is reported, and does not count as a
+ * failure. Throughout the repair, the directory is handled by {@link Overwrite}.
  */
 record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
   private static final int ATTEMPTS = 3;
 
-  /** A search lists the whole archive, so it is not repeated at every attempt to follow. */
+  /**
+   * The minimum time between two searches for a suitable backup. A search lists the whole archive,
+   * so it is not repeated at every attempt to follow the primary.
+   */
   private static final Duration SEARCH_PAUSE = Duration.ofMinutes(1);
 
-  /** A new node fetches the repository's keys at the same time as it begins to follow. */
+  /**
+   * How long to wait for the repository's keys, which a new node fetches at the same time as it
+   * begins to follow the primary.
+   */
   private static final Duration KEYS_LIMIT = Duration.ofSeconds(10);
 
   private static final Duration KEYS_STEP = Duration.ofMillis(50);
 
-  /** The other node's run directory is the one that holds its pg_hba.conf. */
+  /**
+   * Tests whether the other node has a backup repository. The repository's file is in that node's
+   * run directory, which is found through the path of its pg_hba.conf.
+   */
   private static final String HAS_REPOSITORY =
       "SELECT size IS NOT NULL"
           + " FROM pg_stat_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?), true)";
@@ -110,7 +119,10 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
     return !RegentSettings.isDelayed(server().layout()) && !hasJustSearched();
   }
 
-  /** The operator's own program takes precedence wherever it has room to run. */
+  /**
+   * Returns whether a repair from the backups could be faster than a copy. It is never chosen for
+   * speed if the operator has configured a {@code copy-program}, which takes precedence.
+   */
   private boolean isWorthSearching(CopyVolumes volumes) throws JobFailed {
     return server().settings().copyProgram().isEmpty() && choice(volumes).canBeFaster();
   }
@@ -140,7 +152,10 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
     return copy.directory().isNotIntactFor(DataDirectory.BEING_REPAIRED);
   }
 
-  /** Gives up the data directory, which {@link #finish} then repairs. */
+  /**
+   * Saves the node's own files, and marks the data directory for overwriting. {@link #finish} then
+   * repairs it.
+   */
   void begin() throws JobFailed, IOException {
     server().files().delete(searchNote(server()));
     server().files().delete(failureNote());
@@ -218,7 +233,10 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
             < 0;
   }
 
-  /** Exists after a search in vain, until a copy is in place. */
+  /**
+   * Returns the file that records an unsuccessful search for a backup. It exists until a copy is in
+   * place.
+   */
   static Path searchNote(ServerContext server) {
     return server.layout().run().resolve("repair_searched");
   }
