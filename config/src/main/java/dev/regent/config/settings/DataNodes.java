@@ -13,8 +13,13 @@ public final class DataNodes {
         .flatMap(member ->
             member
                 .copy()
-                .map(copy -> new DataNodeSettings(member.node(), copy.endpoint(), copy.priority()))
+                .map(copy -> new DataNodeSettings(member.node(), copy.endpoint(), priority(copy)))
                 .stream())
         .toList();
+  }
+
+  /** Releases before 0.5.0 could store any number in the ledger. */
+  private static int priority(Member.Copy copy) {
+    return Math.clamp(copy.priority(), 0, DataNodeSettings.HIGHEST_PRIORITY);
   }
 }

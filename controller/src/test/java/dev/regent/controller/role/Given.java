@@ -264,6 +264,21 @@ public final class Given {
     return streaming(node, Optional.empty(), Optional.of(delay));
   }
 
+  /** Returns a command that sets the node's priority. */
+  static Command priority(NodeId node, int priority) {
+    Optional<Boolean> same = Optional.empty();
+    return new Command.SetNode(
+        node,
+        Optional.of(priority),
+        same,
+        same,
+        same,
+        same,
+        Optional.empty(),
+        Optional.empty(),
+        "ann");
+  }
+
   private static Command streaming(
       NodeId node, Optional<NodeId> follows, Optional<Duration> delay) {
     Optional<Boolean> same = Optional.empty();

@@ -83,6 +83,19 @@ class S1CascadeTest {
   }
 
   @Test
+  @DisplayName("a priority is accepted only from 0 to 1000")
+  void aPriorityOutsideItsRangeIsRefused() {
+    RoleView view = serving(A, B, C, W).build();
+    for (int priority : List.of(-1, 1001)) {
+      assertThat(refused(view, Given.priority(Given.B, priority))).isEqualTo(Kind.INVALID);
+    }
+    for (int priority : List.of(0, 1000)) {
+      assertThat(accepted(view, Given.priority(Given.B, priority)))
+          .isEqualTo(new LedgerEvent.NodeTagged(Given.B, priority, NodeTags.NONE, "ann"));
+    }
+  }
+
+  @Test
   @DisplayName("a cycle is refused even if it is long or passes through the current primary")
   void aLongCircleIsRefused() {
     Member a = A.with(following(Given.B));

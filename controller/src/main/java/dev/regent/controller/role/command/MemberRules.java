@@ -32,7 +32,7 @@ public final class MemberRules {
           case Command.AddNode add -> refusal(view, add);
           case Command.RemoveNode remove -> refusal(view, remove);
           case Command.SetVote vote -> refusal(view, vote);
-          case Command.SetNode set -> refusal(view, set);
+          case Command.SetNode set -> invalidPriority(set).or(() -> refusal(view, set));
           case Command.SetZone set -> refusal(view, set);
         };
     return refusal.orElseGet(() -> CommandRules.ofMember(view, event(view, order)));
@@ -52,6 +52,16 @@ public final class MemberRules {
           new LedgerEvent.NodeTagged(set.node(), priority(view, set), tags(view, set), set.by());
       case Command.SetZone set -> new LedgerEvent.ZoneChanged(set.node(), set.zone(), set.by());
     };
+  }
+
+  private static Optional<Verdict> invalidPriority(Command.SetNode set) {
+    int highest = DataNodeSettings.HIGHEST_PRIORITY;
+    return set.priority()
+        .filter(priority -> priority < 0 || priority > highest)
+        .flatMap(priority ->
+            refuse(
+                Kind.INVALID,
+                "the priority must be from 0 to %d, got: %d".formatted(highest, priority)));
   }
 
   private static int priority(RoleView view, Command.SetNode set) {
