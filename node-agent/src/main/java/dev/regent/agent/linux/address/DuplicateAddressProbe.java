@@ -61,7 +61,8 @@ public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> 
       }
     }
     long end = System.nanoTime() + LISTEN.toNanos();
-    while (System.nanoTime() < end && objections.size() < open.size()) {
+    while (System.nanoTime() < end
+        && !open.stream().map(Question::address).allMatch(objections::containsKey)) {
       for (Question question : open) {
         question
             .owner()

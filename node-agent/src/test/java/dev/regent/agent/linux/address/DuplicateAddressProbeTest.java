@@ -75,6 +75,14 @@ class DuplicateAddressProbeTest {
         .hasValue("the VIP 2001:db8:6::2/64 is in use by " + mac);
   }
 
+  @Test
+  void anAddressThatCannotBeProbedDoesNotEndTheProbeOfAnother() {
+    VirtualAddress withoutDevice = new VirtualAddress("198.51.100.77/24", "regent-gone");
+    VirtualAddress taken = new VirtualAddress("198.51.100.2/24", OURS);
+
+    assertThat(DuplicateAddressProbe.about(List.of(withoutDevice, taken)).free()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"198.51.100.77/24", "2001:db8:6::77/64"})
   void aNeighbourThatKnewAnotherHolderIsToldAndReachesItAtOnce(String vip) throws IOException {
