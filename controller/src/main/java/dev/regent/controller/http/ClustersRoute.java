@@ -112,7 +112,7 @@ final class ClustersRoute {
     for (int count = answer.read(buffer); count >= 0; count = answer.read(buffer)) {
       for (int i = 0; i < count; i++) {
         if (buffer[i] == '\n') {
-          kept.append(ClustersView.isFlag(line) ? line + "\n" : "");
+          kept.append(ClustersView.isUsed(line) ? line + "\n" : "");
           line.setLength(0);
         } else if (line.length() < LINE_BYTES_MAX) {
           line.append((char) Byte.toUnsignedInt(buffer[i]));

@@ -43,6 +43,20 @@ class ClustersRouteTest {
   }
 
   @Test
+  void aPrimaryWhoseCommitsWaitIsShownAsHindered() throws IOException {
+    String answer =
+        FLAG
+            + FLAG.replace("quorum", "primary")
+            + "regent_node_warning{database=\"orders\",node=\"a\",member=\"a\","
+            + "code=\"commits-waiting\"} 1\n";
+    Map<Endpoint, String> metrics = Map.of(NODE, flags(answer, Duration.ofHours(1)));
+
+    assertThat(ClustersView.rows(new OtherCluster("other", List.of(NODE)), metrics))
+        .map(ClustersView.Row::state)
+        .containsExactly("hindered");
+  }
+
+  @Test
   void anyAnswerGivesAView() throws IOException {
     List<String> samples =
         List.of("HTTP/1.1 200 OK\r\n\r\n" + FLAG + FLAG.replace("quorum", "primary"));

@@ -46,8 +46,8 @@ public record ClustersView(List<Row> cells) {
   private record Flag(String name, String database, String node, boolean isSet, Endpoint from) {}
 
   /** Returns whether the view uses this line of a node's metrics. */
-  public static boolean isFlag(CharSequence line) {
-    return FLAG.matcher(line).matches();
+  public static boolean isUsed(CharSequence line) {
+    return FLAG.matcher(line).matches() || OWN_WARNING.matcher(line).matches();
   }
 
   /** Returns the rows of a cluster, from the metrics of those of its nodes that answered. */
