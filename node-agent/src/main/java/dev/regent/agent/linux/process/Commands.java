@@ -38,8 +38,7 @@ public final class Commands {
               .redirectOutput(output.toFile())
               .start();
       String words = String.join(" ", command);
-      if (!process.waitFor(limit)) {
-        process.destroyForcibly();
+      if (!endsWithin(process, limit)) {
         throw new IOException("%s did not end within %d s".formatted(words, limit.toSeconds()));
       }
       if (process.exitValue() != 0) {
@@ -54,6 +53,15 @@ public final class Commands {
     } finally {
       Files.delete(output);
       Files.delete(errors);
+    }
+  }
+
+  /** Kills the process at the limit, or when this thread is interrupted. */
+  private static boolean endsWithin(Process process, Duration limit) throws InterruptedException {
+    try {
+      return process.waitFor(limit);
+    } finally {
+      process.destroyForcibly();
     }
   }
 

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /**
  * Queries a server that Regent does not manage, with psql over the Unix socket, as the operating
@@ -26,7 +27,10 @@ import java.util.concurrent.TimeUnit;
  * @param role a superuser role
  */
 public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
-  private static final long LIMIT_SECONDS = 30;
+  /**
+   * Only the login has a limit. A statement may wait for a checkpoint, and an interrupt ends it.
+   */
+  private static final long LOGIN_SECONDS = 30;
 
   /** Separates columns. It is random, so that no name or value in the server can contain it. */
   private static final String COLUMN = "<" + UUID.randomUUID() + ">";
@@ -112,13 +116,11 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
             .redirectErrorStream(true)
             .start();
     try {
-      try (var stdin = psql.getOutputStream()) {
-        stdin.write(input.getBytes(StandardCharsets.UTF_8));
-      } catch (IOException endedBefore) {
-        // psql has already exited. Its exit code and output explain why.
-      }
-      String output = RawText.decode(psql.getInputStream().readAllBytes());
-      if (!psql.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS) || psql.exitValue() != 0) {
+      // An interrupt does not end a read from a pipe, so another thread does the reading.
+      FutureTask<String> answer = new FutureTask<>(() -> exchange(psql, input));
+      Thread.ofPlatform().daemon().name("psql").start(answer);
+      String output = answer.get();
+      if (psql.waitFor() != 0) {
         String message =
             "PostgreSQL at port %d, asked as %s by the socket in %s: %s"
                 .formatted(port, role, socket, output.replace(START, "").strip());
@@ -128,9 +130,20 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while psql ran", stopped);
+    } catch (ExecutionException unread) {
+      throw new IOException("cannot read psql's output: " + unread.getMessage(), unread);
     } finally {
       psql.destroyForcibly();
     }
+  }
+
+  private static String exchange(Process psql, String input) throws IOException {
+    try (var stdin = psql.getOutputStream()) {
+      stdin.write(input.getBytes(StandardCharsets.UTF_8));
+    } catch (IOException endedBefore) {
+      // psql has already exited. Its exit code and output explain why.
+    }
+    return RawText.decode(psql.getInputStream().readAllBytes());
   }
 
   /** Returns the command prefix that switches to this user, if the caller is root. */
@@ -147,7 +160,8 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
         "--host=" + socket,
         "--port=" + port,
         "--username=" + role,
-        "dbname=%s options=%s".formatted(database, Quote.conninfo(options)));
+        "dbname=%s connect_timeout=%d options=%s"
+            .formatted(database, LOGIN_SECONDS, Quote.conninfo(options)));
   }
 
   /** Thrown when psql could not log in. No statement has run, so another database can be tried. */
