@@ -52,7 +52,7 @@ record Subscriber(CopyServer copy, int switches) {
    */
   void overrideLibraries() throws JobFailed {
     Databases live = new Databases(copy.live());
-    for (String database : live.column("postgres", TextSettings.WITH_LIBRARIES)) {
+    for (String database : live.column(TextSettings.WITH_LIBRARIES)) {
       try (SqlSession session = live.open(database)) {
         var _ = TextSettings.pinSender(session);
       }
