@@ -134,6 +134,19 @@ class BadNodeTest {
   }
 
   @Test
+  void refusesAJournalAtAManagedIpv6AddressWithoutAPort() {
+    String journal =
+        "{ kind = postgresql, url = \"jdbc:postgresql://[2001:db8::9]/x\","
+            + " user = u, password-file = p }";
+    NodeFile file = NodeFile.good(directory).with("10.0.0.100/24", "2001:db8::9/64");
+
+    assertThat(file.with(JOURNAL, journal).problems())
+        .singleElement()
+        .asString()
+        .contains("which Regent manages itself");
+  }
+
+  @Test
   void refusesKeysOfTheOtherKindOfJournal() {
     assertThat(problems(JOURNAL, "{ kind = sqlite, user = u }"))
         .containsExactly(

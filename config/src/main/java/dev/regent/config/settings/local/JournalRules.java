@@ -57,7 +57,7 @@ final class JournalRules {
     Matcher matcher = HOSTS.matcher(jdbcUrl.toLowerCase(Locale.ROOT));
     return matcher.matches()
         ? Arrays.stream(matcher.group(1).split(",", -1))
-            .map(host -> host.contains(":") ? host : host + ":" + DEFAULT_PORT)
+            .map(host -> host.matches(".*:\\d+") ? host : host + ":" + DEFAULT_PORT)
             .toList()
         : List.of();
   }

@@ -24,7 +24,7 @@ final class MachineChecks {
 
   /** Reports the user as which each hook would run. */
   static List<Diagnosis> hooks(Hooks hooks) {
-    return Stream.of(hooks.onRoleChange(), hooks.prePromote(), hooks.fence())
+    return Stream.of(hooks.onRoleChange(), hooks.prePromote(), hooks.fence(), hooks.notification())
         .flatMap(Optional::stream)
         .distinct()
         .map(file -> hook(Path.of(file), hooks.user()))

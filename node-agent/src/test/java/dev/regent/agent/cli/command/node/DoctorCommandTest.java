@@ -136,12 +136,13 @@ class DoctorCommandTest {
         Files.createFile(TestFiles.makeDirectory(directory.resolve("state")).resolve("hook"));
     Files.writeString(
         directory.resolve("node.conf"),
-        "regent.node.pre-promote = \"%s\"".formatted(hook),
+        "regent.node { pre-promote = \"%s\", notify-program = \"%<s.gone\" }".formatted(hook),
         StandardOpenOption.APPEND);
 
     assertThat(doctor().out())
         .containsPattern("(?m)^look +ownership +the user postgres can change .*/state")
-        .containsPattern("(?m)^ok +hook +.*/state/hook runs as postgres");
+        .containsPattern("(?m)^ok +hook +.*/state/hook runs as postgres")
+        .containsPattern("(?m)^look +hook +.*/state/hook.gone");
   }
 
   @Test
