@@ -361,7 +361,10 @@ public final class LabCommand implements SubCommand {
   }
 
   private static int upgrade(LabSetup site, ClusterShape shape, Path next, Screen screen)
-      throws IOException {
+      throws IOException, CommandWords.Wrong {
+    if (shape.witnesses().isEmpty()) {
+      throw new CommandWords.Wrong("the trial gives its commands on a witness, so it needs one");
+    }
     Network.check();
     try (DirectoryLock _ = lock(site)) {
       return Lab.with(site, shape, lab -> UpgradeTrial.run(lab, next, screen));

@@ -1,5 +1,6 @@
 package dev.regent.simulation.scenario;
 
+import com.typesafe.config.ConfigUtil;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;
 import dev.regent.simulation.world.WorldSettings;
@@ -16,8 +17,8 @@ public final class ScenarioWriter {
   public static String text(Scenario scenario) {
     WorldSettings cluster = scenario.settings();
     StringBuilder text = new StringBuilder();
-    text.append("title = \"%s\"%n".formatted(scenario.title()));
-    text.append("source = \"%s\"%n".formatted(scenario.source()));
+    text.append("title = %s%n".formatted(ConfigUtil.quoteString(scenario.title())));
+    text.append("source = %s%n".formatted(ConfigUtil.quoteString(scenario.source())));
     text.append("cluster {\n");
     text.append("  data-nodes = [%s]%n".formatted(names(cluster.dataNodes())));
     text.append("  witnesses = [%s]%n".formatted(names(cluster.witnesses())));

@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /**
  * Runs searches from the command line: {@code SearchMain ledger|lease|keeper|all small|large}. The
- * exit code is 2 if a search had to give up, and otherwise 1 if a violation was found.
+ * exit code is 1 if a violation was found, and otherwise 2 if a search had to give up.
  */
 public final class SearchMain {
   private static final int VIOLATED = 1;
@@ -22,7 +22,8 @@ public final class SearchMain {
     }
     int worst = 0;
     for (Bounds bounds : bounds(arguments[0], arguments[1].equals("large"))) {
-      worst = Math.max(worst, search(bounds));
+      int code = search(bounds);
+      worst = worst == VIOLATED || code == 0 ? worst : code;
     }
     System.exit(worst);
   }

@@ -139,6 +139,15 @@ class ScenarioReaderTest {
   }
 
   @Test
+  void aTitleWithQuotesAndBackslashesIsReadBack() throws BadScenario {
+    String text = GOOD.replaceFirst("scheme .*\n.*", "") + "\ntitle = \"\"\"a \"b\" \\c\"\"\"\n";
+    Scenario scenario = ScenarioReader.read("x.conf", text);
+
+    assertThat(ScenarioReader.read("x.conf", ScenarioWriter.text(scenario)).title())
+        .isEqualTo("a \"b\" \\c");
+  }
+
+  @Test
   void aStepAboutAZoneBecomesStepsAboutItsNodes() throws BadScenario {
     Scenario scenario =
         zoned(
