@@ -75,17 +75,17 @@ public final class DeviceFile implements Device {
   @Override
   public int exchange(long request, int value) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment cluster = arena.allocateFrom(JAVA_INT, value);
-      call("ioctl", arena, errno -> (int) IOCTL.invokeExact(errno, descriptor, request, cluster));
-      return cluster.get(JAVA_INT, 0);
+      MemorySegment buffer = arena.allocateFrom(JAVA_INT, value);
+      call("ioctl", arena, errno -> (int) IOCTL.invokeExact(errno, descriptor, request, buffer));
+      return buffer.get(JAVA_INT, 0);
     }
   }
 
   @Override
   public void write(byte value) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment cluster = arena.allocateFrom(JAVA_BYTE, value);
-      call("write", arena, errno -> (long) WRITE.invokeExact(errno, descriptor, cluster, 1L));
+      MemorySegment buffer = arena.allocateFrom(JAVA_BYTE, value);
+      call("write", arena, errno -> (long) WRITE.invokeExact(errno, descriptor, buffer, 1L));
     }
   }
 
