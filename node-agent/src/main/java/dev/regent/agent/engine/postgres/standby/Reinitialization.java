@@ -60,7 +60,7 @@ record Reinitialization(Rejoin rejoin, Job.CopyAnew job) {
       upstream.ensureSlot(PostgresSettings.slotOf(server().settings().node()));
       rejoin.prepareReplacement(upstream);
       copy.takeFromStandby(source);
-      rejoin.startFollowing(job.follow(), upstream);
+      rejoin.streaming().start(job.follow(), upstream);
       copy.removeOldKept();
     }
   }

@@ -3,20 +3,15 @@ package dev.regent.agent.engine.postgres.standby;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
 import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
-import dev.regent.agent.engine.postgres.auth.ClientAccess;
 import dev.regent.agent.engine.postgres.backup.DeltaRestore;
 import dev.regent.agent.engine.postgres.job.JobFailed;
-import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.recovery.RecoveryTarget;
 import dev.regent.agent.engine.postgres.recovery.Starter;
 import dev.regent.agent.engine.postgres.recovery.WalReceiverStop;
-import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
-import dev.regent.agent.engine.postgres.server.FastShutdown;
 import dev.regent.agent.engine.postgres.server.ServerContext;
-import dev.regent.agent.engine.postgres.slots.LogicalAnchor;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.postgres.wal.TimelineHistory;
 import dev.regent.protocol.Lsn;
@@ -26,8 +21,6 @@ import dev.regent.protocol.report.ProblemCode;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes this server a standby of a primary, with its present data, after a rewind, or from a new
@@ -43,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public record Rejoin(
     ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
-  private static final Logger LOG = LoggerFactory.getLogger(Rejoin.class);
   private static final Set<String> ARCHIVING = Set.of("on", "always");
 
   public void follow(Job.Follow job, StallWatch stalls) throws JobFailed, IOException {
@@ -142,7 +134,7 @@ public record Rejoin(
           job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
       rebuild(job, upstream, copy);
     } else {
-      placeAnchor(job);
+      streaming().placeAnchor(job);
       starter.startAlone();
       joinRunning(job, upstream, copy);
       // An earlier attempt may have marked the directory for a rewind that is no longer needed.
@@ -183,7 +175,7 @@ public record Rejoin(
     lostWal.inherit();
     StreamingCheck following = new StreamingCheck(server, job.through());
     if (following.isReceiving(job.upstream()) && directory.cut().isEmpty()) {
-      admit(job);
+      streaming().admit(job);
       following.await(upstream);
       return;
     }
@@ -206,26 +198,10 @@ public record Rejoin(
           job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       repairOrRebuild(job, upstream, copy);
     } else if (Versions.reloadsUpstream(server.layout())) {
-      attach(job, upstream);
+      streaming().attach(job, upstream);
     } else {
-      startFollowing(job, upstream);
+      streaming().start(job, upstream);
     }
-  }
-
-  /** Follows the upstream without a restart. A standby handles a timeline switch by itself. */
-  private void attach(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
-    upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
-    ConfigFiles config = server.config();
-    directory.removeCut();
-    config.writeDynamic(config.following(Optional.of(job.upstream())));
-    config.whileOpening(() -> {
-      config.writeHba(job.readers());
-      server.reloadProven();
-    });
-    if (!job.readers()) {
-      server.endClients();
-    }
-    new StreamingCheck(server, job.through()).await(upstream);
   }
 
   private void rewind(Job.Follow job, UpstreamServer upstream, BaseBackup copy, WalPosition end)
@@ -247,7 +223,7 @@ public record Rejoin(
   private void followRewound(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
     if (new Rewind(server, directory).complete(upstream)) {
-      startFollowing(job, upstream);
+      streaming().start(job, upstream);
     } else {
       requirePermission(job, ProblemCode.WAL_GONE, "the WAL that the rewound node needs is gone");
       rebuild(job, upstream, copy);
@@ -303,7 +279,7 @@ public record Rejoin(
     boolean isBackup = copy.isUnprovenBackup();
     BackupCopy backup = new BackupCopy(server);
     try {
-      startFollowing(job, upstream);
+      streaming().start(job, upstream);
     } catch (JobFailed failed) {
       if (!isBackup || !BackupCopy.isToBlame(failed)) {
         throw failed;
@@ -319,49 +295,6 @@ public record Rejoin(
   }
 
   /**
-   * Starts the server with its upstream already configured. A copied or rewound directory needs
-   * this, because it becomes consistent only with the upstream's WAL.
-   */
-  void startFollowing(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
-    upstream.ensureSlot(PostgresSettings.slotOf(server.settings().node()));
-    directory.removeCut();
-    if (!Versions.reloadsUpstream(server.layout())) {
-      FastShutdown.stopOrKill(server);
-    }
-    placeAnchor(job);
-    if (server.processes().postmaster().isPresent()) {
-      // The server still runs from an earlier attempt, with another upstream or none.
-      server.config().writeDynamic(server.config().following(Optional.of(job.upstream())));
-      server.reloadUnanswered();
-    }
-    if (!directory.isIntact()) {
-      upstream.writeRecord();
-    }
-    starter.start(Optional.of(job.upstream()));
-    new StreamingCheck(server, job.through()).await(upstream);
-    directory.markIntact();
-    admit(job);
-  }
-
-  /** Creates this node's {@link LogicalAnchor}. A failure is only logged. */
-  private void placeAnchor(Job.Follow job) throws IOException {
-    try {
-      new LogicalAnchor(server).place(job.upstream().endpoint());
-    } catch (JobFailed notNow) {
-      LOG.warn(
-          "Logical replication slots will not move to the new primary: {}", notNow.getMessage());
-    }
-  }
-
-  private void admit(Job.Follow job) throws JobFailed, IOException {
-    if (job.readers()) {
-      new ClientAccess(server).open();
-    } else {
-      server.close();
-    }
-  }
-
-  /**
    * Returns the directory's system identifier, or the upstream's if an unfinished rewind or
    * overwrite has left no pg_control. Such a directory is replaced anyway.
    */
@@ -374,6 +307,10 @@ public record Rejoin(
         .orElseThrow(() ->
             JobFailed.stop(
                 ProblemCode.NO_CONTROL_FILE, "no pg_control in " + server.layout().data()));
+  }
+
+  Streaming streaming() {
+    return new Streaming(server, directory, starter);
   }
 
   private JobFailed foreign(SystemId own, Upstream upstream) {

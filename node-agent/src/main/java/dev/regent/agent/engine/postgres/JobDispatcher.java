@@ -1,0 +1,218 @@
+package dev.regent.agent.engine.postgres;
+
+import static dev.regent.agent.engine.postgres.server.JobRunner.done;
+
+import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.archive.BacklogArchiver;
+import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
+import dev.regent.agent.engine.postgres.auth.ClientAccess;
+import dev.regent.agent.engine.postgres.commits.SubscriptionGaps;
+import dev.regent.agent.engine.postgres.job.JobFailed;
+import dev.regent.agent.engine.postgres.job.Waits;
+import dev.regent.agent.engine.postgres.primary.Bootstrap;
+import dev.regent.agent.engine.postgres.primary.CheckpointJob;
+import dev.regent.agent.engine.postgres.primary.PgBouncers;
+import dev.regent.agent.engine.postgres.primary.PromotionJob;
+import dev.regent.agent.engine.postgres.primary.Switchover;
+import dev.regent.agent.engine.postgres.recovery.Replay;
+import dev.regent.agent.engine.postgres.recovery.Starter;
+import dev.regent.agent.engine.postgres.recovery.SyncControl;
+import dev.regent.agent.engine.postgres.recovery.WalReceiverStop;
+import dev.regent.agent.engine.postgres.restore.RestoreSwap;
+import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.ProgramVersion;
+import dev.regent.agent.engine.postgres.server.ServerContext;
+import dev.regent.agent.engine.postgres.settings.SettingsCheck;
+import dev.regent.agent.engine.postgres.standby.Cascading;
+import dev.regent.agent.engine.postgres.standby.Rejoin;
+import dev.regent.agent.engine.postgres.upgrade.MajorUpgrade;
+import dev.regent.agent.engine.postgres.upgrade.online.OnlineUpgrade;
+import dev.regent.agent.engine.postgres.witness.WitnessLink;
+import dev.regent.protocol.NodeTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalInt;
+
+/** Passes each job of a {@link PostgresEngine} to the class for it. One job runs at a time. */
+final class JobDispatcher {
+  /** How long a former primary delays its start: roughly the duration of a promotion. */
+  private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
+
+  private final ServerContext server;
+  private final WitnessLink witness;
+  private final QuietPeriod quiet;
+  private final DataDirectory directory;
+  private final PgBouncers pgbouncers;
+  private final SubscriptionGaps subscriptions;
+  private final MajorUpgrade upgrade;
+  private final OnlineUpgrade online;
+  private final SyncControl sync;
+  private final Cascading cascading;
+  private final UnarchivedWal unarchived;
+  private final BacklogArchiver backlog;
+  private final FollowJob following;
+
+  /** The major version of the binaries. */
+  private OptionalInt major = OptionalInt.empty();
+
+  /** Whether this server is or just was a primary with a synchronous standby. */
+  private boolean hasSuccessor;
+
+  JobDispatcher(ServerContext server, WitnessLink witness, QuietPeriod quiet) throws IOException {
+    this.server = server;
+    this.witness = witness;
+    this.quiet = quiet;
+    this.directory = DataDirectory.of(server);
+    this.pgbouncers = new PgBouncers(server);
+    this.subscriptions = new SubscriptionGaps(server);
+    this.upgrade = new MajorUpgrade(server);
+    this.online = new OnlineUpgrade(server);
+    this.sync = new SyncControl(server);
+    this.cascading = new Cascading(server, directory);
+    this.unarchived = new UnarchivedWal(server);
+    this.backlog = new BacklogArchiver(server, unarchived);
+    this.following = new FollowJob(server, backlog, subscriptions, cascading);
+  }
+
+  DataDirectory directory() {
+    return directory;
+  }
+
+  PgBouncers pgbouncers() {
+    return pgbouncers;
+  }
+
+  SubscriptionGaps subscriptions() {
+    return subscriptions;
+  }
+
+  MajorUpgrade upgrade() {
+    return upgrade;
+  }
+
+  OnlineUpgrade online() {
+    return online;
+  }
+
+  SyncControl sync() {
+    return sync;
+  }
+
+  Cascading cascading() {
+    return cascading;
+  }
+
+  UnarchivedWal unarchived() {
+    return unarchived;
+  }
+
+  BacklogArchiver backlog() {
+    return backlog;
+  }
+
+  FollowJob following() {
+    return following;
+  }
+
+  JobResult carryOut(Job job) throws JobFailed, IOException {
+    for (Job.Upstream source : job.sources()) {
+      server.sessions().requireTrusted(source.endpoint());
+    }
+    server.sessions().beginJob();
+    return switch (job) {
+      case Job.Bootstrap() -> done(new Bootstrap(server)::run);
+      case Job.Start() -> done(this::start);
+      case Job.Cut cut -> done(() -> new WalReceiverStop(server, directory).cut(cut));
+      case Job.FetchWal fetch -> done(() -> witness.fetch(fetch, starter()));
+      case Job.Follow follow -> follow(follow);
+      case Job.Replay() -> done(new Replay(server)::alone);
+      case Job.Promote promote -> {
+        subscriptions.promotingUnder(promote.initial());
+        yield new PromotionJob(server, directory, sync).run(promote);
+      }
+      case Job.ApplySync apply -> {
+        directory.keepStandbySignal();
+        hasSuccessor = apply.rule().required() > 0 && !apply.rule().isBlocking();
+        yield sync.apply(apply, new ClientAccess(server)::open);
+      }
+      case Job.Open() -> done(new ClientAccess(server)::open);
+      case Job.Close() -> done(server::close);
+      case Job.Checkpoint checkpoint -> done(() -> new CheckpointJob(server).run(checkpoint));
+      case Job.StopForSwitchover stop -> {
+        hasSuccessor &= !stop.drainsCopy();
+        yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);
+      }
+      case Job.Restart _ -> done(this::restart);
+      case Job.CopyAnew copy -> {
+        backlog.follow(copy.follow().upstream().endpoint());
+        yield done(() -> rejoin().reinitialize(copy));
+      }
+      case Job.RestoreStep step -> done(() -> restoreStep(step));
+      case Job.UpgradeStep step -> done(() -> upgradeStep(step));
+      case Job.Reload _ -> done(new SettingsCheck(server)::reload);
+      case Job.Kill() -> done(server::kill);
+    };
+  }
+
+  private JobResult follow(Job.Follow job) throws JobFailed, IOException {
+    hasSuccessor = false;
+    return done(() -> following.run(job, rejoin()));
+  }
+
+  /**
+   * Starts the server. A former primary first waits for its standby's promotion, which would take
+   * 50% longer if the two shared CPUs or disks. No client is waiting for this start.
+   */
+  private void start() throws JobFailed, IOException {
+    if (hasSuccessor) {
+      hasSuccessor = false;
+      Waits.pause(SUCCESSOR_FIRST);
+    }
+    starter().startAlone();
+  }
+
+  private void restoreStep(Job.RestoreStep step) throws JobFailed, IOException {
+    // Do not delay the start: if the restored copy is on this node, clients are waiting for it.
+    hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
+    new RestoreSwap(server).run(step);
+  }
+
+  private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
+    // Do not delay the start: no other node is being promoted, and clients wait for this one.
+    hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
+    quiet.begin();
+    try {
+      if (step.upgrade().online().isPresent()) {
+        online.run(step);
+      } else {
+        upgrade.run(step, this::starter);
+      }
+    } finally {
+      if (step.kind() == Job.UpgradeStep.Kind.SWITCH) {
+        major = OptionalInt.empty();
+      }
+    }
+  }
+
+  private void restart() throws JobFailed, IOException {
+    hasSuccessor = false;
+    pgbouncers.pauseForRestart();
+    FastShutdown.forRestart(server);
+  }
+
+  private Starter starter() throws JobFailed, IOException {
+    // While no server was running, the container may have been recreated from another image.
+    if (major.isEmpty()
+        || (server.settings().container().isPresent()
+            && server.processes().postmaster().isEmpty())) {
+      major = OptionalInt.of(ProgramVersion.majorOf(server));
+    }
+    return new Starter(server, directory, sync, major.getAsInt());
+  }
+
+  private Rejoin rejoin() throws JobFailed, IOException {
+    return new Rejoin(server, directory, starter(), unarchived);
+  }
+}
