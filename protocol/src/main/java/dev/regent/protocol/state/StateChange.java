@@ -66,8 +66,7 @@ public final class StateChange {
       case RestoreEvent change -> RestoreChange.changed(state, revision, change);
       case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
       case BackupEvent change -> BackupChange.changed(state, revision, change);
-      // An older release cannot read this event, and the required format is derived from the state.
-      // Storing the schedule, even an empty one, raises that format.
+      // Storing even an empty schedule raises the state's format to the one that this event needs.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };
