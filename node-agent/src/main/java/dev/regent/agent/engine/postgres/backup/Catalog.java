@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a stanza holds for one database cluster between two major upgrades, and what can be restored
- * from that.
+ * The backups and WAL that a pgBackRest stanza holds for one database cluster between two major
+ * upgrades, and the periods that can be restored from them.
  *
  * @param systemId empty if the stanza does not exist
  * @param major PostgreSQL's major version; 0 if the stanza does not exist
@@ -66,10 +66,10 @@ public record Catalog(
   }
 
   /**
-   * Returns the restorable periods of an archive that an upgrade has ended. Recovery recognizes a
-   * target time only by a later commit, and the last segment has no commit later than the time at
-   * which it was archived. A period that cannot grow, because the archive has ended or has a gap,
-   * therefore ends one segment earlier.
+   * Returns the restorable periods of an archive that receives no more WAL, as after a major
+   * upgrade. Recovery recognizes a target time only by a later commit, and the last segment has no
+   * commit later than the time at which it was archived. A period that cannot grow, because the
+   * archive has ended or has a gap, therefore ends one segment earlier.
    */
   public List<RestorablePeriod> endedPeriods(TimelineId timeline) {
     return periods(timeline, Range::previousAt, Range::previousAt);
@@ -130,7 +130,7 @@ public record Catalog(
 
   /**
    * Returns the usable backups, newest first. Among backups that are not separated by a gap in the
-   * archive, the clean ones come before the damaged ones (Q6).
+   * archive, those without page errors come before those with page errors (Q6).
    */
   public List<Backup> inOrderOfChoice(TimelineId timeline) {
     List<Backup> candidates = backupsOn(timeline).reversed();
@@ -156,7 +156,10 @@ public record Catalog(
     return Optional.of(archive.name(timeline, start));
   }
 
-  /** Where the archived part of a timeline's history ends, and which timeline has that segment. */
+  /**
+   * Returns the position at which the archived WAL of a timeline's history ends. Its timeline is
+   * the one that the last segment belongs to, which may be an ancestor.
+   */
   public Optional<WalPosition> end(TimelineId timeline) {
     List<WalPosition> limits = new ArrayList<>(archive.history(timeline).lineage());
     limits.add(new WalPosition(timeline, new Lsn(Long.MAX_VALUE)));

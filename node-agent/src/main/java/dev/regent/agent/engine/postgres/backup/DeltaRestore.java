@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Makes a node's own data directory equal to a backup. pgBackRest compares checksums and fetches
- * only the files that differ, so a second run continues an interrupted one.
+ * only the files that differ, so a second run continues where an interrupted run stopped.
  */
 public record DeltaRestore(ServerContext server, PgBackRest tool, Backup backup) {
   private static final int MAX_PROCESSES = 8;
 
   /**
-   * Runs the restore as a job's helper process, which the next daemon ends if this daemon dies
-   * (H3). The caller replaces the recovery settings that pgBackRest writes.
+   * Runs the restore, and records its process so that the next daemon can kill it if this daemon
+   * dies (H3). The caller replaces the recovery settings that pgBackRest writes.
    *
    * @param tablespaces the location of each tablespace on this node, by OID
    */
@@ -44,7 +44,7 @@ public record DeltaRestore(ServerContext server, PgBackRest tool, Backup backup)
     List<String> command = tool.restoring(backup.label(), server.layout().place());
     command.addAll(List.of("--delta", "--log-level-console=detail"));
     if (!tool.repository().options().containsKey("process-max")) {
-      // PostgreSQL is stopped, so the machine has nothing else to do.
+      // Use several CPUs, because PostgreSQL is stopped and does not need them.
       int processors = Runtime.getRuntime().availableProcessors();
       command.add("--process-max=" + Math.clamp(processors, 2, MAX_PROCESSES));
     }

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
  */
 final class OptionsFile {
   /**
-   * The options that an operator may set. Regent sets the others itself, or they would discard WAL,
-   * as {@code archive-push-queue-max} does.
+   * The options that an operator may set. Any other option is either set by Regent itself or
+   * unsupported. For example, {@code archive-push-queue-max} would discard WAL.
    */
   private static final Pattern ALLOWED =
       Pattern.compile(

@@ -40,7 +40,7 @@ public final class PgBackRest {
   private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
   private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
 
-  /** Limits a backup or restore. It is long, because pgBackRest limits each read and write. */
+  /** The time limit of a backup or restore. It is long, as pgBackRest times each read and write. */
   static final Duration COPY_LIMIT = Duration.ofDays(30);
 
   private static final String CONFIG = "pgbackrest.conf";
@@ -89,7 +89,7 @@ public final class PgBackRest {
     return new PgBackRest(settings, repository, settings.runDirectory().resolve(CONFIG));
   }
 
-  /** Configures a repository under another name, without archiving into it. */
+  /** Writes a separate configuration file with this name. The server does not archive with it. */
   public static PgBackRest beside(PostgresSettings settings, Repository repository, String name)
       throws BackupFailed {
     return configured(
@@ -141,7 +141,7 @@ public final class PgBackRest {
     return new PgBackRest(this, number, shorter);
   }
 
-  /** Returns one instance per repository. WAL and changes of the stanza always go to all. */
+  /** Returns one instance per repository. WAL and stanza changes always go to all repositories. */
   public List<PgBackRest> each() {
     return IntStream.rangeClosed(1, repository.parts().size())
         .mapToObj(one -> new PgBackRest(this, one, limit))
@@ -212,7 +212,7 @@ public final class PgBackRest {
       command.add("--no-checksum-page");
     }
     copyPreferring(standby, command, progress);
-    // Q6: nothing expires until the newest backup is clean.
+    // Q6: no backup expires while the newest backup has page errors.
     if (info().backups().reversed().stream().limit(1).noneMatch(Backup::damaged)) {
       List<String> expire = command("expire");
       expire.addAll(policy);
@@ -312,7 +312,7 @@ public final class PgBackRest {
     return ended.status() == 0;
   }
 
-  /** Archives a file. A history file replaces the one that the archive has. */
+  /** Archives a file. A history file replaces an archived file of the same name. */
   public void archivePush(Path file) throws BackupFailed {
     text(command("archive-push", file.toString()));
   }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 public record Repository(
     String id, String place, String stanza, SortedMap<String, String> options) {
-  /** The size limit of the options. */
+  /** The maximum length of the text with the options. */
   public static final int MAX_OPTIONS_CHARACTERS = 8192;
 
   public static final Pattern ID = Pattern.compile("[0-9a-f]{32}");

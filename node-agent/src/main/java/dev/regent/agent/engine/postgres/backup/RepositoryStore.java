@@ -10,8 +10,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Keeps the repository's address and secrets in a data node's state directory, readable only by the
- * daemon. A staged repository has no effect until the ledger names its ID. Thread-safe.
+ * Keeps the backup repository's address and secrets in a data node's state directory, readable only
+ * by the daemon. A new repository is first staged, and has no effect until the ledger names its ID.
+ * This class is thread-safe.
  */
 public final class RepositoryStore {
   private final Path current;

@@ -6,8 +6,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The part of a stanza from which a target is restored. Each major upgrade, and each {@code
- * --switch-back}, begins a new part.
+ * The part of a pgBackRest stanza from which a target is restored. Each major upgrade, and each
+ * {@code --switch-back} of an upgrade, begins a new part with its own backups and WAL.
  *
  * @param timeline the history to follow in that part
  * @param current the part that currently receives the WAL
@@ -42,7 +42,10 @@ public record RestoreSource(Catalog catalog, TimelineId timeline, Catalog curren
     return catalog.backups().stream().allMatch(backup -> backup.finished().isAfter(time));
   }
 
-  /** Returns the timeline above which a restored copy must continue. */
+  /**
+   * Returns the highest timeline in this part or in the current part. A restored copy must be
+   * promoted onto a higher timeline.
+   */
   public TimelineId highestTimeline() {
     return TimelineId.max(catalog.highestTimeline(), current.highestTimeline());
   }

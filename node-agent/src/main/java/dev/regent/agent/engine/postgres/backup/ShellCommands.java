@@ -22,8 +22,9 @@ final class ShellCommands {
 
   /**
    * Returns the script that archives the file with the path {@code $1} and the name {@code $2}. An
-   * empty file is the placeholder of a reserved timeline. pgBackRest would let it replace the real
-   * history of a lost node's timeline, so it is archived only if no repository has that file.
+   * empty file stands in for the history file of a timeline number that a promotion skipped (see
+   * {@code ReservedTimelines}). pgBackRest would let it replace the real history of a lost node's
+   * timeline, so it is archived only if no repository has that file.
    */
   static String archive(PgBackRest tool, Layout layout) {
     StringBuilder script = new StringBuilder();

@@ -46,8 +46,8 @@ public record WalArchive(
   }
 
   /**
-   * The unbroken runs of the segments that a recovery to {@code timeline} reads, in order. Each
-   * names the timeline of its last segment.
+   * Returns, in order, the ranges of consecutive segments that a recovery to {@code timeline}
+   * reads. Each range has the timeline of its last segment.
    */
   List<Range> runs(TimelineId timeline) {
     List<Range> runs = new ArrayList<>();

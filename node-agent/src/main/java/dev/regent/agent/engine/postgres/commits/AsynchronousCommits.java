@@ -36,7 +36,10 @@ public record AsynchronousCommits(ServerContext server) implements PeriodicCheck
           + " LEFT JOIN pg_roles r ON r.oid = setrole"
           + " WHERE line ILIKE 'synchronous\\_commit=%' ORDER BY 2, 1 LIMIT ?";
 
-  /** Reads the files, because the agent's own session overrides {@code synchronous_commit}. */
+  /**
+   * Selects the settings from the configuration files, and not from the session, because the
+   * agent's own session overrides {@code synchronous_commit}.
+   */
   private static final String IN_FILES =
       "SELECT DISTINCT ON (1) lower(name), setting, sourcefile, sourceline FROM pg_file_settings"
           + " WHERE lower(name) IN ('synchronous_commit', ?) ORDER BY 1, seqno DESC";

@@ -6,7 +6,10 @@ import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import java.io.IOException;
 
-/** Runs the checks that name what a failover could lose, and what it may have lost. */
+/**
+ * Runs the checks that warn of commits that a failover could lose, or that a past failover may have
+ * lost.
+ */
 public final class CommitChecks implements PeriodicChecks.Check {
   private final ServerContext server;
   private final TakenNames names;

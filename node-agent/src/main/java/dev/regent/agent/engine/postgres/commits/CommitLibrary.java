@@ -29,7 +29,10 @@ public record CommitLibrary(ServerContext server) {
       Pattern.compile(
           "(^|,)\\s*(\"([^\"]|\"\")*regent_commit\\.so\"|[^\",]*regent_commit\\.so)\\s*(?=,|$)");
 
-  /** Returns the operator's part of a running server's {@code shared_preload_libraries}. */
+  /**
+   * Returns a value of {@code shared_preload_libraries} without the commit library, which leaves
+   * the operator's own libraries.
+   */
   static String withoutIt(String libraries) {
     return ENTRY.matcher(libraries).replaceAll("").replaceFirst("^,", "").strip();
   }
@@ -45,8 +48,8 @@ public record CommitLibrary(ServerContext server) {
   }
 
   /**
-   * Clears the library list and the failure note of the last start. Call this before the settings
-   * for a start are written.
+   * Clears the library list of the last start, and the file that says why the commit library could
+   * not be loaded then. Call this before the settings for a start are written.
    */
   public void reset() throws IOException {
     server.files().replaceIfDifferent(server.layout().preloadSettings(), "");
@@ -93,8 +96,9 @@ public record CommitLibrary(ServerContext server) {
 
   /**
    * Returns a path from which the server can load the library, preferably the package's own file. A
-   * server in a container cannot see that file, and a checkout has the library in a jar. In those
-   * cases the library is copied to a volume that is not mounted with noexec.
+   * server in a container cannot see that file, and a source checkout has the library in a jar. In
+   * those cases the library is copied to the run directory or, if it cannot be loaded there, as on
+   * a volume that is mounted with noexec, beside the data directory.
    */
   private Path install(int major) throws IOException {
     ShippedLibrary shipped = new ShippedLibrary(major);

@@ -34,13 +34,16 @@ public final class CommitRelease implements PeriodicChecks.Check {
     return !session.constant("SELECT current_setting('regent.release_commits', true)").isEmpty();
   }
 
-  /** Releases the commits. The ledger must have committed a rule that requires no standby. */
+  /**
+   * Releases the waiting commits, and lets the periodic check repeat the release. The ledger must
+   * have committed a synchronous rule that requires no standby.
+   */
   public synchronized void begin() throws JobFailed {
     isAllowed = true;
     release(server.sql());
   }
 
-  /** Starts no further release. */
+  /** Keeps the periodic check from releasing any more commits. */
   public synchronized void stop() {
     isAllowed = false;
   }

@@ -33,7 +33,7 @@ record LibraryProbe(ServerContext server) {
             scratchDirectory().toString(),
             "--config_file=/dev/null",
             "--lc_messages=C",
-            // These must be at least twice the segment size in the control file.
+            // These settings must be at least twice the WAL segment size in the control file.
             "--min_wal_size=2GB",
             "--max_wal_size=2GB",
             "--shared_preload_libraries=" + Quote.name(library.toString()) + "," + MISSING);

@@ -9,7 +9,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The commit library for one major version. A package has it as a file, and a checkout in a jar.
+ * The commit library for one major version. An installed package has it as a file, and a build from
+ * a source checkout has it in a jar.
  */
 record ShippedLibrary(int major) {
   static final String FILE = "regent_commit.so";

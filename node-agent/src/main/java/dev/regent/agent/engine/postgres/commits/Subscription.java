@@ -4,7 +4,10 @@ import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import java.util.List;
 
-/** A subscription of the operator's. The names are quoted as SQL needs them. */
+/**
+ * A logical replication subscription that the operator has created. The names are quoted as SQL
+ * identifiers.
+ */
 record Subscription(String database, String name, String synchronousCommit) {
   private static final int MOST = 10_000;
 

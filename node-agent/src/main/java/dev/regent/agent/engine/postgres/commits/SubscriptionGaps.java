@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the operator of a failover that may have cost a subscription some rows. A publisher never
- * resends the rows that the old primary had confirmed, even if the new primary lacks them.
+ * Tells the operator of a failover that may have lost rows that a subscription had received. A
+ * publisher never resends the rows that the old primary had confirmed, even if the new primary
+ * lacks them.
  *
  * <p>No rows are missing after a restart in place, or if this node received the old primary's
  * shutdown checkpoint. The check runs after the promotion, so clients do not wait for it.
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class SubscriptionGaps implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionGaps.class);
 
-  /** The marker's content after a promotion without a synchronous standby. */
+  /** The content of the {@link #marker} file after a promotion without a synchronous standby. */
   private static final String ASYNCHRONOUS = "asynchronous";
 
   private final ServerContext server;

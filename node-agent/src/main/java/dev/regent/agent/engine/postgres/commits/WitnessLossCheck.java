@@ -8,11 +8,12 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Detects that the witness's store has WAL which the primary has lost (D4). The store then
- * continues on the primary's timeline, so only a notice to the operator remains of that WAL.
+ * Detects that the WAL which the witness keeps goes beyond the WAL that the primary still has (D4).
+ * The witness then continues on the primary's timeline, so the lost WAL is not recovered, and this
+ * check only notifies the operator.
  */
 public record WitnessLossCheck(ServerContext server, long segmentBytes) {
-  /** Compares the end of the store with the history of this primary's timeline. */
+  /** Compares the end of the witness's WAL with the history of this primary's timeline. */
   public void run(TimelineId timeline, WalPosition storeEnd) throws IOException {
     if (storeEnd.timeline().equals(timeline)) {
       return;

@@ -8,9 +8,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The pg_hba.conf in the run directory, which the server reads. Jobs rewrite it to admit or refuse
- * clients, and {@link HbaReloader} applies changes of the operator's rules. Neither waits for the
- * other for longer than one write.
+ * The pg_hba.conf in the run directory, which the server reads. Jobs rewrite it to open the server,
+ * so that it admits clients, or to close it, so that it admits only Regent's own roles. {@link
+ * HbaReloader} applies changes of the operator's rules. Neither waits for the other for longer than
+ * one write.
  */
 public final class HbaFile {
   private final Layout layout;

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * The text of the server's pg_hba.conf. It begins with the rules for Regent's own roles, from
- * loopback and all data nodes. A closed server rejects everything else, and an open one continues
- * with the users' rules.
+ * loopback and all data nodes. On a server that is closed to clients, the remaining rules reject
+ * everything else. On an open server, the operator's rules follow.
  */
 public final class HbaText {
   /**
@@ -87,7 +87,10 @@ public final class HbaText {
         + new HbaRules(rules.subList(end, rules.size())).text();
   }
 
-  /** Appends the users' rules to {@link #closed}, where the server checks but never uses them. */
+  /**
+   * Appends the operator's rules to {@link #closed}, where the server validates them but never
+   * reaches them.
+   */
   static String closedToCheck(Set<String> peers, HbaRules users) {
     return closed(peers) + users.text();
   }
@@ -135,7 +138,9 @@ public final class HbaText {
     return String.join("", lines);
   }
 
-  /** Returns the rules that let standbys keep streaming without Regent. */
+  /**
+   * Returns the rules that let standbys keep streaming when Regent no longer manages the server.
+   */
   public static String replication(Set<String> peers) {
     return own(peers)
         .lines()

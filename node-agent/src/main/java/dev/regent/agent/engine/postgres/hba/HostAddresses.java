@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class HostAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(HostAddresses.class);
 
-  /** How long a start waits for the name server. A periodic check applies later answers. */
+  /** How long {@link #begin} waits for the name server. A periodic check applies later answers. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final PostgresSettings settings;
@@ -83,7 +83,10 @@ public final class HostAddresses {
     return addressesOf(hosts(peers.now().stream().filter(peer -> !excluded.contains(peer))));
   }
 
-  /** Returns the addresses of excluded data nodes, except those that another node needs (K6). */
+  /**
+   * Returns the addresses of the data nodes that have been excluded from the cluster (K6). Loopback
+   * addresses, and addresses that a remaining node also has, are left out.
+   */
   public Set<String> excluded() {
     Set<String> addresses =
         addressesOf(peers.excluded().stream().map(peer -> peer.endpoint().host()));

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the {@code pg_hba.conf} rules that a node uses while the cluster has none of its own. */
+/** Reads the {@code pg_hba.conf} rules that a node uses while there are no cluster-wide rules. */
 public final class RulesInForce {
   private static final Pattern NAMES_A_FILE = Pattern.compile("(?m)^[^#\\n]*(@|include)");
 

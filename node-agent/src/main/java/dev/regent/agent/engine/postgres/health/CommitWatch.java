@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports how long a primary's commits have been waiting, and why (Q12). It uses the observer's
- * session, which stays open when no other can be opened, and sends no query to an idle server.
+ * Reports how long a primary's commits have been waiting, and why (Q12). It uses the session of the
+ * {@link Observer}, which stays open when no other session can be opened. It sends no query to an
+ * idle server.
  */
 final class CommitWatch {
   private static final Duration PACE = Duration.ofSeconds(1);

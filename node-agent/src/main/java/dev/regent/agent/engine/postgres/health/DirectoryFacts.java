@@ -29,8 +29,12 @@ final class DirectoryFacts {
   private Markers markers = new Markers(Optional.empty(), false, false);
 
   /**
-   * The state that Regent records in files: the marker of the stopped WAL receiver (S2), whether
-   * the data directory is intact, and whether pg_hba.conf admits clients.
+   * The state that Regent records in files.
+   *
+   * @param cut the revision at which this standby stopped its WAL receiver for a failover, if it
+   *     has (S2)
+   * @param isIntact false while a rewind or a replacement of the data directory is unfinished
+   * @param isOpen whether pg_hba.conf admits clients
    */
   record Markers(Optional<Revision> cut, boolean isIntact, boolean isOpen) {}
 
@@ -69,8 +73,9 @@ final class DirectoryFacts {
   }
 
   /**
-   * Returns the markers. The cached ones are reused only if nothing has changed and the server is
-   * in ordinary service.
+   * Returns the markers. The cached ones are reused only if neither the files nor the server have
+   * changed, and the server is in ordinary service: it answers, is intact, admits clients, and is
+   * not a standby with a stopped WAL receiver.
    */
   Markers markers(boolean isServerUnchanged, PostgresStatus status) {
     boolean isOrdinary =

@@ -103,7 +103,7 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
     return found;
   }
 
-  /** Returns those findings of another machine that this machine does not share. */
+  /** Returns the findings of another machine, except those that this machine has too. */
   public List<Finding> unshared(List<Finding> theirs) throws JobFailed {
     List<Finding> left = new ArrayList<>(theirs);
     for (String database : theirs.stream().map(Finding::database).distinct().toList()) {

@@ -33,15 +33,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Probes the server with one SQL statement on a persistent session, and with IDENTIFY_SYSTEM when
- * the timeline may have changed. It never throws because of an unhealthy server, and never blocks
- * for longer than one deadline plus one connection attempt.
+ * the timeline may have changed. It never throws because of an unhealthy server. A server that does
+ * not answer delays a probe by {@link SqlSession#ANSWER} for each statement, plus one connection
+ * attempt.
  */
 public final class Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
 
   /**
-   * A query that fails within this time has lost its session, and is retried. A later failure is a
-   * missed deadline.
+   * A query that fails within this time is assumed to have lost its session, and is retried. A
+   * later failure counts as a timeout.
    */
   private static final Duration QUICK = Duration.ofMillis(300);
 
@@ -128,7 +129,7 @@ public final class Observer {
     Optional<Step> replaying = recoveries.step(view);
     return new Observation(
         view,
-        // A receiver that is about to connect has not been stopped, whatever the marker says (S2).
+        // Hide the marker of the stopped WAL receiver while a receiver is about to connect (S2).
         markers.cut().filter(_ -> !connecting),
         markers.isIntact(),
         view.status().answers() && markers.isOpen(),
@@ -321,8 +322,8 @@ public final class Observer {
     if (!FailedCheck.isAnswer(state)) {
       return view;
     }
-    // Suppress the cut marker. The reused view may hold a position from before the WAL receiver was
-    // stopped, and a failover must not judge a candidate by that position (S2).
+    // Hide the marker of the stopped WAL receiver. The reused view may hold a position from before
+    // the stop, and a failover must not judge a candidate by that position (S2).
     connecting = true;
     warnIfLasting(failure);
     return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;

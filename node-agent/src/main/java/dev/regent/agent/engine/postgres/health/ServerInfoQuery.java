@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps a {@link ServerInfo} that is at most a second older than the last observation. */
+/** Caches the server's {@link ServerInfo}, which a probe queries again once it is a second old. */
 final class ServerInfoQuery {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String QUERY =
@@ -28,7 +28,7 @@ final class ServerInfoQuery {
     this.waits = waits;
   }
 
-  /** Any thread may call this; it never blocks. */
+  /** Returns the cached result. Any thread may call this method, and it never blocks. */
   Optional<ServerInfo> latest() {
     return latest;
   }

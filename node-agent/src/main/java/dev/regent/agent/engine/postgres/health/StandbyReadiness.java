@@ -35,7 +35,10 @@ public final class StandbyReadiness {
   private Duration pause = FIRST;
   private long lastRound;
 
-  /** What the databases lacked when they were last checked. Free space is checked more often. */
+  /**
+   * What this machine lacked for the databases at the last full check. Free space is checked more
+   * often.
+   */
   private volatile List<Finding> ofDatabases = List.of();
 
   public StandbyReadiness(ServerContext server) {
@@ -43,8 +46,8 @@ public final class StandbyReadiness {
   }
 
   /**
-   * Starts a check if one is due. Called after each probe. A primary is checked only for as long as
-   * it still lacks something that it lacked as a standby.
+   * Starts a check if one is due. Called after each probe. A primary is checked only if its machine
+   * lacked something while it was a standby, and only until nothing is lacking.
    */
   public void runIfDue(boolean isStandby) {
     if (due.isEmpty() || isStandby != standby) {

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 
 /** The single SQL statement of a probe, and the parser of its result. */
 final class StatusQuery {
-  /** Stands for a WAL receiver's source that is not a known peer, so that it is still reported. */
+  /** The name reported for a WAL receiver's source that is not a known peer. */
   private static final NodeId STRANGER = new NodeId("unknown");
 
   /**
@@ -58,6 +58,7 @@ final class StatusQuery {
    *
    * @param flushed a primary's flush LSN, or a standby's received LSN, which is zero if it has
    *     received nothing
+   * @param exhausted whether the server has replayed all its local WAL; always true on a primary
    * @param receiverPid the PID of {@code receiver}
    * @param awaitsDisk whether a process of a primary is waiting for WAL to be written or synced
    * @param connecting whether a WAL receiver exists that has not connected yet
@@ -117,7 +118,7 @@ final class StatusQuery {
             + WalReceiverStop.RECEIVERS
             + ") ELSE false END"
             + " FROM (SELECT pg_is_in_recovery() AS rec) r"
-            // Only PostgreSQL 19 and later list a receiver that has no source yet.
+            // Leave out a receiver that is still connecting. Only PostgreSQL 19 and later list it.
             + " LEFT JOIN pg_stat_wal_receiver w ON w.status <> 'connecting'",
         senders,
         exhausted);

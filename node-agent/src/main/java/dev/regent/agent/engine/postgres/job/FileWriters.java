@@ -23,7 +23,7 @@ public final class FileWriters implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private boolean closed;
 
-  /** Starts the work unless the engine is closed, and returns its thread. */
+  /** Starts the work and returns its thread. If the engine is closed, the thread is not started. */
   public synchronized Thread start(String name, Runnable work) {
     Thread thread = Thread.ofPlatform().daemon().name(name).unstarted(work);
     if (!closed) {

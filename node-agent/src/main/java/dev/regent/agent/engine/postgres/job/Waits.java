@@ -45,8 +45,9 @@ public final class Waits {
   }
 
   /**
-   * Waits for a condition for as long as there is progress, with no overall limit. Returns false if
-   * there was no progress for {@link Pace#patience}.
+   * Waits for a condition for as long as there is progress, with no overall limit. Progress is
+   * measured once per {@link Pace#patience}, and the method returns false when two consecutive
+   * measurements are equal.
    */
   public boolean whileAdvancing(Condition condition, Progress progress, Pace pace)
       throws JobFailed, java.io.IOException {

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Locates a server's data. A new copy replaces the whole data directory by a rename, which is
- * impossible for a mount point. On a dedicated volume, the data therefore lives in a subdirectory
- * that is named after the database cluster.
+ * Locates a server's data. Regent replaces a data directory by renaming a new copy, such as a base
+ * backup, into its place, which is impossible for a mount point. On a dedicated volume, the data
+ * therefore lives in a subdirectory that is named after the database cluster.
  */
 public final class DataLocation {
   private DataLocation() {}
@@ -34,7 +34,10 @@ public final class DataLocation {
         RelocatedDirectories.end(files(postgres), Path.of(postgres.dataDirectory())));
   }
 
-  /** Says which volume is not mounted, if that is why the database or a part of it is missing. */
+  /**
+   * Says which volume is not mounted, if that is why the data directory, a tablespace or the WAL
+   * directory is missing.
+   */
   public static Optional<String> missingVolume(LocalPostgres postgres, Path note)
       throws IOException {
     Path data = Path.of(of(postgres).dataDirectory());

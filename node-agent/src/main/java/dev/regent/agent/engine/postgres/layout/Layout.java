@@ -16,8 +16,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   public static final String SIGNAL = "standby.signal";
 
   /**
-   * The start of the name suffix of a directory for restored tablespaces that have no other
-   * location.
+   * Names the directories beside the data directory that hold restored tablespaces for which no
+   * location was given.
    */
   public static final String TABLESPACES = "spaces";
 
@@ -33,12 +33,12 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return files.isDirectory(data.resolve("pg_tde"));
   }
 
-  /** Makes every start begin in recovery (H1). */
+  /** The signal file that makes every start begin in recovery (H1). */
   public Path standbySignal() {
     return data.resolve(SIGNAL);
   }
 
-  /** Asks PostgreSQL for archive recovery; restore tools create it. */
+  /** The signal file that asks PostgreSQL for archive recovery. Restore tools create it. */
   public static Path recoverySignal(Path directory) {
     return directory.resolve("recovery.signal");
   }
@@ -55,7 +55,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolve(".regent_owner");
   }
 
-  /** Marks a copy that was restored from a backup, until it streams. */
+  /**
+   * Marks a new standby's data directory that was restored from a backup, until the standby streams
+   * from its upstream.
+   */
   public static Path restoredMarker(Path directory) {
     return directory.resolve(".regent_restored");
   }
@@ -78,7 +81,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * The directory that is replaced by a new copy. For a link this is its target, never the link.
+   * The directory that a new copy of the data, such as a base backup, replaces. If the data
+   * directory is a link, this is its target, never the link.
    */
   public Path place() throws IOException {
     return RelocatedDirectories.end(files, data);
@@ -89,7 +93,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return beside(place(), suffix);
   }
 
-  /** Returns {@link #place} and the link to it, if any. Older siblings may lie beside the link. */
+  /**
+   * Returns {@link #place} and the link to it, if any. Older {@link #sibling} directories may lie
+   * beside the link.
+   */
   public List<Path> places() throws IOException {
     return Stream.of(place(), data).distinct().toList();
   }
@@ -167,9 +174,9 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * Records the promise that the server receives no more WAL, on which its reported position
-   * depends (S2). It lies beside the data directory, because a reboot may empty the run directory,
-   * and a rewind or a copy replaces the data directory's contents.
+   * Records a standby's promise to receive no more WAL, which makes the WAL position that it
+   * reports in a failover final (S2). The file lies beside the data directory, because a reboot may
+   * empty the run directory, and a rewind or a copy replaces the data directory's contents.
    */
   public Path cutMarker() {
     return note("cut");
@@ -180,7 +187,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return note("not_intact");
   }
 
-  /** Lists the paths that a running copy writes outside its own directory. */
+  /**
+   * Lists the tablespace and WAL directories that an unfinished base backup writes outside its own
+   * directory.
+   */
   public Path outsideMarker() {
     return note("new_outside");
   }
@@ -254,7 +264,9 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("preload.conf");
   }
 
-  /** The backup repository with its secrets, where the other data nodes can read it. */
+  /**
+   * Holds the backup repository's settings and secrets, which other data nodes read through SQL.
+   */
   public Path repository() {
     return run.resolve("repository");
   }
@@ -264,7 +276,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("poolers");
   }
 
-  /** Identifies the running helper process, so that the next daemon can end it. */
+  /**
+   * Identifies the tool, such as pg_rewind, that a job is running, so that the next daemon can kill
+   * it.
+   */
   public Path helperPid() {
     return run.resolve("helper.pid");
   }

@@ -23,7 +23,10 @@ public record LinkedDirectories(Layout layout) {
   private static final Pattern ANY_VERSION = Pattern.compile("PG_\\d+_\\d+");
   private static final Pattern MADE_BY_REGENT = Pattern.compile(".+\\.regent_\\w*\\d");
 
-  /** Returns a new name that consists of the origin's name, this suffix and a number. */
+  /**
+   * Returns an unused path beside {@code origin}. Its name consists of the origin's name, this
+   * suffix and a number.
+   */
   public Path unused(Path origin, String suffix) throws IOException {
     for (int number = 1; ; number++) {
       Path place = Layout.beside(origin, suffix + number);
@@ -56,8 +59,9 @@ public record LinkedDirectories(Layout layout) {
   }
 
   /**
-   * Returns Regent's directories inside the live server's tablespaces and WAL directory. A copy has
-   * to lie there if the live server uses the top directory of a volume.
+   * Returns Regent's directories inside the live server's tablespaces and WAL directory. Regent
+   * puts the copy of a tablespace or of the WAL there if the original is the top directory of a
+   * volume.
    */
   public List<Path> nested() throws IOException {
     List<Path> found = new ArrayList<>();
@@ -100,7 +104,10 @@ public record LinkedDirectories(Layout layout) {
     files().deleteTree(directory);
   }
 
-  /** Returns the tablespace and WAL files outside a data directory that no other one uses. */
+  /**
+   * Returns the tablespace and WAL files that a data directory links to, except those that another
+   * data directory uses too.
+   */
   public List<Path> ownEntries(Path directory) throws IOException {
     List<Path> entries = new ArrayList<>();
     for (Path link : RelocatedDirectories.linksIn(files(), directory)) {

@@ -78,12 +78,18 @@ public final class OtherDataNodes {
     return differ;
   }
 
-  /** Notes the witness under whose name this node's relay connects. */
+  /**
+   * Notes the witness to which this node sends its WAL. The relay, which sends that WAL, connects
+   * to the local server under the witness's name.
+   */
   public void relayTo(Optional<NodeId> node) {
     witness = node;
   }
 
-  /** Returns the names whose WAL senders the agent reports. */
+  /**
+   * Returns the names whose WAL senders the agent reports: the other data nodes, and the witness of
+   * {@link #relayTo}.
+   */
   public List<NodeId> receivers() {
     return Stream.concat(now().stream().map(Peer::node), witness.stream()).toList();
   }

@@ -8,11 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directories for the tablespaces and the WAL of an unfinished copy. They are listed in the
- * file {@code note}, because the copy may be interrupted before it links to them.
+ * The directories for the tablespaces and the WAL of an unfinished base backup or restore. They are
+ * listed in the file {@code note}, because the work may be interrupted before the new data
+ * directory links to them.
  */
 public record PendingDirectories(Layout layout, Path note) {
-  /** Creates a directory that is named after the origin, unless its volume is not mounted. */
+  /**
+   * Creates a directory beside {@code origin} that is named after it. Fails if the volume is not
+   * mounted, or if the directory would lie inside the data directory.
+   */
   public Path create(Path origin, String suffix) throws IOException {
     Path place = new LinkedDirectories(layout).unused(origin, suffix);
     Optional<String> missing = DataVolume.of(place).missing();
@@ -36,7 +40,9 @@ public record PendingDirectories(Layout layout, Path note) {
         .toList();
   }
 
-  /** Forgets the directories without deleting them, because the finished copy owns them. */
+  /**
+   * Forgets the directories without deleting them, because the finished data directory owns them.
+   */
   public void release() throws IOException {
     layout.files().delete(note);
   }

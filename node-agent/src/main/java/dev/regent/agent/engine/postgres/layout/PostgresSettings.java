@@ -112,8 +112,9 @@ public record PostgresSettings(
   }
 
   /**
-   * Returns the settings of this node's server of another major version. Such a server runs beside
-   * the live one on every data node, on a port that is higher by {@code offset}.
+   * Returns the settings of the second server that this node runs during an online upgrade. It has
+   * another major version, and on every data node its port is higher than the live server's by
+   * {@code offset}.
    */
   public PostgresSettings ofVersion(Path programs, Path data, Path run, int offset) {
 

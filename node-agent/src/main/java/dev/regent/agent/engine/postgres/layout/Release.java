@@ -12,7 +12,7 @@ public record Release(int major, int minor) {
   private static final Pattern OUTPUT =
       Pattern.compile("\\(PostgreSQL\\) (\\d{1,4})(?:\\.(\\d{1,4}))?");
 
-  /** The fixes in PostgreSQL's release notes that matter to Regent, from the oldest on. */
+  /** The fixes in PostgreSQL's release notes that matter to Regent, oldest first. */
   private static final List<Fix> FIXES =
       List.of(
           new Fix(

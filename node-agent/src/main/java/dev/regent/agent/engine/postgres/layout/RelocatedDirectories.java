@@ -55,7 +55,10 @@ public final class RelocatedDirectories {
     return path.startsWith(directory) || real(files, path).startsWith(real(files, directory));
   }
 
-  /** Returns the directory, on the same volume, that holds a replacement for {@code path}. */
+  /**
+   * Returns the directory in which a replacement for {@code path} is created, so that it is on the
+   * same volume: the parent directory, or the path itself if it is a mount point.
+   */
   private static Path around(PostgresFiles files, Path path) throws IOException {
     Path end = end(files, path);
     return isMountPoint(files, end) ? end : end.resolveSibling(".").normalize();

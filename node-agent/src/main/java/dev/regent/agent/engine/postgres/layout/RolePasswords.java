@@ -20,7 +20,7 @@ public record RolePasswords(String superuser, String replication, String rewind)
   /** The managed poolers look up password verifiers as this role. It has no password itself. */
   public static final String POOLER_ROLE = "regent_pooler";
 
-  /** The group role whose members are the roles of application machines. */
+  /** The group role of the logins that the poolers on application machines use. */
   public static final String POOLER_GROUP = "regent_poolers";
 
   public static final List<String> ROLES = List.of(SUPERUSER_ROLE, REPLICATION_ROLE, REWIND_ROLE);

@@ -89,7 +89,10 @@ public record ServerSecurity(
     return state.resolve("authority.crt");
   }
 
-  /** Issues a new certificate if the present one starts before 1970; returns whether it did. */
+  /**
+   * Issues a new certificate if the present one is valid from a date before 1970, and returns
+   * whether it did.
+   */
   public boolean correctCertificate() {
     try {
       return authority().correctIssued(state.resolve(CERTIFICATE), allNames());

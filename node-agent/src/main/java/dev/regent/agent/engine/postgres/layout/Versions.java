@@ -20,8 +20,8 @@ public final class Versions {
   private Versions() {}
 
   /**
-   * Returns the major version of a data directory. If it is unknown, returns the oldest version,
-   * whose features all versions have.
+   * Returns the major version of a data directory. If it is unknown, returns {@link
+   * #OLDEST_TO_UPGRADE}, so that no feature of a newer version is assumed.
    */
   public static int of(Layout layout) {
     return in(layout.files(), layout.data()).orElse(OLDEST_TO_UPGRADE);

@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates the database cluster in a side directory, and renames it into place once it is complete.
+ * Creates the database cluster in a temporary directory beside the data directory, and renames it
+ * into place once it is complete.
  *
- * <p><b>Failure modes.</b> After an interruption at any point, the side directory, which only
+ * <p><b>Failure modes.</b> After an interruption at any point, the temporary directory, which only
  * Regent uses, is removed and created again. The data directory is either complete or absent.
  */
 public record Bootstrap(ServerContext server) {

@@ -33,8 +33,8 @@ public record CheckpointJob(ServerContext server) {
   public void run(Job.Checkpoint job) throws JobFailed, IOException {
     if (job.afterPromotion()) {
       hurryFirstCheckpoint();
-      // Turn WAL recycling on again. If the job ends before this point, the next synchronous rule,
-      // start or attempt does so.
+      // Turn WAL recycling on again. If the job ends before this point, the next change of the
+      // synchronous rule, the next start or the next attempt of this job does so.
       if (server.config().allowRecycling(true)) {
         server.reload();
       }

@@ -54,7 +54,7 @@ public final class PgBouncers {
   private final Path passfile;
   private final ConcurrentSkipListMap<String, String> problems = new ConcurrentSkipListMap<>();
 
-  /** Counts pauses and resumes. Each new one ends the retries of the previous one. */
+  /** Counts pauses and resumes. A resume stops retrying as soon as this number changes. */
   private final AtomicInteger turn = new AtomicInteger();
 
   private volatile ManagedPoolers managed = ManagedPoolers.NONE;

@@ -50,8 +50,8 @@ public final class ReservedTimelines {
       }
       placed.add(history(free));
     }
-    // With archive_mode = on, the files can be offered already, because the archiver starts only
-    // after the promotion.
+    // With archive_mode = on, the files can already be queued for archiving, because the archiver
+    // starts only after the promotion.
     offerIfArchiving("on");
   }
 
@@ -69,7 +69,7 @@ public final class ReservedTimelines {
    */
   void keep() throws JobFailed, IOException {
     // With archive_mode = always, the archiver was already running, so the files could not be
-    // offered before the promotion.
+    // queued for archiving before the promotion.
     if (offerIfArchiving("always")) {
       ArchiveMonitor.wakeArchiver(server, server.sql());
     }

@@ -137,7 +137,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     }
   }
 
-  /** Returns the server's WAL files, or nothing if an interrupted run has left it stopping. */
+  /**
+   * Prepares the shutdown and returns the WAL files, or nothing if an earlier attempt has already
+   * begun the shutdown.
+   */
   private Optional<WalFiles> prepareUnlessStopping(Job.StopForSwitchover job)
       throws JobFailed, IOException {
     ArchiverPause archiver = new ArchiverPause(server);
@@ -197,7 +200,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   /**
-   * Returns the standbys that must receive the last WAL. Cascading standbys get it through them.
+   * Returns the standbys that must receive the last WAL: the target or, before an upgrade, all
+   * directly connected standbys. Cascading standbys get the WAL through those.
    */
   private List<NodeId> receivers(Job.StopForSwitchover job) throws JobFailed {
     if (!isForUpgrade(job)) {
@@ -224,7 +228,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
           new HostRequirements(server.sessions(), server.sessions().own())
               .unshared(new HostRequirements(server.sessions(), target.endpoint()).findings());
     } catch (JobFailed unknown) {
-      // Whether the target is alive is decided by its replication, which is checked next.
+      // Continue, because the next check decides by the target's replication whether it is alive.
       LOG.warn(
           "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
       return;

@@ -25,7 +25,10 @@ public record DataProcesses(Layout layout) {
   /** Identifies a process. The start time distinguishes it from a later one with the same PID. */
   public record Identity(long pid, long startTicks) {}
 
-  /** Returns the process in postmaster.pid, if it is alive and works in the data directory. */
+  /**
+   * Returns the process in postmaster.pid, if it is alive and its working directory is the data
+   * directory.
+   */
   public Optional<Identity> postmaster() {
     try {
       Optional<String> text = layout.files().read(layout.postmasterPid());
@@ -61,7 +64,7 @@ public record DataProcesses(Layout layout) {
 
   /**
    * Returns whether a PostgreSQL lock file of this data directory is stale, although its PID
-   * exists. That is the case if the process works in another directory or is a zombie. Returns
+   * exists. That is the case if the process has another working directory or is a zombie. Returns
    * false when in doubt.
    */
   public boolean isOfNobody(Path lockFile) {

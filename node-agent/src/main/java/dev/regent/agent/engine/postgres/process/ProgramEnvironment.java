@@ -36,8 +36,8 @@ public final class ProgramEnvironment {
   }
 
   /**
-   * Returns the login of PostgreSQL's user. It is empty if the server runs in a container, or if
-   * the daemon is not root and therefore runs PostgreSQL as its own user.
+   * Returns the operating system account of PostgreSQL's user. It is empty if the server runs in a
+   * container, or if the daemon is not root and therefore runs PostgreSQL as its own user.
    */
   static Optional<Login> login(PostgresSettings settings) throws IOException {
     return Account.isRoot() && settings.container().isEmpty()

@@ -133,7 +133,9 @@ public final class ToolRunner {
     return runUntil(tool, command, "", process -> awaitWhileWorking(tool, process, patience));
   }
 
-  /** Runs a program that makes a copy, and ends it when the live server needs the room (F9). */
+  /**
+   * Runs a program that copies data, and ends it when the live server needs the disk space (F9).
+   */
   public void runWhileRoomLasts(
       Tool tool, List<String> command, Duration limit, BooleanSupplier needsRoom)
       throws JobFailed, IOException {
@@ -176,7 +178,7 @@ public final class ToolRunner {
     }
   }
 
-  /** Records the program of a job, so that the next daemon can end it. */
+  /** Records the process of a job's tool, so that the next daemon can kill it. */
   public void note(Process process) throws IOException {
     // The file is not synced, because no process survives a power loss either.
     files.replaceIfDifferent(
@@ -189,7 +191,9 @@ public final class ToolRunner {
   }
 
   /**
-   * Runs a program concurrently with the current job. It must change no files and exit on its own.
+   * Runs a program that may overlap with the current job's tool. Its process is not recorded, so
+   * the next daemon cannot kill it. The program must therefore be harmless if it outlives the
+   * daemon, and must exit on its own.
    */
   public String runBeside(Tool tool, List<String> command, String input, Duration limit)
       throws JobFailed, IOException {

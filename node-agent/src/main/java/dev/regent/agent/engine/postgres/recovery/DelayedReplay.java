@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the ordered replay delay to this server. The delay is stored in a settings file beside
- * the data directory, so it holds for every start, even before the daemon has heard from its
- * leader. Otherwise a reboot would immediately replay the WAL that should wait.
+ * Applies the replay delay that the operator has set for this server. The delay is stored in a
+ * settings file beside the data directory, so it holds for every start, even before the daemon has
+ * heard from its leader. Otherwise a reboot would immediately replay the WAL that should wait.
  *
  * <p>PostgreSQL requests WAL only after it has replayed what it has. After a restart or a change of
  * primary, a delayed standby therefore receives nothing until its delay has passed. The primary
@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class DelayedReplay implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(DelayedReplay.class);
 
-  /** Tests whether local WAL remains, so that recovery is replaying or waiting out its delay. */
+  /**
+   * Tests whether the startup process still has local WAL, which it is either replaying or holding
+   * back for the delay.
+   */
   private static final String APPLIES =
       "SELECT NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup'"
           + " AND wait_event IN ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream'))";
@@ -41,15 +44,19 @@ public final class DelayedReplay implements PeriodicChecks.Check {
     this.server = server;
   }
 
-  /** Returns whether a standby without a WAL receiver has WAL to replay before it requests more. */
+  /**
+   * Returns whether a delayed standby without a WAL receiver has WAL to replay before it requests
+   * more.
+   */
   public static boolean appliesFirst(ServerContext server, SqlSession session) throws JobFailed {
     return RegentSettings.isDelayed(server.layout()) && session.isTrue(APPLIES);
   }
 
   /**
-   * Returns the setting's name, current value and ordered value, if only a restart can apply the
-   * delay. That is the case for a server that an earlier release started or that was taken over,
-   * because it does not take this setting from Regent's file.
+   * Returns the setting's name, current value and wanted value, if only a restart can apply the
+   * delay. That is the case for a server that an earlier release started, or that was already
+   * running when Regent took it over, because such a server does not read this setting from
+   * Regent's file.
    */
   public static List<List<String>> notInForce(ServerContext server, SqlSession session)
       throws JobFailed, IOException {

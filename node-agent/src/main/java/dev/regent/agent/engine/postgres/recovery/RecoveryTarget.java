@@ -37,8 +37,9 @@ public record RecoveryTarget(ServerContext server) {
   }
 
   /**
-   * Updates the warning about a recovery target. No job runs while the cluster is paused, so it is
-   * this warning that keeps the pause from being ended.
+   * Updates the warning about a recovery target. While the cluster is paused, no job runs and
+   * {@link #requireNone} is not called, so this warning is what keeps the operator from ending the
+   * pause.
    *
    * @return whether the directory has a {@code recovery.signal}
    */

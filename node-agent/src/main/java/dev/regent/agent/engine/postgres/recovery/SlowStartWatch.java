@@ -26,7 +26,10 @@ public final class SlowStartWatch {
 
   private static final int TAIL_BYTES = 8192;
 
-  /** Matches refused logins, and lines that continue an earlier message. */
+  /**
+   * Matches the log lines that are skipped: refused logins, empty lines, and lines that continue an
+   * earlier message.
+   */
   private static final Pattern NEEDLESS =
       Pattern.compile(
           ".*(FATAL: {2}the database system is|DETAIL: |HINT: |STATEMENT: |CONTEXT: ).*|\\s.*|");
@@ -39,7 +42,7 @@ public final class SlowStartWatch {
     this.server = server;
   }
 
-  /** Called after each probe. */
+  /** Updates the warning about a slow start. Called after each probe. */
   public void saw(PostgresStatus status) {
     if (status != PostgresStatus.STARTING) {
       if (told.isPresent()) {

@@ -54,8 +54,9 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
           + " OR pg_last_wal_receive_lsn() IS NOT NULL";
 
   /**
-   * Starts the server without an upstream unless it is running, and waits until its exact end of
-   * WAL is known.
+   * Starts the server without an upstream unless it is running, and waits until it has replayed its
+   * local WAL, so that its exact end of WAL is known. It does not wait for the replay on a delayed
+   * standby.
    */
   public void startAlone() throws JobFailed, IOException {
     if (!directory.isWhole()) {

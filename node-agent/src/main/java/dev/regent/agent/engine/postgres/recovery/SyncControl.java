@@ -89,7 +89,10 @@ public final class SyncControl {
     this.release = new CommitRelease(server);
   }
 
-  /** Returns the periodic check that no commit waits while no standby is required. */
+  /**
+   * Returns the periodic check that releases commits which still wait although no standby is
+   * required.
+   */
   public CommitRelease release() {
     return release;
   }
@@ -105,8 +108,9 @@ public final class SyncControl {
   }
 
   /**
-   * Records that a promotion begins. A standby has the blocking rule from its start, so if the flag
-   * is known to be set, that rule is in force without further proof.
+   * Records that a promotion begins. In a synchronous mode, a standby starts with the blocking
+   * rule, under which every commit waits (S4). If the flag is known to be set, that rule is
+   * therefore in force without further proof.
    */
   public synchronized void promotingUnder(SyncRule initial) {
     flagIsSet &= initial.required() > 0;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the directories that PostgreSQL needs but does not create itself. They are usually below
- * /run, where a reboot removes them and Debian's pg_ctlcluster would bring them back.
+ * /run, which a reboot empties. Without Regent, Debian's pg_ctlcluster would create them again.
  */
 record VolatileDirectories(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(VolatileDirectories.class);

@@ -26,8 +26,8 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /**
-   * The view pg_stat_wal_receiver omits a receiver that is connecting, and pg_stat_activity is slow
-   * to plan.
+   * Selects the PIDs of the WAL receivers. It uses neither pg_stat_wal_receiver, which omits a
+   * receiver that is connecting, nor pg_stat_activity, which is slow to plan.
    */
   public static final String RECEIVERS =
       "SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'walreceiver'";
@@ -41,15 +41,15 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Stops the WAL receiver and removes the upstream from the configuration, but writes no marker
-   * and so promises nothing. PostgreSQL 12 has to be shut down for this, because it cannot reload
-   * its upstream.
+   * Stops the WAL receiver and removes the upstream from the configuration, but does not write the
+   * marker file. PostgreSQL 12 has to be shut down for this, because it cannot reload its upstream.
    */
   public void stop() throws JobFailed, IOException {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().followingNothing());
     if (server.processes().postmaster().isEmpty()) {
-      // The server is not running. Starter sets no upstream either, so the promise holds.
+      // The server is not running, so it receives no WAL. Starter.startAlone sets no upstream
+      // either.
       return;
     }
     if (!Versions.reloadsUpstream(server.layout())) {

@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Finds the last complete WAL record in the archive, which becomes the recovery target of a restore
- * to the archive's end. Without a target, PostgreSQL would treat the first record that it cannot
- * read as the end (B6).
+ * Finds the last complete WAL record in the archive, which becomes the recovery target when a
+ * {@link RestoredCopy} is restored to the archive's end. Without a target, PostgreSQL would treat
+ * the first record that it cannot read as the end (B6).
  */
 record ArchiveEnd(ArchiveFetcher fetcher, Catalog catalog) {
 

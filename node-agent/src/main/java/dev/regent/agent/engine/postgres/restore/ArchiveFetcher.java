@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches WAL segments and timeline history files for a copy. A file is missing only if pgBackRest
- * says so, with status 1. Every other failure is retried, and then fails the restore (B6).
+ * Fetches WAL segments and timeline history files for a {@link RestoredCopy}. A file counts as
+ * missing only if pgBackRest says so, with status 1. Every other failure is retried, and then fails
+ * the restore (B6).
  *
  * @param patience for how long one file is retried
  */

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The files of a restored copy. They lie beside the live server's: its data directory, each
- * tablespace, and {@code pg_wal} if that is a link.
+ * The files of a {@link RestoredCopy}. Each of its directories lies beside the live server's
+ * counterpart: the data directory, each tablespace, and {@code pg_wal} if that is a link.
  */
 record CopyFiles(Layout live, String name) {
 
@@ -40,8 +40,8 @@ record CopyFiles(Layout live, String name) {
   }
 
   /**
-   * Returns the file that records how far the copy has been replayed. It exists for as long as the
-   * copy can be started again.
+   * Returns the file that records the backup, the timeline and the target of the copy's replay. It
+   * exists for as long as the copy can be started again.
    */
   Path targetNote() throws IOException {
     return live.sibling(name + "_target");

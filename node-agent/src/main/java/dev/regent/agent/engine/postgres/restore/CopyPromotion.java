@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Ends a copy's recovery on a timeline of its own. No later start can then replay the WAL that
- * follows the target (B2).
+ * Ends the recovery of a {@link RestoredCopy} on a timeline of its own. No later start can then
+ * replay the WAL that follows the target (B2).
  */
 record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
 

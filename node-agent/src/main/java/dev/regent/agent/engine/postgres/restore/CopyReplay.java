@@ -13,7 +13,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs a copy's recovery up to its target, for as long as it makes progress. */
+/**
+ * Runs the recovery of a {@link RestoredCopy} up to its target, for as long as it makes progress.
+ */
 record CopyReplay(ServerContext server, CopyServer process) {
   static final Waits.Pace PACE = new Waits.Pace(Duration.ofMillis(150), Duration.ofMinutes(5));
 

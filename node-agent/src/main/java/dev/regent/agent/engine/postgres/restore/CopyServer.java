@@ -38,7 +38,10 @@ final class CopyServer {
   private Map<String, String> recovery = Map.of();
   private Optional<String> identMaps = Optional.empty();
 
-  /** The copy uses the live server's user name maps, which are part of the access rules. */
+  /**
+   * The copy uses the live server's pg_ident.conf, because the pg_hba.conf rules refer to its user
+   * name maps.
+   */
   CopyServer(ServerContext server, String restoreCommand, Layout live) {
     this.server = server;
     this.process = new SideServer(server);
@@ -64,8 +67,9 @@ final class CopyServer {
   }
 
   /**
-   * Makes the server writable where its replay has stopped, on any timeline. Only a restart can
-   * turn off the background workers, which would otherwise run the scheduled jobs of extensions.
+   * Makes the server writable where its replay has stopped, on the timeline that PostgreSQL
+   * chooses. The server is restarted for this, because only a restart can turn off the background
+   * workers, which would otherwise run the scheduled jobs of extensions.
    */
   void endRecovery() throws JobFailed, IOException {
     String paused = replayed();
@@ -108,7 +112,10 @@ final class CopyServer {
     return process.log();
   }
 
-  /** Puts these rules for clients and the current user name maps into force, if they are new. */
+  /**
+   * Puts these pg_hba.conf rules for clients and the current user name maps into force, if they
+   * have changed.
+   */
   void admit(String clients) throws IOException {
     Optional<String> maps =
         server.files().isReadable(identFile) ? server.files().read(identFile) : Optional.empty();
@@ -143,7 +150,10 @@ final class CopyServer {
     return !new RecoveryMinimums(server).raised().equals(minimums);
   }
 
-  /** Returns a superuser's connection. A backup from before Regent has none of its roles. */
+  /**
+   * Returns a superuser's connection. It tries several roles, because a backup that was taken
+   * before Regent managed the database has none of Regent's roles.
+   */
   PlainSql sql() throws IOException {
     if (sql.isEmpty()) {
       String owner = server.helpers().userName();

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Lets a copy from before a major upgrade run with the binaries of its own version. */
+/**
+ * Lets a {@link RestoredCopy} of a backup from before a major upgrade run with the binaries of its
+ * own version.
+ */
 record CopyVersion(ServerContext live, ServerContext copy) {
   /** Gives the copy the binaries of a major version, or fails. */
   void use(int major) throws JobFailed, IOException {

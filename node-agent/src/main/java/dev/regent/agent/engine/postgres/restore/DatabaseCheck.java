@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Connects to every database of a copy that allows connections, and reads its list of tables (B6).
- * The copy must hold no replayed exclusive lock, because one on a system catalog blocks logins.
+ * Connects to every database of a {@link RestoredCopy} that allows connections, and reads its list
+ * of tables (B6). The copy must hold no replayed exclusive lock, because such a lock on a system
+ * catalog blocks logins.
  */
 record DatabaseCheck(ServerContext copy, PlainSql sql) {
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -7,13 +7,17 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 
-/** The last segments that a paused copy has replayed, as far as they are still in its pg_wal. */
+/**
+ * The last segments that a paused {@link RestoredCopy} has replayed, as far as they are still in
+ * its pg_wal.
+ */
 record ReplayedWal(WalDump dump, Lsn start) {
 
   /**
    * Finds the replayed segments that lead up to {@code end}, and fails if the copy has left the
-   * history that it should follow. If the segment with a timeline switch is missing, PostgreSQL
-   * reads that of the parent timeline, and can replay abandoned transactions.
+   * history that it should follow. That can happen if the archive lacks the segment with a timeline
+   * switch: PostgreSQL then reads the parent timeline's segment, and can replay abandoned
+   * transactions.
    */
   static ReplayedWal upTo(ServerContext copy, WalFiles wal, WalPosition end, TimelineId followed)
       throws JobFailed {

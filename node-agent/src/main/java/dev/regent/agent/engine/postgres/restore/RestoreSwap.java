@@ -26,12 +26,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the data directory for an accepted copy, and undoes that exchange (B3, B4).
+ * Exchanges the data directory for a {@link RestoredCopy} that the operator has accepted, and
+ * undoes that exchange (B3, B4).
  *
  * <p>The directory names beside the data directory show how far the exchange has progressed, so
  * every step can be repeated after a crash. The prepared copy is {@code restore_ready}. The node's
- * own directory is {@code before_restore} until the ledger has decided, and is then kept for the
- * retention period (D1).
+ * own directory is {@code before_restore} until the ledger records the restore's outcome, and is
+ * then kept for the retention period (D1).
  */
 public record RestoreSwap(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSwap.class);
@@ -39,8 +40,8 @@ public record RestoreSwap(ServerContext server) {
   private static final Duration SWITCH_LIMIT = Duration.ofSeconds(1);
 
   /**
-   * The time limit for archiving the old primary's last WAL, which must end before that node
-   * follows the new primary.
+   * The time limit for archiving the old primary's last WAL. That node cannot follow the new
+   * primary until the archiving has ended.
    */
   private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(30);
 
@@ -72,7 +73,10 @@ public record RestoreSwap(ServerContext server) {
     files().rename(copyOf(server.layout()).directory(), ready());
   }
 
-  /** Does what the ledger asks of the data directory. */
+  /**
+   * Runs one step of a restore: it moves the copy into place, undoes that, or stops the server and
+   * archives its last WAL.
+   */
   public void run(Job.RestoreStep job) throws JobFailed, IOException {
     // A deposed leader's instruction may concern an earlier restore.
     boolean isCurrent = preparedFor().filter(job.ordered()::isAbove).isPresent();
@@ -180,7 +184,7 @@ public record RestoreSwap(ServerContext server) {
   }
 
   /**
-   * Cleans up after a restore that the ledger has decided. Never call this while the copy may be in
+   * Cleans up once the ledger records a restore's outcome. Never call this while the copy may be in
    * place without having been promoted.
    */
   public void tidy() throws IOException {

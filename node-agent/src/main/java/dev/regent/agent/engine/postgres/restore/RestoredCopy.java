@@ -54,7 +54,10 @@ public final class RestoredCopy {
     this.progress = server.copying();
   }
 
-  /** Returns the copy of this name, on any free port. It has no files yet, or old ones. */
+  /**
+   * Returns the copy with this name, on any free port. Its directory is either absent or left over
+   * from an earlier restore.
+   */
   public static RestoredCopy beside(ServerContext live, String name, PgBackRest tool)
       throws IOException {
     return of(live, new CopyFiles(live.layout(), name), tool, SideServer.freePort(0));
@@ -217,7 +220,10 @@ public final class RestoredCopy {
     return live.files().exists(files.targetNote());
   }
 
-  /** Keeps the tablespaces of a finished copy that is moved into place from being discarded. */
+  /**
+   * Keeps the tablespace and WAL directories of a finished copy from being discarded, because the
+   * copy is about to become the data directory. Returns the copy's directory.
+   */
   public Path release() throws IOException {
     files.release();
     return files.directory();

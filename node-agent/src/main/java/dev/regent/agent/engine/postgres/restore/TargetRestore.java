@@ -101,7 +101,8 @@ record TargetRestore(
       return Optional.empty();
     }
     process.stop();
-    // Keep the last commit time: replay resumes at a restartpoint, which may be after it.
+    // Keep the last commit time, because replay resumes at a restartpoint, which may be later than
+    // that commit.
     Optional<Instant> lastCommit = note.stream().skip(3).findFirst().map(Instant::parse);
     return replay(order, backup.get(), stopPoint(order), lastCommit);
   }
@@ -154,7 +155,8 @@ record TargetRestore(
       live.files().delete(files.targetNote());
       return Optional.empty();
     }
-    // Delete the note while checking, so that a copy that left its history is never resumed.
+    // Delete the note during the following check, so that a copy that has left the wanted timeline
+    // history is never resumed.
     live.files().delete(files.targetNote());
     WalArchive archive = order.catalog().archive();
     Lsn lsn = reached.get().position();

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the databases and tablespaces that a paused copy has lost to a DROP that had not committed
- * at the target (B6).
+ * Finds the databases and tablespaces that a paused {@link RestoredCopy} has lost to a DROP that
+ * had not committed at the target (B6).
  *
  * <p>{@code DROP DATABASE} marks its database as invalid and deletes the files before it commits,
  * and {@code DROP TABLESPACE} deletes its directory first. Recovery to a time stops only at the

@@ -1,4 +1,7 @@
-/** A copy that is restored beside the data directory, and how it takes that directory's place. */
+/**
+ * Restoring a backup into a copy beside the data directory, and replacing the data directory with
+ * that copy.
+ */
 @NullMarked
 package dev.regent.agent.engine.postgres.restore;
 

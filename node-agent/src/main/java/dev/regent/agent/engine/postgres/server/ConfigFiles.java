@@ -100,9 +100,13 @@ public final class ConfigFiles {
     return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
   }
 
-  /** Returns the text of the configuration file, with the cluster's settings from this file. */
+  /**
+   * Returns the text of the configuration file, which includes the cluster-wide settings from the
+   * file {@code shared}.
+   */
   public String text(int major, Path shared) throws IOException {
-    // This comes first, so that a user's own value overrides it.
+    // The include for synchronized_standby_slots comes first, so that a user's own value overrides
+    // it.
     String standbySlots =
         major >= FIRST_WITH_FAILOVER_SLOTS && files.exists(standbySlotsFile())
             ? "include_if_exists = " + Quote.setting(standbySlotsFile().toString()) + "\n"
@@ -134,7 +138,8 @@ public final class ConfigFiles {
 
   /**
    * Returns the dynamic settings of a standby. In a synchronous mode they include the blocking
-   * rule, so that the checkpointer already knows of a rule before any promotion (S4).
+   * rule, under which every commit waits, so that the checkpointer has read a rule before any
+   * promotion (S4).
    */
   public Dynamic following(Optional<Upstream> upstream) {
     SyncRule rule = settings.mode().isSynchronous() ? SyncRule.BLOCK : SyncRule.NONE;
@@ -314,7 +319,7 @@ public final class ConfigFiles {
     return values;
   }
 
-  /** Regent writes each value as one quoted string. */
+  /** Removes the quotes from a value. Regent writes each value as one quoted string. */
   private static String unquote(String value) {
     try {
       return PostgresConf.unquote(value).orElse(value);

@@ -113,8 +113,9 @@ public final class CopyProgress {
   }
 
   /**
-   * Returns the processes whose activity counts as progress. Until pg_rewind starts, those of a
-   * rewind are the processes of the server that is shutting down.
+   * Returns the processes whose activity counts as progress. These are the running tool's processes
+   * or, in a rewind before pg_rewind has started, the processes of the server that is shutting
+   * down.
    */
   private List<Long> workers() {
     List<Long> program = ToolRunner.running(layout);

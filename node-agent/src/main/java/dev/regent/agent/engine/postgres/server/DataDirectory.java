@@ -22,10 +22,10 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
 
   public static final String KEPT = "kept";
 
-  /** Begins the name of a data directory that a restore has replaced. */
+  /** The start of the suffix that names a data directory which a restore has replaced. */
   public static final String KEPT_BY_RESTORE = "kept_restore_";
 
-  /** Begins the name of a data directory that an upgrade has replaced. */
+  /** The start of the suffix that names a data directory which an upgrade has replaced. */
   public static final String KEPT_BY_UPGRADE = "kept_upgrade_";
 
   /** The reason in the not-intact marker when a rewind is planned but has changed nothing yet. */
@@ -75,7 +75,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Moves the data directory aside. The previously kept one stays until the new copy streams (D1).
+   * Moves the data directory aside to make way for a base backup. The directory that was moved
+   * aside last time stays until the new standby streams (D1).
    */
   public void putAside() throws IOException {
     Path kept = layout.sibling(KEPT);
@@ -191,7 +192,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     Optional<String> owner = files.read(layout.owner()).map(String::strip);
     // pg_rewind empties every file that it is going to fetch, and fills it later.
     boolean emptiedByRewind = owner.filter(name -> name.trim().isEmpty()).isPresent() && !isWhole();
-    // Until its restore has ended, pgBackRest keeps a manifest here. The backup may name no owner.
+    // pgBackRest keeps a manifest here until its restore has ended. The backup that it restores may
+    // have no owner marker.
     boolean isHalfRepaired =
         isNotIntactFor(BEING_REPAIRED) && files.exists(layout.data().resolve("backup.manifest"));
     if (!emptiedByRewind
@@ -229,8 +231,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Restores the signal file. A primary that holds a lease needs it too, even if it was started
-   * before Regent (H1).
+   * Creates the signal file again unless it is in place. A primary that holds a lease needs it too,
+   * even if it was started before Regent (H1).
    */
   public void keepStandbySignal() throws IOException {
     if (!files.isSymbolicLink(layout.standbySignal())) {

@@ -91,8 +91,8 @@ public final class JobRunner {
   }
 
   /**
-   * Deletes a kept directory before it expires. Jobs are blocked only while the directory is
-   * renamed, not while it is deleted.
+   * Deletes a replaced data directory before its retention period has ended. Jobs are blocked only
+   * while the directory is renamed, not while it is deleted.
    */
   public synchronized void deleteKept(DataDirectory directory, Path kept) throws IOException {
     ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);

@@ -37,7 +37,10 @@ public final class PeriodicChecks implements AutoCloseable {
   private final HeldSession session;
   private final AtomicBoolean running = new AtomicBoolean();
 
-  /** A platform thread, because name resolution and disk I/O may block it for a long time. */
+  /**
+   * Runs the rounds. It is a platform thread, because name resolution and disk I/O may block it for
+   * a long time.
+   */
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("checks").factory());
 
@@ -70,7 +73,7 @@ public final class PeriodicChecks implements AutoCloseable {
     checks.add(new Scheduled(subject, oncePer, check));
   }
 
-  /** Called after each health check. */
+  /** Starts a round if one is due. Called after each health check. */
   public void runIfDue() {
     if (server.waits().passed(ended, PAUSE)
         && !thread.isShutdown()
@@ -121,8 +124,8 @@ public final class PeriodicChecks implements AutoCloseable {
   }
 
   /**
-   * Waits for a running round, which may still have to restore a file that it changed temporarily
-   * for the server to validate.
+   * Waits up to {@link #END} for a running round, which may still have to restore a file that it
+   * changed temporarily for the server to validate.
    */
   @Override
   public void close() {

@@ -145,7 +145,10 @@ public final class RegentSettings {
     own.put("cluster_name", settings.node().name());
   }
 
-  /** Returns Regent's socket directory, unless its path is too long, and the operator's. */
+  /**
+   * Returns {@code unix_socket_directories}: Regent's run directory, unless its path is too long,
+   * followed by the operator's directories.
+   */
   private static String sockets(PostgresSettings settings, String run) {
     String others = settings.extraSettings().getOrDefault(SOCKETS, "");
     String own = run.length() > SOCKET_DIRECTORY_MAX ? "" : run;

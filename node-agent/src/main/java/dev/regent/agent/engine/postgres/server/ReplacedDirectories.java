@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires replaced data directories (D1). One is kept for {@code aside-retention} after it was
- * moved aside, and in any case until the present directory is intact. It can go sooner if a new
- * copy lacks room, or if the operator deletes it.
+ * Expires replaced data directories (D1). Such a directory is kept for {@code aside-retention}
+ * after it was moved aside, and does not expire until the present directory is intact. It is
+ * deleted sooner if a new base backup lacks room, or if the operator asks for that.
  *
  * <p>An expired directory is first renamed, which is instant, and then deleted, which may take
- * long. A copy that begins in the meantime can therefore reuse its name. An interrupted deletion is
- * completed by the next one.
+ * long. A base backup that begins in the meantime can therefore reuse its name. An interrupted
+ * deletion is completed by the next deletion.
  */
 record ReplacedDirectories(Layout layout, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedDirectories.class);
@@ -112,7 +112,7 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     }
   }
 
-  /** Deletes a replaced directory before its time, because a newer one needs its name. */
+  /** Deletes a replaced directory before it expires, because a newer one takes its place. */
   void deleteNow(Path kept) throws IOException {
     unlinkReused(kept);
     new LinkedDirectories(layout).deleteWith(kept);
@@ -139,7 +139,7 @@ record ReplacedDirectories(Layout layout, DataDirectory directory) {
     }
   }
 
-  /** Returns the inode's change time, which the rename has set and nothing changes afterwards. */
+  /** Returns the inode's change time, which the directory's last rename has set. */
   private Instant movedAside(Path kept) throws IOException {
     return layout.files().changed(kept);
   }

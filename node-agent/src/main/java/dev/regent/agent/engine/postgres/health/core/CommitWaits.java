@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * PostgreSQL does not record when a wait began, so the waits are tracked from sample to sample.
  *
  * @param waits the waits of the last sample, each by a key that no later wait reuses
- * @param longest how long the oldest of those waits had lasted at least
+ * @param longest the time since the oldest of those waits was first seen
  * @param worst the longest wait since the warning began, or nothing while there is no warning
  */
 public record CommitWaits(
