@@ -131,8 +131,8 @@ public record NodeFiles(DataDirectory directory) {
   }
 
   /**
-   * Replaces a restored copy's configuration files with the current ones, and copies the node's own
-   * files into it.
+   * Replaces the configuration files in {@code target} with the current ones, and copies the node's
+   * own files there. Does nothing if the data directory is absent or incomplete.
    */
   public void copyWithConfiguration(Path target) throws IOException {
     if (directory.isAbsent() || !directory.isWhole()) {
@@ -151,7 +151,8 @@ public record NodeFiles(DataDirectory directory) {
   }
 
   /**
-   * Gives an upgraded directory every small file that is neither part of the database nor a log.
+   * Copies the links and the small files of the data directory into an upgraded directory, except
+   * the database's files, logs and other transient files.
    */
   public void copyAll(Path target) throws IOException {
     Path data = directory.layout().data();
@@ -229,7 +230,8 @@ public record NodeFiles(DataDirectory directory) {
   private void transfer(Path from, Path to) throws IOException {
     files().makeParents(to);
     if (files().isDirectory(to, LinkOption.NOFOLLOW_LINKS)) {
-      // pg_rewind follows the source's link to a directory and copies what it finds there.
+      // Where the source has a link to a directory, pg_rewind has copied that directory's contents.
+      // They must give way to this node's own link.
       files().deleteTree(to);
     }
     if (files().isSymbolicLink(from)) {

@@ -32,7 +32,10 @@ record Overwrite(ServerContext server, DataDirectory directory) {
   private static final String EMPTIED = "overwritten";
   private static final String LOST_AND_FOUND = "lost+found";
 
-  /** Returns whether the directory has been given up, and no copy has replaced it yet. */
+  /**
+   * Returns whether a deletion or a delta restore has begun in the directory, and no complete copy
+   * is in place yet.
+   */
   boolean isUnderWay() throws IOException {
     return directory.isNotIntactFor(EMPTIED)
         || directory.isNotIntactFor(DataDirectory.BEING_REPAIRED);
@@ -44,7 +47,7 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     if (!directory.isNotIntactFor(EMPTIED)) {
       LOG.warn("Deleting the database in {}, to replace it in place", place);
     }
-    // An unfinished repair may have removed the owner marker.
+    // Write the owner marker again, because an unfinished delta restore may have removed it.
     directory.mark(place);
     begin(EMPTIED);
     for (Path entry : new LinkedDirectories(server.layout()).ownEntries(place)) {
@@ -92,7 +95,8 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     server.files().deleteUnsynced(server.layout().postmasterPid());
     new NodeFiles(directory).prepareForRewind();
     for (Path link : RelocatedDirectories.linksIn(server.files(), server.layout().data())) {
-      // pgBackRest fails on a link that root has made, because it cannot change the owner.
+      // Recreate the link as PostgreSQL's user. pgBackRest fails on a link that root has made,
+      // because it cannot change the owner.
       Path draft = server.layout().data().resolve("pgsql_tmp.regent_link");
       server.files().link(draft, server.files().readLink(link));
       new FileTrees(server.files()).move(draft, link);
@@ -142,7 +146,11 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     server.files().delete(server.layout().data().resolve("global/pg_control"));
   }
 
-  /** Records that an operator's order has been acted on. */
+  /**
+   * Records that the old files were deleted for an operator's order to reinitialize in place.
+   *
+   * @param order the revision of that order
+   */
   void noteOrder(Revision order) throws IOException {
     server.files().write(orderNote(), order.toString());
   }

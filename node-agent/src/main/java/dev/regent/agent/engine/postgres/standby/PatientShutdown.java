@@ -7,7 +7,9 @@ import dev.regent.agent.engine.postgres.server.ServerContext;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Stops a standby cleanly, however long its last restartpoint takes. */
+/**
+ * Stops a standby cleanly, and waits for its last restartpoint for as long as that makes progress.
+ */
 record PatientShutdown(ServerContext server) {
   private static final Duration STEP = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -37,12 +37,16 @@ record RecoveryWalCheck(ServerContext server) {
     return start.find() ? Lsn.parse(start.group(1)) : redoOf(ControlFile.read(server));
   }
 
-  /** Returns the position from which neither this node nor the primary has the WAL to recover. */
+  /**
+   * Returns the position from which neither this node nor the primary has the WAL that recovery
+   * needs. Returns empty if there is no such gap, or if a restore_command may supply the WAL.
+   */
   Optional<Lsn> gap(UpstreamServer upstream) throws JobFailed, IOException {
     WalSupply supply = WalSupply.of(server, upstream);
     Lsn beginning = beginning();
     Lsn missing = supply.firstMissing(beginning);
-    // A server that is running may have removed the segment at a restartpoint just now.
+    // The beginning is read again, because a running server may just have removed the segment at a
+    // restartpoint.
     return supply.ensureFrom(missing)
             || !server.startValue("restore_command").isEmpty()
             || !beginning().equals(beginning)

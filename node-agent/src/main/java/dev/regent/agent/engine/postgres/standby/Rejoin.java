@@ -30,9 +30,9 @@ import java.util.Set;
  * position is compared with the upstream's history. If it is past the fork, the server has
  * diverged.
  *
- * <p><b>Failure modes.</b> {@code wrong-system-id}, {@code upstream-unreachable} and {@code
- * not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job permits no
- * remedy.
+ * <p><b>Failure modes.</b> The main ones are {@code wrong-system-id}, {@code upstream-unreachable}
+ * and {@code not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job
+ * permits neither a rewind nor a new copy.
  */
 public record Rejoin(
     ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
@@ -84,7 +84,10 @@ public record Rejoin(
     }
   }
 
-  /** Stops using the slot on the primary, which a copy needs. A consistent server keeps running. */
+  /**
+   * Frees this node's replication slot on the primary, because taking a copy needs that slot. A
+   * consistent server only stops its WAL receiver, and any other server is killed.
+   */
   void releaseSlot() throws JobFailed, IOException {
     if (isConsistent()) {
       new WalReceiverStop(server, directory).stop();
@@ -115,8 +118,8 @@ public record Rejoin(
     if (copy.isUnprovenBackup()) {
       followCopied(job, upstream, copy);
     } else if ((copy.isFresh() || rewind.isDone()) && isConsistent()) {
-      // The server is consistent by itself now. Its upstream may have changed since, so check for
-      // divergence as usual.
+      // The copied or rewound server has reached consistency. Its upstream may have changed since
+      // the copy or the rewind, so check for divergence as usual.
       directory.markIntact();
       joinRunning(job, upstream, copy);
       copy.removeOldKept();
@@ -143,8 +146,8 @@ public record Rejoin(
   }
 
   /**
-   * Keeps the WAL that this node has not archived (D3). A former primary removes none before it
-   * follows another, because a restartpoint needs a new checkpoint record.
+   * Saves the WAL that this node has not archived (D3). A former primary removes no WAL before it
+   * follows the new primary, because a restartpoint needs a new checkpoint record.
    *
    * @param modes the values of {@code archive_mode} under which the next step would lose that WAL
    */
@@ -238,7 +241,8 @@ public record Rejoin(
 
   private void replace(UpstreamServer upstream, BaseBackup copy) throws JobFailed, IOException {
     if (!directory.isIntact()) {
-      // The running server has no clients, and might hold the slot that the copy needs.
+      // The server is killed, because it might hold the replication slot that the copy needs. It
+      // has no clients.
       server.kill();
     }
     prepareReplacement(upstream);

@@ -16,7 +16,7 @@ import org.postgresql.copy.CopyDual;
 
 /**
  * Asks a server for WAL in the way that a standby does. The request uses neither a slot nor a
- * node's name, and it confirms nothing.
+ * node's name, and it confirms no commit.
  *
  * @param start the beginning of a segment, before the end of the WAL on that timeline
  */
@@ -49,7 +49,8 @@ record SegmentRequest(Sessions sessions, Endpoint source, WalPosition start) {
       }
       return true;
     } catch (SQLException failed) {
-      // If the file still exists but counts as removed, the error has an arbitrary SQLSTATE.
+      // The message is checked too, because the error has an arbitrary SQLSTATE if the file still
+      // exists but counts as removed.
       if (UNDEFINED_FILE.equals(failed.getSQLState())
           || String.valueOf(failed.getMessage()).contains("has already been removed")) {
         return false;

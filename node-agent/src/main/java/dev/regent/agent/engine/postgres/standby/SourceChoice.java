@@ -19,7 +19,11 @@ record SourceChoice(boolean isThrough, int against) {
 
   static final int TO_RETURN = 4;
 
-  /** Returns the choice after one more check of the upstream standby. */
+  /**
+   * Returns the choice after one more check of the upstream standby.
+   *
+   * @param isOfUse whether the check found that standby usable as a source
+   */
   SourceChoice seen(boolean isOfUse) {
     if (isOfUse == isThrough) {
       return new SourceChoice(isThrough, 0);

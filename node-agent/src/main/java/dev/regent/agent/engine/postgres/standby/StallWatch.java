@@ -34,7 +34,7 @@ public final class StallWatch implements PeriodicChecks.Check {
   /** How long a standby must be stalled before each remedy. */
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  /** How many copies may be begun if none of them is completed. */
+  /** The maximum number of attempts to take a new copy. A completed copy uses up all of them. */
   private static final int COPY_ATTEMPTS = 3;
 
   private static final Duration STEP = Duration.ofMillis(50);
@@ -140,7 +140,10 @@ public final class StallWatch implements PeriodicChecks.Check {
     return Step.COPY;
   }
 
-  /** Records that the copy has replaced the data directory. */
+  /**
+   * Records that the copy has replaced the data directory, so that no further copy is taken until
+   * the standby has streamed again.
+   */
   void copied() throws IOException {
     server.files().write(note(), Integer.toString(COPY_ATTEMPTS));
   }

@@ -16,7 +16,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a server stream from its upstream, once {@link Rejoin} has found that its data fits. */
+/**
+ * Makes a server stream from its upstream, once {@link Rejoin} has found that the server's data can
+ * follow the upstream's history.
+ */
 record Streaming(ServerContext server, DataDirectory directory, Starter starter) {
   private static final Logger LOG = LoggerFactory.getLogger(Streaming.class);
 
@@ -61,7 +64,11 @@ record Streaming(ServerContext server, DataDirectory directory, Starter starter)
     admit(job);
   }
 
-  /** Creates this node's {@link LogicalAnchor}. A failure is only logged. */
+  /**
+   * Creates this node's {@link LogicalAnchor}, the slot from which it recreates the users' logical
+   * replication slots after a promotion. If that step fails with {@link JobFailed}, the failure is
+   * only logged.
+   */
   void placeAnchor(Job.Follow job) throws IOException {
     try {
       new LogicalAnchor(server).place(job.upstream().endpoint());

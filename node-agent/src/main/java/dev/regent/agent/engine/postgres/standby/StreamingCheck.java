@@ -20,8 +20,9 @@ import java.util.Optional;
 /**
  * Verifies that a standby really follows its upstream (D1, "redundant"). The state {@code
  * streaming} alone can be a false positive. The WAL receiver must stream on the upstream's
- * timeline, and must have reached an LSN that was read on the upstream after the start. The standby
- * must also have replayed a record of that timeline, which a server with diverged WAL never can.
+ * timeline, and must have reached the LSN that the upstream had flushed when the check began. The
+ * standby must also have replayed a record of that timeline, which a server with diverged WAL never
+ * can.
  *
  * <p>The check is weaker for a delayed standby, which replays that record much later, and may begin
  * to receive just as late.

@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A session on the primary that this node is to follow, with the queries about that primary. */
+/**
+ * A session on the primary that this node is to follow, or on a standby that it copies, with the
+ * queries about that server.
+ */
 record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
     implements AutoCloseable {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(10);

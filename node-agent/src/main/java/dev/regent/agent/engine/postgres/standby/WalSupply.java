@@ -38,7 +38,10 @@ record WalSupply(
     ServerContext server, UpstreamServer upstream, TimelineHistory history, Lsn flushed) {
   private static final Logger LOG = LoggerFactory.getLogger(WalSupply.class);
 
-  /** PostgreSQL ignores a file with this name, and removes it after a crash. */
+  /**
+   * The temporary name of a segment that is being fetched. PostgreSQL ignores a file with this
+   * name, and removes it after a crash.
+   */
   private static final String DRAFT = "xlogtemp.0";
 
   private static final int PADDING_BYTES = 1 << 16;
@@ -72,7 +75,10 @@ record WalSupply(
     return segment;
   }
 
-  /** Returns the requests for the standby's first segment, and for the last of each timeline. */
+  /**
+   * Returns the segments to ask the primary for: the first segment that the standby needs, and each
+   * segment in which a later timeline forks off.
+   */
   private List<WalPosition> requests(Lsn from) throws JobFailed {
     List<WalPosition> requests = new ArrayList<>();
     if (!from.isAtLeast(flushed)) {
@@ -114,8 +120,8 @@ record WalSupply(
       if (!download(segment, draft)) {
         return false;
       }
-      // Without the timeline's history file, the segment would make this node's position look newer
-      // than it is (S2).
+      // The history files are fetched first. Without its timeline's history file, the segment would
+      // make this node's position look newer than it is (S2).
       fetchHistories(segment.timeline());
       markAsArchived(fileOf(segment));
       files.rename(draft, fileOf(segment));

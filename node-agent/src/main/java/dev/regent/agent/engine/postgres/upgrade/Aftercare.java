@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Updates the statistics and the extensions on the new version's primary, while it serves. Every
- * step can be repeated, so a new primary starts over after a failover.
+ * Updates the statistics and the extensions after a major upgrade, while the primary already serves
+ * clients. Every step can be repeated, so a new primary starts over after a failover.
  */
 public record Aftercare(ServerContext server) {
   private static final Duration LIMIT = Duration.ofDays(7);
@@ -37,7 +37,7 @@ public record Aftercare(ServerContext server) {
     List<String> report = new ArrayList<>();
     List<String> databases = new Databases(server).names();
     if (Versions.of(server.layout()) < FIRST_THAT_KEEPS_STATISTICS) {
-      // The planner has no statistics at all until this is done.
+      // Collect rough statistics first, because pg_upgrade has left the planner without any.
       for (String database : databases) {
         new Statistics(server, database).collectRoughly();
       }

@@ -28,7 +28,7 @@ record BundleTransfer(Workspace space) {
 
   /**
    * Reads one chunk of the bundle. The link to the bundle is in the source's run directory, which
-   * is found as the directory of its pg_hba.conf.
+   * the query finds as the directory of the source's pg_hba.conf.
    */
   private static final String READ =
       "SELECT encode(pg_read_binary_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?),"

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * What the temporary servers of an upgrade must have in common with the live one.
  *
  * @param superuser the role that initdb created
- * @param settings those without which the schema cannot be dumped or restored
+ * @param settings the server settings without which the schema cannot be dumped or restored
  */
 record ClusterTraits(
     String superuser,
@@ -43,7 +43,8 @@ record ClusterTraits(
                   + " 'max_locks_per_transaction', 'shared_preload_libraries',"
                   + " 'dynamic_library_path')")
           .forEach(setting -> settings.put(setting.get(0), setting.get(1)));
-      // If Regent has started the server, it may have added a library that fits only this version.
+      // Use only the operator's libraries. If Regent has started the server, it may have added its
+      // commit library, which fits only this version.
       if (session.value("SHOW hba_file").equals(server.layout().hba().toString())) {
         settings.put(CommitLibrary.PRELOAD, new CommitLibrary(server).operatorsLibraries(session));
       }

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Runs pg_upgrade on a copy of a stopped cluster's catalogs, and packs the result into a bundle.
+ * Runs pg_upgrade on a copy of a stopped cluster's catalogs, and packs the result into the bundle,
+ * a ZIP file from which each node builds its new data directory.
  *
  * <p>In that copy, an empty file stands for each table and index. pg_upgrade links those files
  * without reading them, so their inodes show which old relation has become which new one. The
@@ -39,7 +40,9 @@ final class Conversion {
   private static final int FIRST_WITH_NO_SYNC = 15;
   private static final int MAX_JOBS = 8;
 
-  /** Marks a path of the old cluster, and sorts before every path of the new one. */
+  /**
+   * The prefix that marks a path of the old cluster. It sorts before every path of the new cluster.
+   */
   private static final String OLD = "-";
 
   private final Workspace space;
@@ -62,9 +65,11 @@ final class Conversion {
   }
 
   /**
-   * Copies the catalogs. The original's server may be started again when this returns.
+   * Copies the catalogs, and returns the original's control file. The original's server may be
+   * started again when this returns.
    *
-   * @param relations says which relations the nodes link; all others are copied
+   * @param relations says which relations the nodes hard-link from their own files; all others are
+   *     copied
    */
   ControlFile copyCatalogs(Path original, Relations relations) throws JobFailed, IOException {
     ControlFile control = ControlFile.read(space.server(), original);
@@ -132,7 +137,8 @@ final class Conversion {
               }
             });
     if (histories.contains(newest)) {
-      // pg_upgrade calls pg_resetwal too, but that program never lowers the timeline.
+      // Set the timeline in advance. pg_upgrade calls pg_resetwal too, but that program never
+      // lowers the timeline.
       String segment =
           new WalFiles(wal, control.segmentBytes())
               .segmentName(control.timeline(), control.checkpoint());

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Upgrades a base backup with pg_upgrade, beside the live server and without touching it. */
+/**
+ * Makes the copy of an online upgrade: it upgrades a base backup with pg_upgrade, beside the live
+ * server and without touching that server.
+ */
 public record CopyConversion(ServerContext server) {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final String HAS_POSTGRES =
@@ -27,7 +30,7 @@ public record CopyConversion(ServerContext server) {
         .create(ClusterTraits.read(server));
   }
 
-  /** Returns where the base backup belongs. */
+  /** Returns the directory into which the caller must write the base backup. */
   public Path backup() throws IOException {
     return space().oldCatalogs();
   }
@@ -40,7 +43,10 @@ public record CopyConversion(ServerContext server) {
     return server.files().isDirectory(space().newCatalogs()) && !server.files().exists(backup());
   }
 
-  /** Recovers the backup, upgrades it, moves it into the target, and returns the end of its WAL. */
+  /**
+   * Recovers the backup, upgrades it, and moves it into the target. Returns the LSN up to which the
+   * backup has the live server's changes.
+   */
   public Lsn run(Path binaries, UpgradePlan plan, Path target) throws JobFailed, IOException {
     ClusterTraits traits = ClusterTraits.read(server);
     ScratchCluster old =
@@ -83,7 +89,10 @@ public record CopyConversion(ServerContext server) {
     old.control("start");
   }
 
-  /** Runs a statement in template1, which pg_upgrade needs too, and returns its last line. */
+  /**
+   * Runs a statement, and returns the last line of its output. It connects to template1, which must
+   * exist because pg_upgrade needs it too.
+   */
   private static String value(ScratchCluster cluster, ClusterTraits traits, String sql)
       throws JobFailed, IOException {
     String output =

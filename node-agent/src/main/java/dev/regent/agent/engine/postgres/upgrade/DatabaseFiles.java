@@ -22,7 +22,10 @@ public record DatabaseFiles(List<String> directories, List<String> tablespaces) 
   static final String TABLESPACES = "pg_tblspc";
   static final String WAL = "pg_wal";
 
-  /** A database has one directory in each tablespace that it uses. */
+  /**
+   * The limit on the number of directories. A database has one directory in each tablespace that it
+   * uses.
+   */
   private static final int MAX_DIRECTORIES = 50_000;
 
   /** The file of a relation: its path, then the fork and the segment. */
@@ -51,7 +54,8 @@ public record DatabaseFiles(List<String> directories, List<String> tablespaces) 
     Deque<String> prefixes = new ArrayDeque<>(List.of(""));
     while (!prefixes.isEmpty()) {
       String prefix = prefixes.remove();
-      // A tablespace can also hold the files of other versions.
+      // Only this version's directory is read, because a tablespace's location can also hold the
+      // files of other versions.
       boolean isLocation = prefix.matches(TABLESPACES + "/\\d+/");
       DirectoryEntries.Visitor visitor =
           (entry, attributes) -> {

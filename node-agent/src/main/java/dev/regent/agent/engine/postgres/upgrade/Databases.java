@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs statements in every database of this node's server that accepts connections. */
+/**
+ * Runs statements on this node's server, in one database or in every database that accepts
+ * connections.
+ */
 public record Databases(ServerContext server) {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Runs a statement, and returns the server's error, if any. A lost connection is thrown. */
+  /** Runs a statement, and returns the server's error, if any. Throws if the connection is lost. */
   static Optional<String> refusal(SqlSession session, Sql statement) throws JobFailed {
     try {
       session.run(statement);

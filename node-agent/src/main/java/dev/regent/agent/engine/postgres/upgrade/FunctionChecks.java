@@ -16,8 +16,8 @@ import java.util.Optional;
  */
 public record FunctionChecks(ServerContext server) {
   /**
-   * Lists the functions that these objects use, and for each whether merely restoring the schema
-   * makes PostgreSQL plan a call of it.
+   * Lists the functions that the objects named in the class comment use. For each function, it says
+   * whether merely restoring the schema makes PostgreSQL plan a call of it.
    */
   private static final String USED =
       """

@@ -28,8 +28,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * This node's part in an upgrade: its preparation, the jobs that the ledger's stages ask for, and
- * the clean-up. Only one of these runs at a time. Thread-safe.
+ * This node's part in a major upgrade in place: its preparation, the jobs that the ledger's stages
+ * ask for, and the clean-up. Only one of these runs at a time. Thread-safe.
  */
 public final class MajorUpgrade {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
@@ -141,7 +141,8 @@ public final class MajorUpgrade {
       return;
     }
     if (own.isPresent()) {
-      // A late instruction from before the abort must not bring the new directory back.
+      // Record that the new directory no longer counts as complete, so that a late instruction from
+      // before the abort cannot bring it back.
       store(own.get().at(Progress.STARTED));
     }
     new UpgradeSwap(server).undo(upgrade, own);
@@ -171,8 +172,9 @@ public final class MajorUpgrade {
   }
 
   /**
-   * Runs pg_upgrade and offers the resulting bundle to the standbys. The old server is started in
-   * recovery meanwhile, so that it can serve the bundle or be promoted again.
+   * Runs pg_upgrade and offers the resulting bundle to the standbys ({@link BundleTransfer}). The
+   * old server is started in recovery meanwhile, so that it can serve the bundle or be promoted
+   * again.
    */
   private void convert(StagedUpgrade own, Starter starter) throws JobFailed, IOException {
     Inventory known =

@@ -23,14 +23,15 @@ import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
 
 /**
- * Tells a node how to build the new data directory from the files of a bundle and its own. The list
- * of the linked relations is not kept in memory.
+ * Tells a node how to build the new data directory from its own files and those of the bundle, the
+ * ZIP file with the upgraded catalogs. The list of the linked relations is not kept in memory.
  *
  * @param checkpoint the old version's last checkpoint, which every node must have reached (U2)
  * @param checksums the old control file's checksum version
  * @param files how many files the bundle has
- * @param bytes their total size, or no limit if an earlier release has not stated it
- * @param tablespaces the old OID for each new one
+ * @param bytes their total size, or {@link Long#MAX_VALUE} if the bundle is from an earlier release
+ *     that did not state it
+ * @param tablespaces the OID of each tablespace in the old cluster, by its OID in the new cluster
  */
 record Manifest(
     SystemId systemId,
@@ -52,7 +53,10 @@ record Manifest(
     void add(String old, String next) throws IOException;
   }
 
-  /** Begins the bundle with this manifest and the links among the new cluster's relations. */
+  /**
+   * Begins the bundle with this manifest, including the new and the old path of each linked
+   * relation.
+   */
   void write(ArchiveWriter bundle, Relations relations) throws JobFailed, IOException {
     try (Writer text = new OutputStreamWriter(bundle.begin(), StandardCharsets.UTF_8)) {
       text.write(
@@ -65,7 +69,8 @@ record Manifest(
       }
       relations.forEach(batch -> {
         for (Relations.Relation next : batch) {
-          // A standby has only the initialization fork of an unlogged relation.
+          // Unlogged relations are not linked, because a standby has only their initialization
+          // fork.
           if (next.link().isPresent() && !next.hasFork("_init")) {
             text.write("relation " + next.path() + " " + next.link().get() + "\n");
           }

@@ -28,9 +28,9 @@ import java.util.regex.Pattern;
 
 /**
  * Carries this node's configuration files into a directory of the new version, without the settings
- * that it has removed. The original files stay as they are, because the old version may still need
- * them. An included file that has such a setting is therefore copied into the file that includes
- * it.
+ * that the new version has removed. The original files stay as they are, because the old version
+ * may still need them. An included file that has such a setting is therefore copied into the file
+ * that includes it.
  */
 public final class NewConfiguration {
   private static final int MOST_NESTED = 10;

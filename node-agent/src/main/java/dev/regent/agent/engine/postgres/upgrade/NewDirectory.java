@@ -32,8 +32,9 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
   }
 
   /**
-   * Creates the directory with this node's configuration, and checks that it is valid. This needs
-   * no bundle, so it is done while pg_upgrade runs.
+   * Creates the directory with this node's configuration, and checks that the configuration is
+   * valid. This step does not need the upgraded catalogs (the bundle, see {@link BundleTransfer}),
+   * so it is done while pg_upgrade runs.
    */
   void begin(Workspace space) throws JobFailed, IOException {
     DataDirectory.of(server).requirePlace();
@@ -92,7 +93,10 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
     }
   }
 
-  /** Keeps the tablespaces and the WAL on this node's own volumes, and returns those places. */
+  /**
+   * Links the new directory to this node's tablespace locations and, if pg_wal is a link, to a new
+   * WAL directory on the same volume as the old one. Returns the targets of the links.
+   */
   private List<Path> linkOutside(Manifest manifest) throws IOException {
     List<Path> places = new ArrayList<>();
     Path links = path().resolve(DatabaseFiles.TABLESPACES);
@@ -122,7 +126,10 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
             Layout.versionSuffix(staged.plan().to())));
   }
 
-  /** Deletes the directory and its parts on other volumes, while the old version is in place. */
+  /**
+   * Deletes the directory and its parts on other volumes. Fails unless the live data directory is
+   * still of the old version.
+   */
   void delete() throws IOException {
     if (!Versions.in(files(), live().data()).equals(Optional.of(staged.plan().from()))) {
       throw new IOException(

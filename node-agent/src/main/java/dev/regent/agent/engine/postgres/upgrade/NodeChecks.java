@@ -42,8 +42,8 @@ record NodeChecks(ServerContext server, Path binaries, int to) {
           "vacuumdb");
 
   /**
-   * How many times the size of the catalogs the primary needs: for the old and the new catalogs in
-   * the workspace, the bundle, and the new directory.
+   * The primary needs free space for this many copies of the catalogs: the old and the new catalogs
+   * in the workspace, the ZIP file for the standbys, and the new directory.
    */
   private static final int CATALOG_COPIES = 4;
 

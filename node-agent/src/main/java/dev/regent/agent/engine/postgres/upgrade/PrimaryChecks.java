@@ -47,8 +47,8 @@ public record PrimaryChecks(ServerContext server) {
   }
 
   /**
-   * Returns the obstacles in pg_database. The rehearsal would find none of them, because it creates
-   * its own databases.
+   * Returns the obstacles in pg_database. The {@link Rehearsal} would find none of them, because it
+   * creates its own databases.
    */
   private List<String> ofDatabases() throws JobFailed {
     List<String> found = new ArrayList<>();
@@ -107,7 +107,10 @@ public record PrimaryChecks(ServerContext server) {
                     .formatted(2 * need));
   }
 
-  /** Returns a note if the operator has sized the lock table, and the new version shrinks it. */
+  /**
+   * Returns a note if the operator has set max_locks_per_transaction, and the new version gets
+   * fewer locks from the same value.
+   */
   Optional<String> fewerLocks(int to) throws JobFailed {
     return named(
             "SELECT 2 * setting::int FROM pg_settings WHERE name ="

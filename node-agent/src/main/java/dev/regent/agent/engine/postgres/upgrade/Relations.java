@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The files of a data directory, grouped by relation, and which of the relations are linked. */
+/**
+ * The files of a data directory, grouped by relation. It also records which relations are
+ * hard-linked between the old and the new version's directory, instead of being copied.
+ */
 final class Relations {
   /** Tables and indexes whose files pg_upgrade links: the users' own, and the large objects. */
   private static final String LINKED =
@@ -30,7 +33,7 @@ final class Relations {
   /**
    * One relation. A file that belongs to no relation counts as a relation of its own.
    *
-   * @param link its path in the other directory, if it is linked
+   * @param link its path in the other version's directory, if it is linked
    * @param sizes the size of each fork and segment, by path
    */
   record Relation(String path, Optional<String> link, Map<String, Long> sizes) {
@@ -90,7 +93,7 @@ final class Relations {
 
   /**
    * Creates a hard link in the target for every fork and segment that this node has of the
-   * relations that the bundle lists.
+   * relations that the {@link Manifest} lists.
    */
   static void linkOwnFiles(Workspace space, int from, Path target) throws JobFailed, IOException {
     PostgresFiles files = space.server().files();

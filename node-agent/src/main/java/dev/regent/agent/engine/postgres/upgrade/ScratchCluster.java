@@ -43,7 +43,10 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
         .orElseThrow(() -> new IOException("initdb left no control file in " + directory));
   }
 
-  /** Replaces the configuration. Regent syncs the files that it keeps, so the server need not. */
+  /**
+   * Replaces the configuration. It turns fsync off, because Regent itself syncs the files that it
+   * keeps.
+   */
   void configure(ClusterTraits traits) throws IOException {
     Map<String, String> settings = new TreeMap<>(traits.settings());
     settings.putAll(Isolation.REHEARSAL.settings(major, space.run()));

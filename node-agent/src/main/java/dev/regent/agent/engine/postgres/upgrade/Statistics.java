@@ -18,8 +18,8 @@ public record Statistics(ServerContext server, String database) {
           + " AND relpersistence <> 't' ORDER BY 1";
 
   /**
-   * Collects rough statistics, which takes seconds. Failures are ignored, because {@link #collect}
-   * reports them later.
+   * Collects rough statistics, which takes seconds. Tables that cannot be analyzed are ignored,
+   * because {@link #collect} reports them later.
    */
   void collectRoughly() throws JobFailed {
     var _ = analyze(Sql.of("SET default_statistics_target = 1; SET lock_timeout = '10ms'"));

@@ -59,7 +59,7 @@ public record UpgradeSurvey(
     return new UpgradeSurvey(traits.checksums(), obstacles, notes, pause);
   }
 
-  /** Deletes what a survey has left behind because its daemon died. */
+  /** Deletes the files that the checks have left behind if the daemon died during them. */
   public static void deleteLeftovers(ServerContext server) throws IOException {
     Workspace.forCheck(server).delete();
   }

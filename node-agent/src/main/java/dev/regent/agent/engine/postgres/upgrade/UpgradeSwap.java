@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the old data directory for the new one after the commit, and back if an operator undoes
- * that (U4). Every step can be repeated after a crash.
+ * Exchanges the old data directory for the new one after the ledger has committed the upgrade, and
+ * back if an operator undoes that (U4). Every step can be repeated after a crash.
  */
 record UpgradeSwap(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(UpgradeSwap.class);
@@ -53,7 +53,8 @@ record UpgradeSwap(ServerContext server) {
           .binaries()
           .upgradeTo(layout(), upgrade.plan().to(), staged.get().binaries());
     }
-    // The old directory shares its files with the new one, so no server may start in it (D1).
+    // Rename the old directory's control file. That directory shares its files with the new one, so
+    // no server may start in it (D1).
     for (Path kept : keptDirectories()) {
       Path control = kept.resolve("global/pg_control");
       if (files().exists(control)) {
@@ -65,7 +66,9 @@ record UpgradeSwap(ServerContext server) {
     }
   }
 
-  /** Puts the old directory back. The new version has never been writable. */
+  /**
+   * Puts the old directory back. This is safe only because the new version has never been writable.
+   */
   void undo(Upgrade upgrade, Optional<StagedUpgrade> staged) throws JobFailed, IOException {
     DataDirectory directory = DataDirectory.of(server);
     String[] note = files().read(undoNote()).orElse("").split("\0", -1);

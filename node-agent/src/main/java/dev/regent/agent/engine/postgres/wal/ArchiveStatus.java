@@ -19,7 +19,7 @@ public record ArchiveStatus(Path wal, PostgresFiles files) {
   /** Queues a file for archiving, unless it is already queued or archived. */
   public void offer(String file) throws IOException {
     if (!isKnown(file)) {
-      // PostgreSQL may create the same marker at this moment.
+      // The marker may exist by now, because PostgreSQL can create it at the same moment.
       files.createIfMissing(of(file, READY));
     }
   }

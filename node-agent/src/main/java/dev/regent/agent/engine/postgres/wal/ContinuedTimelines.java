@@ -90,9 +90,10 @@ public record ContinuedTimelines(Layout layout) {
   /**
    * Returns where this primary's history lacks a whole record that it had streamed to a receiver.
    *
-   * <p>A stream is cut only at the end of a record or of a page. In the second case, a crash may
-   * have left the record at the fork unfinished, which is no loss. Only the node that wrote that
-   * record has its length for certain, so that case is decided for the newest fork alone.
+   * <p>A message of the WAL stream ends only at the end of a record or of a page. In the second
+   * case, a crash may have left the record at the fork unfinished, which is no loss. Only the node
+   * that wrote that record has its length for certain, so that case is decided for the newest fork
+   * alone.
    *
    * @param received the end of the last message that the receiver has
    */

@@ -17,7 +17,7 @@ public record SetAsideWal(Layout layout) {
   /** Takes the unarchived segments out of a replaced data directory that is to be deleted. */
   public void takeFrom(Path replaced) throws IOException {
     ArchiveStatus status = new ArchiveStatus(replaced.resolve("pg_wal"), layout.files());
-    // A replaced directory may link to the pg_wal that the live server uses.
+    // Take nothing if the replaced directory links to the pg_wal that the live server uses.
     if (!layout.files().isSameFile(status.wal(), layout.wal())) {
       for (String name : status.waitingFiles()) {
         take(status.wal().resolve(name));

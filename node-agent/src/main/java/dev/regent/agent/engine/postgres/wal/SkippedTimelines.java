@@ -79,6 +79,9 @@ public final class SkippedTimelines {
   /**
    * Returns whether the archiver's last failure concerns an empty history file. If so, that file is
    * taken off the queue.
+   *
+   * @param file the file on which the archiver last failed
+   * @param archived the archiver's count of archived files
    */
   public boolean isRefused(String file, long archived) throws IOException {
     if (!file.endsWith(TimelineHistory.SUFFIX) || !isEmpty(file)) {

@@ -25,7 +25,10 @@ public final class DiskMultimap {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int BATCH_VALUES = 2000;
 
-  /** The largest possible table has 32,768 segments. */
+  /**
+   * The limit on the values of one key. It leaves room for the largest possible table, which has
+   * 32,768 segments.
+   */
   private static final int MAX_VALUES_OF_A_KEY = 50_000;
 
   private final ServerContext server;

@@ -10,8 +10,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Compares what logical replication does not carry, between the live server and its copy. Each
- * query returns a name and a description that is the same in all versions.
+ * Compares what logical replication does not carry, between the live server and its copy in an
+ * online upgrade ({@link CopyServer}). Each query returns a name and a description that is the same
+ * in all versions.
  */
 record CatalogComparison(SqlSession live, SqlSession copy) {
   static final int MAX_DIFFERENCES = 1000;

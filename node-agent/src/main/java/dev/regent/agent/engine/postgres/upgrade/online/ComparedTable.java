@@ -6,8 +6,9 @@ import dev.regent.agent.engine.sql.Sql;
 import java.util.List;
 
 /**
- * A table or materialized view whose rows are compared. The parts of statements are kept as
- * hexadecimal bytes, because names are in the database's encoding.
+ * A table or materialized view whose rows {@link ContentComparison} compares. The relation, the
+ * columns and the key are SQL text, kept as hexadecimal bytes because names are in the database's
+ * encoding.
  *
  * @param name the name for messages
  * @param relation the quoted name
@@ -49,7 +50,7 @@ record ComparedTable(
   /** Lists the tables of the session's database, for {@link #next}. */
   static SortedRows list(SqlSession session) throws JobFailed {
     session.run("BEGIN; " + LIST + "; COMMIT");
-    // A row can list 1,600 columns.
+    // The rows can be long, because each lists up to 1,600 columns.
     return new SortedRows(session, /* hasLongRows= */ true);
   }
 

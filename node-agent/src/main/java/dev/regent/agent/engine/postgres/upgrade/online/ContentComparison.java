@@ -13,22 +13,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares the rows of the live server and its copy while clients write and the copy applies their
- * changes (U11).
+ * Compares the rows of the live server and its copy ({@link CopyServer}) while clients write and
+ * the copy applies their changes (U11).
  *
- * <p>The two servers have no common snapshot. Checksums first find the buckets of a table that are
- * unequal, perhaps only because of replication lag. The rows in those buckets are then examined at
- * four points in commit order: on the copy, the live server, the copy again, and the live server
- * again. A row version that one server has at both of its points must be on the other server at the
- * point in between. Lag can therefore never look like a difference. Only rows that are written
- * between the first point and the last are not checked.
+ * <p>The two servers have no common snapshot. A table's rows are divided into buckets by the hash
+ * of their key. Checksums first find the buckets that are unequal, perhaps only because of
+ * replication lag. The rows in those buckets are then examined at four points in commit order: on
+ * the copy, the live server, the copy again, and the live server again. A row version that one
+ * server has at both of its points must be on the other server at the point in between. Lag can
+ * therefore never look like a difference. Only rows that are written between the first point and
+ * the last are not checked.
  */
 record ContentComparison(
     ReplicationBarrier barrier, TableReader live, TableReader copy, TableReader liveLater) {
   private static final String LOCK_NOT_AVAILABLE = "55P03";
   private static final Duration LOCK_LIMIT = Duration.ofMinutes(1);
 
-  /** This limits the temporary files of one query to a few hundred megabytes. */
+  /**
+   * About how many rows one query sorts. This limits its temporary files to a few hundred
+   * megabytes.
+   */
   private static final long MAX_SORTED_ROWS = 10_000_000;
 
   /** Names the tables of all databases whose rows differ, if any do. */

@@ -23,7 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes the copy of one data node from a base backup. */
+/**
+ * Makes a data node's copy ({@link CopyServer}) from a base backup. The source, which is the node
+ * of the primary, upgrades a backup of its live server. Each standby then takes a backup of the
+ * source's copy.
+ */
 record CopyBuilder(CopyServer copy) {
   private static final Duration LIMIT = Duration.ofDays(7);
 

@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The files of one major version while that version does not serve. They lie beside the live
- * server's: its data directory, each tablespace, and {@code pg_wal} if that is a link.
+ * The files of the copy ({@link CopyServer}), which has the major version that clients are not
+ * using. They lie beside the live server's files: its data directory, each tablespace, and {@code
+ * pg_wal} if that is a link.
  */
 record CopyDirectory(ServerContext live, int major) {
   private static final Duration SYNC_LIMIT = Duration.ofHours(12);
@@ -146,7 +147,8 @@ record CopyDirectory(ServerContext live, int major) {
   void delete() throws JobFailed, IOException {
     if (exists()) {
       kill();
-      // A crash must not leave something that looks like a complete copy.
+      // Rename the copy before deleting it, so that a crash cannot leave something that looks like
+      // a complete copy.
       files().deleteTree(draft());
       files().rename(path(), draft());
     }
@@ -154,7 +156,10 @@ record CopyDirectory(ServerContext live, int major) {
     deleteDraft();
   }
 
-  /** Keeps the copy for the retention period of replaced directories (D1). */
+  /**
+   * Sets the copy aside instead of deleting it. It stays for the retention period of replaced
+   * directories (D1).
+   */
   void keep() throws IOException {
     if (exists()) {
       kill();

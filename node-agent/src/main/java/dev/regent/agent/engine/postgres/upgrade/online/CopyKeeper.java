@@ -17,7 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds this node's copy, and keeps it running and following. One thread calls it repeatedly. */
+/**
+ * Builds this node's copy ({@link CopyServer}), and keeps it running and replicating. On the
+ * source, which is the node of the primary, the copy subscribes to the live server. On a standby,
+ * it streams from the source's copy. One thread calls this class repeatedly.
+ */
 final class CopyKeeper {
   private static final Duration RETRY = Duration.ofSeconds(30);
 
@@ -40,11 +44,12 @@ final class CopyKeeper {
   }
 
   /**
-   * Builds, starts or checks the copy as needed. Returns true if this node is the source and has
-   * found all copies synchronized.
+   * Builds, starts or checks the copy as needed. Returns true if the upgrade is waiting for the
+   * copies to synchronize, this node is the source, and all copies have caught up.
    */
   boolean maintain(Upgrade upgrade) throws JobFailed, IOException {
-    // After a switch, the copy is needed to switch back, so only the operator may give it up.
+    // A shortage of space ends the upgrade only before the first switch of versions. After that,
+    // the copy is needed to switch back, so only the operator may give it up.
     if (upgrade.switches() == 0 && copy.live().needsRoom().get() && copy.directory().exists()) {
       throw OnlineUpgrade.failed(
           "the copy was given up, because this node is short of disk space; free some space, and"
@@ -185,7 +190,8 @@ final class CopyKeeper {
   private void copyFrom(Job.Upstream upstream, SqlSession source) throws JobFailed, IOException {
     Waits waits = copy.server().waits();
     if (lastAttempt.filter(last -> !waits.passed(last.endedAt(), RETRY)).isEmpty()) {
-      // The live server must answer, which takes a while after the node's start.
+      // Check first that the live server answers, which takes a while after the node's start. A
+      // failure here does not count as an attempt.
       copy.live().sessions().fresh().close();
       try {
         new CopyBuilder(copy).fromSource(upstream, source);

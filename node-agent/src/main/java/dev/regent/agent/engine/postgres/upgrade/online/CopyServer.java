@@ -27,10 +27,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The PostgreSQL server of the version that does not serve. It admits no client, archives nothing,
- * and runs no background worker of an extension (U6). It ends with the thread that started it.
+ * The second PostgreSQL server that a data node runs during an online upgrade, called the copy. It
+ * runs the major version that clients are not using. It admits no client, archives nothing, and
+ * runs no background worker of an extension (U6). It ends with the thread that started it.
  *
- * @param server its own files, sessions and binaries
+ * @param server the copy's own files, sessions and binaries
  */
 public record CopyServer(CopyDirectory directory, ServerContext server) {
   /** A copy listens on its node's port plus this number. */
@@ -77,7 +78,7 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
     server
         .config()
         .writeForStart(directory.major(), server.config().following(upstream).withSync(""));
-    // Only PostgreSQL's user can reach the socket.
+    // Trust is safe for local connections, because only PostgreSQL's user can reach the socket.
     server.files().write(layout.hba(), "local all all trust\n" + server.config().access().text());
     Map<String, String> settings = settings();
     SideServer process = new SideServer(server);
@@ -120,8 +121,8 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
   }
 
   /**
-   * Drops Regent's inactive replication slots on the copy, except those in {@code wanted}. A server
-   * needs the others only while it serves clients.
+   * Drops Regent's inactive replication slots on the copy, except those in {@code wanted}. The
+   * dropped slots are needed only on the live server.
    */
   void dropSlotsBut(List<String> wanted) throws JobFailed {
     try (SqlSession session = new Databases(server).open()) {

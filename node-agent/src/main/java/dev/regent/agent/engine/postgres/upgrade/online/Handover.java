@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The source's part of a switch: it proves that the copies on all data nodes have every change
- * (U8).
+ * The primary's part when an online upgrade switches clients from one major version to the other.
+ * It proves that the copies ({@link CopyServer}) on all data nodes have every change (U8).
  */
 final class Handover implements Switchover.Drain, AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(1);
@@ -77,7 +77,10 @@ final class Handover implements Switchover.Drain, AutoCloseable {
         .formatted(DurationFormat.of(PATIENCE), copy.server().settings().logFile());
   }
 
-  /** Returns the obstacles to a switch, each with its remedy. */
+  /**
+   * Gives the copy the current role passwords, and returns the obstacles to a switch, each with its
+   * remedy.
+   */
   List<String> obstacles() throws JobFailed, IOException {
     List<String> found = new ArrayList<>(new PrimaryChecks(copy.live()).obstacles());
     found.addAll(new ReplicationChecks(copy.live()).ofDatabases());
@@ -125,8 +128,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     Publisher next = new Publisher(copy.server());
     next.dropSlots();
     next.createSlots(switches + 1);
-    // The checkpoint gets its own session, because runWithin would leave a held session with a
-    // timeout that is too short for many sequences.
+    // The checkpoint gets its own session. runWithin would leave one of the sessions that stay open
+    // with a timeout that is too short for setting many sequences.
     try (SqlSession session = copy.server().sessions().fresh()) {
       session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Sets aside a version that has served and was given up (D1). Its tablespaces and WAL get names
- * that no later upgrade uses, and they expire with its data directory.
+ * Sets aside the copy of an online upgrade if it has served clients and was then given up (D1). Its
+ * tablespaces and WAL get names that no later upgrade uses, and they expire with its data
+ * directory.
  */
 record KeptVersion(Layout layout, int major) {
   /** Moves the directory and its parts on other volumes. It can be repeated after a crash. */

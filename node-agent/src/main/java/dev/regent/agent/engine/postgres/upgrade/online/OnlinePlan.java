@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 /**
  * The online upgrade for which this node has been prepared. It is stored beside the data directory.
  *
- * @param switches the number of the last switch that this node has begun to carry out
+ * @param switches the number of the last switch between the two major versions that this node has
+ *     begun to carry out
  */
 record OnlinePlan(UpgradePlan plan, Path oldBinaries, Path newBinaries, int switches) {
   private static final Pattern TEXT =

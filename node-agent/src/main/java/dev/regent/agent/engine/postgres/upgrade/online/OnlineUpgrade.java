@@ -28,8 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * This node's part in an online upgrade: its preparation, its copy, the jobs of a switch, and the
- * clean-up. Only one of these runs at a time. Thread-safe.
+ * This node's part in an online upgrade: its preparation, its copy ({@link CopyServer}), the jobs
+ * of a switch, and the clean-up. A switch exchanges the live server and the copy. The source is the
+ * node of the primary, whose copy the standbys' copies follow.
+ *
+ * <p>A lock lets only one of these tasks change the node at a time. Thread-safe.
  */
 public final class OnlineUpgrade {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
@@ -286,8 +289,8 @@ public final class OnlineUpgrade {
    */
   public void uninstall() throws JobFailed, IOException {
     Publisher publisher = new Publisher(server);
-    // Dropping the slots also ends a build of the copy that holds the lock while it waits for a new
-    // slot.
+    // Drop the slots once before taking the lock. That also ends a build of the copy, which holds
+    // the lock while it waits for a new slot.
     publisher.dropSlots();
     try (var _ = locked()) {
       if (!server.waits().until(publisher::dropSlots, Duration.ofMillis(50), LOCK_LIMIT)) {

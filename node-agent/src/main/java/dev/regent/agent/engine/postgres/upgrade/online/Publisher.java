@@ -17,11 +17,16 @@ import java.util.UUID;
 
 /**
  * Manages the objects that an online upgrade keeps in each database of a server: a publication of
- * all tables, event triggers that block schema changes, and a one-row table that carries markers
- * and sequence values to the copy. The copy inherits all of them, so either version can publish.
+ * all tables, event triggers that block schema changes, and a one-row table that carries sequence
+ * values and markers to the copy ({@link CopyServer}). A marker is a random value whose arrival
+ * shows that the copy has all earlier commits. The copy inherits all of these objects, so either
+ * version can publish.
  */
 record Publisher(ServerContext server) {
-  /** Creating a slot waits for every transaction that is running. */
+  /**
+   * The time limit for creating a slot, and for CONCURRENTLY statements to finish. It is long,
+   * because creating a slot waits for every running transaction.
+   */
   private static final Duration SLOT_LIMIT = Duration.ofHours(1);
 
   private static final Duration STEP = Duration.ofMillis(200);
@@ -212,7 +217,8 @@ record Publisher(ServerContext server) {
         if (session.isTrue(
             "SELECT count(*) > 0 FROM pg_namespace WHERE nspname = 'regent_upgrade'"
                 + " AND nspowner = session_user::text::regrole")) {
-          // The standbys must have this commit before the ledger says that the upgrade has ended.
+          // The commit is synchronous, because the standbys must have it before the ledger says
+          // that the upgrade has ended.
           session.run(
               "SET synchronous_commit = on; DROP PUBLICATION IF EXISTS regent_upgrade;"
                   + " DROP SCHEMA regent_upgrade CASCADE");

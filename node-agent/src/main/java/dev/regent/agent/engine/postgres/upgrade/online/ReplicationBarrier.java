@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;
 
-/** Puts snapshots of one database on the live server and on its copy into a known order. */
+/**
+ * Puts snapshots of one database on the live server and on its copy ({@link CopyServer}) into a
+ * known order.
+ */
 record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
   private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -35,7 +35,10 @@ public record ReplicationChecks(ServerContext server) {
   private static final int FIRST_THAT_APPLIES_AS_OWNER = 16;
   private static final String UNDEFINED_FUNCTION = "42883";
 
-  /** pg_basebackup takes two WAL senders and a slot, and Regent needs some for itself. */
+  /**
+   * The spare WAL senders that are required beyond one for each database. pg_basebackup takes two,
+   * and Regent needs some for itself.
+   */
   private static final int SPARE_SENDERS = 3;
 
   private static final String TABLES =

@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * A session on the live server and one on the copy, for each database of the copy. As many pairs as
- * fit into a quarter of the heap stay open, so that clients do not wait for logins. The others are
- * opened for each use.
+ * A session on the live server and one on the copy ({@link CopyServer}), for each database of the
+ * copy. As many pairs as fit into a quarter of the heap stay open, so that a switch does not keep
+ * clients waiting while Regent logs in. The others are opened for each use.
  */
 final class SessionPairs implements AutoCloseable {
-  /** The JDBC driver keeps about 48 kB for each connection. */
+  /** The heap that one pair needs. The JDBC driver keeps about 48 kB for each connection. */
   private static final int PAIR_BYTES = 96_000;
 
   private final CopyServer copy;
@@ -23,7 +23,10 @@ final class SessionPairs implements AutoCloseable {
   private final String shared;
   private final Map<String, CatalogComparison> held = new TreeMap<>();
 
-  /** The use of one pair. Closing it closes the sessions unless they are held. */
+  /**
+   * The use of one pair. Closing it closes the sessions, unless the pair is one of those that stay
+   * open ({@code isHeld}).
+   */
   record Use(CatalogComparison pair, boolean isHeld) implements AutoCloseable {
     @Override
     public void close() {

@@ -57,7 +57,10 @@ final class SortedRows {
     return hasNext() && number(0) == key ? Optional.of(batch.removeFirst()) : Optional.empty();
   }
 
-  /** Skips to a row, and returns whether it exists. The second column must be sorted too. */
+  /**
+   * Skips to the row that has this key and {@code second} in its second column, and returns whether
+   * that row exists. The rows must be sorted by the second column too.
+   */
   boolean skipTo(long key, long second) throws JobFailed {
     while (hasNext() && (number(0) < key || (number(0) == key && number(1) < second))) {
       batch.removeFirst();

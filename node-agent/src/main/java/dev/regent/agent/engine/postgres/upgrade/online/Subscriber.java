@@ -13,10 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the subscriptions with which the source's copy follows the live server, one for each
- * database.
+ * Manages the subscriptions with which the copy ({@link CopyServer}) on the primary's node follows
+ * the live server, one for each database.
  *
- * @param switches the number of switches so far. Each switch gets new subscriptions.
+ * @param switches the number of switches between the two major versions so far. Each switch gets
+ *     new subscriptions.
  */
 record Subscriber(CopyServer copy, int switches) {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);

@@ -11,8 +11,8 @@ import java.util.BitSet;
 import java.util.HexFormat;
 
 /**
- * A session that reads the hashes of one table's rows at a time. Each query takes its snapshot at
- * once, and does its work when the first row is fetched.
+ * A session that reads the hashes of one table's rows at a time, for {@link ContentComparison}.
+ * Each query takes its snapshot at once, and does its work when the first row is fetched.
  */
 final class TableReader implements AutoCloseable {
   /** Rows are divided into this many buckets by their key. */
@@ -99,7 +99,10 @@ final class TableReader implements AutoCloseable {
             hex(buckets)));
   }
 
-  /** Returns the hash of each row in these buckets, and whether it is older than a transaction. */
+  /**
+   * Returns the hash of each row in these buckets, and whether the row was written by a transaction
+   * older than {@code transaction}.
+   */
   SortedRows ages(ComparedTable table, BitSet buckets, String transaction) throws JobFailed {
     return declare(
         table,

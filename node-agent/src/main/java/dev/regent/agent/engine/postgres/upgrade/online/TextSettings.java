@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The settings with which every value survives its conversion to text and back (U10), and with
- * which replication runs whatever a database's owner has set.
+ * The settings for the logical replication of an online upgrade. With them, every value survives
+ * its conversion to text and back (U10), and no setting of a database's owner can stop the
+ * replication.
  *
- * <p>They are stored for Regent's role in each database, which overrides the settings of the
- * server, the database and the role. A connection string would not reach the apply worker, and some
- * versions replace its options with their own.
+ * <p>They are stored ("pinned") for Regent's role in each database, which overrides the settings of
+ * the server, the database and the role. A connection string would not reach the apply worker, and
+ * some versions replace its options with their own.
  */
 final class TextSettings {
   /**
