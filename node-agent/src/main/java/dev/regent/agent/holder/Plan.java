@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the next job toward the desired state, based on the last probe. Under a dead token, the
- * only goal is a server in recovery (V7).
+ * Chooses the next job toward the desired state, based on the last probe. A fencing token is dead
+ * once it has been released or this node has been fenced. Under a dead token, the only goal is a
+ * server in recovery (V7).
  */
 final class Plan {
   /**
@@ -63,8 +64,9 @@ final class Plan {
   }
 
   /**
-   * Plans without an Instruction. A running server is left to its guard. A stopped one is started
-   * in recovery, which is harmless (H1) and reveals the node's position.
+   * Chooses a job while the leader has sent no Instruction. A running server is left to its guard.
+   * A stopped server is started in recovery, which is harmless (H1) and reveals the node's WAL
+   * position.
    */
   private static Optional<Job> withoutOrder(AgentTurn turn) {
     return turn.status() == PostgresStatus.STOPPED
@@ -93,7 +95,10 @@ final class Plan {
                 primary.promotedAt()));
   }
 
-  /** Keeps the server unwritable. It may run in recovery, and is killed in any other state (H1). */
+  /**
+   * Keeps the server unwritable (H1). A stopped server is started in recovery. A server is killed
+   * if it is out of recovery, dying or hung, or if a promotion may be under way.
+   */
   private static Optional<Job> inRecovery(AgentTurn turn) {
     return switch (turn.status()) {
       case STOPPED -> Optional.of(new Job.Start());
@@ -174,7 +179,7 @@ final class Plan {
    * does not match the rule yet, the leader is waiting for a WAL position that was read with the
    * rule in force. That position must be read under the current revision, even if the rule is older
    * (S1). The same applies when the rule waits for no standby, because the ledger may be about to
-   * end its guarantee (M12).
+   * record that commits are no longer synchronous (M12).
    */
   static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
@@ -254,10 +259,10 @@ final class Plan {
   }
 
   /**
-   * Keeps the server in recovery with its WAL receiver durably disconnected (S2). This need not
-   * wait for a report request, because no standby should follow a revoked primary. A pending step
-   * of a restore comes first, so that the node reports on the data directory that the ledger
-   * expects to be in place (B3, B4).
+   * Keeps the server in recovery with its WAL receiver durably disconnected (S2; see {@link
+   * Job.Cut}). This need not wait until the leader asks for the node's WAL position, because no
+   * standby should follow a revoked primary. A pending step of a restore comes first, so that the
+   * node reports on the data directory that the ledger expects to be in place (B3, B4).
    */
   private static Optional<Job> stand(AgentTurn turn) {
     Optional<NodeTask> restore =
@@ -280,9 +285,9 @@ final class Plan {
   }
 
   /**
-   * Returns the job that fetches the witness's WAL, if one is due. The node answers the leader's
-   * report request before it fetches, so that an operator can still promote it if the witness's
-   * store is lost.
+   * Returns the job that fetches the WAL that the witness has stored, if a fetch is due. The node
+   * reports its WAL position to the leader before it fetches, so that an operator can still promote
+   * it if the witness's WAL is lost.
    */
   private static Optional<Job> fetch(AgentTurn turn) {
     boolean isDue =
@@ -299,8 +304,9 @@ final class Plan {
   }
 
   /**
-   * Returns whether the receiver is disconnected. A disconnection at an older revision is enough
-   * until a report request names a newer one.
+   * Returns whether the WAL receiver is durably disconnected. A disconnection at any revision is
+   * enough until the leader asks for the node's WAL position. It must then have been made at the
+   * revision that the request names.
    */
   private static boolean isCut(AgentTurn turn) {
     Optional<Revision> cut = turn.facts().observed().orElseThrow().cut();

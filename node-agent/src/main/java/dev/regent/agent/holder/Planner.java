@@ -49,7 +49,10 @@ final class Planner {
         || desired instanceof Desired.Resume;
   }
 
-  /** Returns whether a probe has started since the last job ended, so that its result is known. */
+  /**
+   * Returns whether a probe has started since the last job ended, so that the job's effect is
+   * known. A job that only applied the synchronous rule needs no new probe.
+   */
   private static boolean hasLookedSince(AgentTurn turn) {
     return turn.work()
         .last()
@@ -166,7 +169,8 @@ final class Planner {
   }
 
   /**
-   * Returns whether the server has neither answered nor advanced its recovery for the suspect time.
+   * Returns whether the server has neither answered nor advanced its recovery for {@code
+   * LeaseTimings.patience()}, which is the suspect time with a lower limit.
    */
   static boolean isHung(AgentTurn turn) {
     MonotonicTime advanced = turn.facts().progress().advancedAt();

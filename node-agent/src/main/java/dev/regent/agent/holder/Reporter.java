@@ -90,8 +90,9 @@ final class Reporter {
   }
 
   /**
-   * Returns the server's state for a report. An unresponsive server is reported as PRIMARY if it
-   * has the lease, and otherwise as STARTING, until the suspect time has passed (I12).
+   * Returns the server's state for a report. An unresponsive server is at first reported as PRIMARY
+   * if this node has the lease, and otherwise as STARTING (I12). That lasts for {@code
+   * LeaseTimings.patience()}, which is the suspect time with a lower limit.
    */
   private static PostgresView patient(AgentState state, PostgresView view, MonotonicTime now) {
     boolean early =

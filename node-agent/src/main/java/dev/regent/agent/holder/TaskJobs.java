@@ -17,7 +17,11 @@ final class TaskJobs {
         .filter(task -> !turn.taskDone().equals(Optional.of(task.ordered())));
   }
 
-  /** Returns whether an order to copy in place has replaced the one that this job carries out. */
+  /**
+   * Returns whether the operator has since ordered a reinitialization in place, which deletes the
+   * old data directory first. That order replaces a running reinitialization that keeps the old
+   * directory.
+   */
   static boolean isSuperseded(AgentTurn turn, Job.CopyAnew copy) {
     return !copy.inPlace()
         && task(turn).filter(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE).isPresent();
@@ -53,7 +57,10 @@ final class TaskJobs {
             });
   }
 
-  /** Returns the standby to copy from, if the task names one. */
+  /**
+   * Returns the standby from which to take the base backup, if the task names a node other than the
+   * primary.
+   */
   private static Optional<Job.Upstream> source(AgentTurn turn, NodeTask task, Job.Follow follow) {
     return task.source().flatMap(node -> Plan.standby(turn, node, follow.upstream()));
   }

@@ -35,8 +35,8 @@ final class UpgradeSteps {
           Optional.of(Kind.SWITCH)
               .filter(_ -> upgrade.mayHaveSwitched())
               .filter(_ -> !(desired instanceof Desired.Rest || desired instanceof Desired.Retire))
-              // The switch also runs if there is no data directory, as after a crash between its
-              // two renames.
+              // SWITCH replaces the old data directory with the new one. It also runs if there is
+              // no data directory, as after a crash between its two renames.
               .filter(_ ->
                   hasOldDirectory(turn, upgrade)
                       || (turn.status() == PostgresStatus.ABSENT && !isDone));
@@ -57,7 +57,10 @@ final class UpgradeSteps {
         .isPresent();
   }
 
-  /** Returns whether a running step may continue. An abort cancels it. */
+  /**
+   * Returns whether a running step may continue. Any change of the upgrade, such as an abort,
+   * cancels it, unless the step is the replacement of the data directory.
+   */
   static boolean isStillWanted(AgentTurn turn, Job.UpgradeStep step) {
     return step.kind() == Kind.SWITCH
         || turn.order().flatMap(Instruction::upgrade).equals(Optional.of(step.upgrade()));

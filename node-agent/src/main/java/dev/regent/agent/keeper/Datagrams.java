@@ -11,8 +11,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signs and checks the datagrams between a guard and a keeper (G3). A datagram has a byte for its
- * kind, the ID of its key, its round, and the HMAC-SHA256 of those three. This class is not
- * thread-safe.
+ * kind, the ID of its key, the {@link Round} that identifies one attempt to renew the lease, and
+ * the HMAC-SHA256 of those three. This class is not thread-safe.
  */
 final class Datagrams {
   static final int BYTES = 1 + Long.BYTES + Long.BYTES + 32;

@@ -6,7 +6,11 @@ import dev.regent.protocol.permit.PermitKey;
 import dev.regent.protocol.permit.PermitStore;
 import java.util.Optional;
 
-/** Answers authenticated requests under its voter's permit. It never grants a new token (G1). */
+/**
+ * Extends a voter's lease grant on authenticated requests from the primary's guard. It needs a
+ * permit, which the voter issues with each grant and which covers one fencing token. It never makes
+ * a new grant (G1).
+ */
 public final class Keeper {
   private final PermitStore store;
   private Optional<PermitKey> lastKey = Optional.empty();
@@ -16,15 +20,20 @@ public final class Keeper {
     this.store = store;
   }
 
-  /** Returns the key of the open permit. */
+  /**
+   * Returns the key that authenticates the datagrams of the current permit, or empty if no permit
+   * is open.
+   */
   public Optional<PermitKey> key() {
     return store.read().map(extension -> extension.terms().key());
   }
 
   /**
-   * Extends the grant, and returns whether the round may be acknowledged. A repeated round is
-   * ignored, so that replayed datagrams cannot keep a dead primary's lease alive (G3).
+   * Extends the lease grant, and returns whether the request may be acknowledged. A round that is
+   * not newer than the last one is ignored, so that replayed datagrams cannot keep a dead primary's
+   * lease alive (G3).
    *
+   * @param round identifies one attempt to renew the lease
    * @param now a time after the arrival of the request
    */
   public boolean extend(PermitKey key, Round round, MonotonicTime now) {

@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * The UDP socket of one keeper, which also carries the rounds of its own guard. No method waits,
- * and only one thread may use it at a time.
+ * The UDP socket of one {@link Keeper}. The guard in the same process also sends its own lease
+ * renewals (rounds) through it. No method waits, and only one thread may use the socket at a time.
  */
 public final class KeeperSocket implements AutoCloseable {
   /**
@@ -64,7 +64,7 @@ public final class KeeperSocket implements AutoCloseable {
     channel.register(selector, SelectionKey.OP_READ, this);
   }
 
-  /** Asks each keeper for an extension. */
+  /** Asks the keeper of each permit to extend its voter's lease grant. */
   public void send(Round round, List<Permit> permits) {
     asked = permits;
     for (Permit permit : permits) {

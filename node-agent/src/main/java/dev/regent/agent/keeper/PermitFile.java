@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The file that a voter and its keeper both map.
+ * The file through which a voter shares its permit with its {@link Keeper}. Both map it into
+ * memory.
  *
  * <p>It must be on a file system in memory. A write to a mapped page of a stalled disk would block
- * the guard, which then could not kill at its deadline (trace T37). A reboot must also remove it,
- * because it holds readings of the boot clock.
+ * the guard, which then could not kill PostgreSQL at its deadline (trace T37). A reboot must also
+ * remove the file, because it holds readings of the boot clock.
  */
 public final class PermitFile {
   private static final String NAME = "permit";

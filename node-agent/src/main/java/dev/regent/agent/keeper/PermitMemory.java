@@ -20,9 +20,9 @@ import java.util.Optional;
  * A {@link PermitStore} in memory that two processes can share.
  *
  * <p>All synchronization goes through one 64-bit state word. It is positive while the permit is
- * open, and is then the time of the last extension. Closing negates it, and its magnitude rises
- * with every other change. A keeper that read the terms while the voter was replacing them
- * therefore fails its compare-and-set.
+ * open, and is then the time of the last extension. Closing the permit negates the word, and each
+ * opening or extension raises its magnitude. A keeper that read the permit's terms while the voter
+ * was replacing them therefore fails its compare-and-set.
  */
 public final class PermitMemory implements PermitStore {
   /** The size of the memory. A change of the layout needs another file name. */

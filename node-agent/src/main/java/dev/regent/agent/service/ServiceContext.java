@@ -29,7 +29,10 @@ public interface ServiceContext {
 
   DatabaseName database();
 
-  /** Returns this node's voters and its connections to the other nodes. */
+  /**
+   * Returns this node's voters, one for each database cluster, and its connections to the other
+   * nodes.
+   */
   ClusterSystem cluster();
 
   MonotonicTime now();

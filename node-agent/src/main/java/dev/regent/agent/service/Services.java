@@ -29,7 +29,10 @@ public final class Services implements AutoCloseable {
     start(new Started(Optional.empty(), service, new Tasks()));
   }
 
-  /** Starts a service of one database cluster in the same way. */
+  /**
+   * Starts a service of one database cluster. If that fails, it is closed, and the failure is
+   * thrown.
+   */
   public void start(DatabaseName database, Service service) {
     start(new Started(Optional.of(database), service, new Tasks()));
   }

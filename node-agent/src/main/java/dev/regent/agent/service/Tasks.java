@@ -44,7 +44,10 @@ public final class Tasks {
     start(Thread.ofVirtual().name(name).unstarted(loop));
   }
 
-  /** Passes each later snapshot to a subscriber, which runs on the voter's thread. */
+  /**
+   * Passes each later snapshot of the voter's state to a subscriber, which runs on the voter's
+   * thread.
+   */
   public synchronized void subscribe(VoterView voter, Consumer<VoterView.Snapshot> subscriber) {
     if (!stopped) {
       subscriptions.add(voter.subscribe(subscriber));

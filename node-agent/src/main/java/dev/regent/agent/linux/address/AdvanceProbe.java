@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs the duplicate address probe while PostgreSQL is still being promoted, so that clients do not
- * wait for it afterward. Only a recent result without an objection is used. This class is not
- * thread-safe.
+ * Runs the {@link DuplicateAddressProbe} while PostgreSQL is still being promoted, so that clients
+ * do not wait for it afterward. The result is used only if it is recent and found every address
+ * free. This class is not thread-safe.
  */
 public final class AdvanceProbe {
   private static final Duration VALID_FOR = Duration.ofSeconds(1);

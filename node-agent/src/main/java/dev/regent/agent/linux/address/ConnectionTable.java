@@ -48,7 +48,10 @@ public final class ConnectionTable {
     return isLocal.get();
   }
 
-  /** Visits every open connection of the address. It takes a millisecond even if there is none. */
+  /**
+   * Visits every open TCP connection of a local address. A call takes about a millisecond even if
+   * the address has no connection.
+   */
   public static void forEach(InetAddress address, Visitor visitor) throws IOException {
     byte[] own = address.getAddress();
     try (Netlink kernel = Netlink.to(Netlink.SOCK_DIAG)) {

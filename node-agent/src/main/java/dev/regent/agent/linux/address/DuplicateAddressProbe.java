@@ -16,7 +16,8 @@ import java.util.concurrent.locks.LockSupport;
  * promotion.
  *
  * @param free the addresses that may be added
- * @param objection the first reason why another address must not be added
+ * @param objection why the first of the remaining addresses must not be added; empty if all are
+ *     free
  */
 public record DuplicateAddressProbe(List<VirtualAddress> free, Optional<String> objection) {
   private static final Duration LISTEN = Duration.ofMillis(100);

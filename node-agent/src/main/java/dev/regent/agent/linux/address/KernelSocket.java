@@ -87,7 +87,10 @@ final class KernelSocket implements AutoCloseable {
     }
   }
 
-  /** Receives only what a classic BPF program accepts. Each instruction has eight bytes. */
+  /**
+   * Makes the socket receive only the packets that a classic BPF program accepts. Each instruction
+   * of the program has eight bytes.
+   */
   void filter(byte[] program) throws IOException {
     int result;
     try (Arena arena = Arena.ofConfined()) {

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Sees the SYN of each new TCP connection to an address. The kernel filters the packets, so other
- * traffic wakes no thread. If SYNs arrive faster than they are read, the kernel drops its copies of
- * them, which does not affect the connections.
+ * Captures the SYN of each new TCP connection to an address. The kernel filters the packets, so
+ * other traffic wakes no thread. If SYNs arrive faster than they are read, the kernel drops its
+ * copies of them, which does not affect the connections.
  */
 public final class NewConnections implements AutoCloseable {
   private static final int HEADER_BYTES = 128;

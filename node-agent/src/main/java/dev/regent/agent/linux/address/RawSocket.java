@@ -10,8 +10,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A packet(7) socket for one protocol on one device. Only {@link #await} blocks. Opening a socket
- * requires CAP_NET_RAW.
+ * A packet(7) socket for one protocol, on one device or on all devices. Receiving never blocks; use
+ * {@link #await} to wait for a packet. Opening a socket requires CAP_NET_RAW.
  */
 final class RawSocket implements AutoCloseable {
   static final short IPV4 = 0x0800;

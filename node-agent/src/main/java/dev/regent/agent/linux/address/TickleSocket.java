@@ -6,12 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Sends bare ACKs from a local address (E2). A client's kernel answers one with the connection's
- * true sequence numbers. If this machine does not have the connection, its kernel replies with a
- * reset that the client accepts. If it does, nothing happens.
+ * Sends bare TCP ACKs, known as tickle ACKs, from a local address to its clients (E2). A client's
+ * kernel answers such an ACK with the connection's true sequence numbers. If this machine does not
+ * have the connection, its kernel replies with a reset that the client accepts. If it does, nothing
+ * happens.
  *
  * <p>The kernel routes the packets, and refuses to bind an address that is not on this machine
- * (P1). Nothing here waits.
+ * (P1). No method blocks.
  */
 public final class TickleSocket implements AutoCloseable {
   private static final int AF_INET = 2;

@@ -114,7 +114,8 @@ public final class VirtualAddress {
    * a client that connects after the reset would be left waiting.
    *
    * @param untold receives the reason if clients could not be notified
-   * @param background refuses new connections for a moment, for which the removal does not wait
+   * @param background runs the task that refuses new connections for a second; the removal does not
+   *     wait for that task
    */
   public synchronized Optional<String> remove(Consumer<String> untold, Executor background) {
     try {
@@ -134,8 +135,8 @@ public final class VirtualAddress {
   }
 
   /**
-   * Refuses connections for a moment after a removal. At other times, it only loads the code for
-   * that.
+   * Starts a task that refuses connections to the address until a second after the last removal
+   * began. If no removal is that recent, the call only loads the task's classes.
    */
   public void refuseConnections(Consumer<String> untold, Executor background) {
     BooleanSupplier isWanted = () -> System.nanoTime() - refusesUntil < 0;

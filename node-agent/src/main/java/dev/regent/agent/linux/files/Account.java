@@ -70,7 +70,7 @@ public record Account(int uid, int gid, List<Integer> groups) {
     return uid == SELF.uid;
   }
 
-  /** The words before a command that make it run as this user. */
+  /** Returns the words to put before a command so that it runs as this user. */
   public List<String> commandPrefix() {
     if (isSelf()) {
       return List.of();

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides with whose IDs a file operation runs. That is PostgreSQL's user, with one exception.
+ * Decides with whose IDs a file operation runs. That is normally PostgreSQL's user.
  *
- * <p>The data directory often lies in a directory that root owns, and Regent keeps copies and notes
- * beside it. Root therefore creates, renames and removes a directory <em>entry</em> when both of
- * these hold:
+ * <p>The data directory often lies in a directory that root owns, and Regent keeps other
+ * directories and small files beside it. Root therefore creates, renames and removes a directory
+ * <em>entry</em> when both of these hold:
  *
  * <ol>
  *   <li>PostgreSQL's user was refused, and cannot change the containing directory. That directory
@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  *       a sibling that Regent names after one of these.
  * </ol>
  *
- * <p>Root never follows such an entry, and never reads or writes its content.
+ * <p>Root never follows such an entry, and never reads or writes its content. Root may also open a
+ * path for the user if the directories above it are closed to that user; see {@link #entrance}.
  *
  * @param configured the paths from Regent's configuration
  */

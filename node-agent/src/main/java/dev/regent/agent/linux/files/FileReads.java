@@ -162,12 +162,15 @@ public abstract sealed class FileReads permits PostgresFiles {
     return asUser(directory, FileReads::names).stream().map(directory::resolve).toList();
   }
 
-  /** Chooses among paths. */
+  /** Decides which entries of a directory are listed. */
   public interface Filter {
     boolean accepts(Path path) throws IOException;
   }
 
-  /** Returns the entries that the filter accepts, from a directory of any size. */
+  /**
+   * Returns the entries that the filter accepts. The directory may have any size, but the call
+   * fails if more than {@link #MAX_ENTRIES} are accepted.
+   */
   public List<Path> list(Path directory, Filter filter) throws IOException {
     List<Path> found = new ArrayList<>();
     forEachEntry(

@@ -16,11 +16,12 @@ import java.util.Optional;
 
 /**
  * An exclusive lock on a file beside the data directory. The kernel releases it when the process
- * ends, and so does the garbage collector: the holder has to keep this object.
+ * ends. It is also released if this object is garbage collected, so the caller must keep a
+ * reference.
  *
- * <p>Earlier releases left lock files that only root can open. Root opens such a file without
- * following a link and never writes to it; once it is locked, a file of PostgreSQL's user replaces
- * it.
+ * <p>A lock file from an earlier release may be accessible only to root. Root opens such a file
+ * without following a link and never writes to it; once it is locked, a file of PostgreSQL's user
+ * replaces it.
  */
 public final class LockFile implements AutoCloseable {
   private static final int MOST_BYTES = 64;

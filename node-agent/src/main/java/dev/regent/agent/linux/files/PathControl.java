@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Who can change what a path leads to: the owners and writers of the file itself, and of every
- * directory and symbolic link on the way to it.
+ * Describes which users can change what a path leads to: the owners and writers of the file itself,
+ * and of every directory and symbolic link on the way to it.
  */
 public record PathControl(List<Step> steps) {
   private static final int MOST_LINKS = 40;
@@ -117,12 +117,15 @@ public record PathControl(List<Step> steps) {
         .noneMatch(step -> step.isChangeableBy(account));
   }
 
-  /** The first step that someone other than root and this account can change. */
+  /**
+   * Returns the first step that can be changed by a user or group other than root, this account and
+   * their primary groups.
+   */
   public Optional<Path> sharedBeyond(Account account) {
     return steps.stream().filter(step -> !step.isExclusiveTo(account)).map(Step::path).findFirst();
   }
 
-  /** The first owner on the way that is not root. */
+  /** Returns the user ID of the first owner along the path that is not root. */
   public Optional<Integer> firstOwner() {
     return steps.stream().map(Step::owner).filter(owner -> owner != 0).findFirst();
   }

@@ -7,7 +7,7 @@
  * signals processes only through {@link dev.regent.agent.linux.files.Account}. {@code
  * PrivilegeArchitectureTest} keeps other code from going around them.
  *
- * <p>The guard uses this package too, so it depends on the JDK alone.
+ * <p>The guard uses some of these classes too, so those must not depend on third-party libraries.
  */
 @NullMarked
 package dev.regent.agent.linux.files;

@@ -14,7 +14,7 @@ public final class Commands {
 
   private Commands() {}
 
-  /** Runs a program that enforces its own time limits. */
+  /** Runs a program that enforces its own time limits. It is killed only after a day. */
   public static void run(List<String> command) throws IOException {
     var _ = output(command, Duration.ofDays(1));
   }
@@ -56,7 +56,10 @@ public final class Commands {
     }
   }
 
-  /** Kills the process at the limit, or when this thread is interrupted. */
+  /**
+   * Waits for the process, and returns whether it ended in time. The process is killed at the
+   * limit, or when this thread is interrupted.
+   */
   private static boolean endsWithin(Process process, Duration limit) throws InterruptedException {
     try {
       return process.waitFor(limit);

@@ -63,7 +63,8 @@ public final class Libc {
   /**
    * Sends a signal.
    *
-   * @return false if the process does not exist or may not be signaled; a scan tells which
+   * @return false if the process does not exist or may not be signaled; the result does not
+   *     distinguish these cases
    */
   public static boolean kill(long pid, int signal) {
     if (pid <= 1) {

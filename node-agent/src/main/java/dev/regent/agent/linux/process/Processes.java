@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the processes that work in a directory. This defines "no process left" (V4).
+ * Finds the processes whose working directory is a given directory. Fencing is complete when it
+ * finds none in the data directory (V4).
  *
- * <p>A process belongs to a data directory if that is its working directory. The comparison uses
- * device and inode, so that symbolic links, renames and mounts cannot hide a process. This covers
- * the postmaster, its children and the programs that they start. Zombies do not count, but
- * processes in state D do.
+ * <p>The comparison uses device and inode, so the path by which a process entered the directory
+ * does not matter. This covers the postmaster, its children and the programs that they start.
+ * Zombies do not count, but processes in state D do.
  *
  * <p>The calling process is never included. Neither is a process that has a controlling terminal
  * and is not a database server, such as an operator's shell or editor. It cannot commit, so there

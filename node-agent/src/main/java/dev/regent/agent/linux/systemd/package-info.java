@@ -1,4 +1,7 @@
-/** What the daemon does differently as a service of systemd. */
+/**
+ * The daemon's integration with systemd: logging to the journal, waiting for mounts, and starting
+ * the guard in its own scope.
+ */
 @NullMarked
 package dev.regent.agent.linux.systemd;
 

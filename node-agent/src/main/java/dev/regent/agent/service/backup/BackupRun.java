@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt at an ordered backup, on a thread of its own.
+ * One attempt at a backup that the ledger has ordered, on a thread of its own.
  *
  * <p>It ends without a result if the server stops being the primary. The order then stays in the
  * ledger, and the next primary carries it out.

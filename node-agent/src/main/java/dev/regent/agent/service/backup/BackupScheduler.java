@@ -11,7 +11,10 @@ import java.util.Optional;
 
 /** Decides when the primary orders a backup by itself. */
 final class BackupScheduler {
-  /** The pause before a failed backup is retried, unless the next scheduled one is due sooner. */
+  /**
+   * The pause before a failed backup is retried, unless the next scheduled one is due sooner. A
+   * backup that found damaged pages is not retried before the next scheduled one.
+   */
   private static final Duration RETRY = Duration.ofMinutes(10);
 
   private BackupScheduler() {}

@@ -61,7 +61,7 @@ public final class BackupService implements Service, BackupAccess {
    * Configures the repository that this node last used, so that PostgreSQL can be started.
    *
    * @param isShortOfSpace whether low disk space requires this node to abandon a restore test and
-   *     delete its copy (F4)
+   *     delete the test's data directory (F4)
    */
   public BackupService(
       ServiceContext context,
@@ -169,7 +169,10 @@ public final class BackupService implements Service, BackupAccess {
                 .orElseGet(() -> new Tenure(timeline, server.waits().now())));
   }
 
-  /** Cancels a backup that is no longer wanted, and starts the wanted one when that has ended. */
+  /**
+   * Cancels a backup that is no longer wanted, and starts the wanted backup once the previous one
+   * has ended.
+   */
   private void follow(Optional<BackupRun.Task> wanted) {
     if (run.isPresent()) {
       BackupRun current = run.get();

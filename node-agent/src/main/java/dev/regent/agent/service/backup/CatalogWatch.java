@@ -22,9 +22,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the repository periodically, on a thread of its own. The primary lists the whole archive. A
- * standby does so only on request, and otherwise just checks that it could use the repository after
- * a promotion. If there is a second repository, every node lists it.
+ * Reads the backup repository periodically, on a thread of its own. The primary lists the whole
+ * archive. A standby does so only on request, and otherwise just checks that it could use the
+ * repository after a promotion. If there is a second repository, every node lists it.
  */
 final class CatalogWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofMinutes(5);
@@ -65,7 +65,11 @@ final class CatalogWatch implements AutoCloseable {
   private Future<?> running = CompletableFuture.completedFuture(true);
   private Optional<Started> started = Optional.empty();
 
-  /** When a reading began, and for which repository and settled primary. */
+  /**
+   * The start of the last reading.
+   *
+   * @param settled this node's period as the primary, if that had lasted for {@link #SETTLING}
+   */
   private record Started(long nanos, PgBackRest tool, Optional<Tenure> settled) {}
 
   CatalogWatch(ServerContext server) {
@@ -175,9 +179,9 @@ final class CatalogWatch implements AutoCloseable {
   }
 
   /**
-   * Returns whether the cluster was rebuilt from a backup of a version that an upgrade had
-   * replaced. Only {@code regent setup --from-backup} gives such a version a timeline that far
-   * above the archive's.
+   * Returns whether the cluster was rebuilt from a backup that was taken before a major upgrade. It
+   * then has an earlier system identifier of the stanza, and a timeline far above the archive's
+   * highest. Only {@code regent setup --from-backup} produces that combination.
    */
   private boolean isRebuiltFromEarlier(PgBackRest tool, Catalog catalog, Tenure primary)
       throws BackupFailed {

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Checks a new repository from this node, before the cluster is told to use it. */
+/** Checks a new backup repository from this node, before the cluster is told to use it. */
 record RepositoryChecker(ServerContext server, RepositoryStore store) {
   /**
    * The time limit of each pgBackRest call. The HTTP request must be answered within 20 s, and the

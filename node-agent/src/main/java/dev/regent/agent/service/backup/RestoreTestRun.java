@@ -48,7 +48,7 @@ record RestoreTestRun(
    */
   private static final Duration PRIMARY_PATIENCE = Duration.ofSeconds(30);
 
-  /** Blocks until the test has ended. The caller deletes the copy. */
+  /** Blocks until the test has ended. The caller deletes the restored data directory. */
   RestoreTests.Result run() {
     long started = server.waits().now();
     try {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One data node's part in restore tests. The primary orders them when they are due, and a standby
- * carries out the one that names it, on a thread of its own.
+ * One data node's part in restore tests. The primary orders a test when it is due, and the standby
+ * that the order names carries it out, on a thread of its own.
  *
  * <p>A change of the primary cancels a test without a result, and the test then starts again.
  */
@@ -70,8 +70,8 @@ final class RestoreTester {
   }
 
   /**
-   * Cancels a test that is no longer wanted, and starts the wanted one when that has ended. The
-   * first call also deletes a copy that an earlier daemon has left.
+   * Cancels a test that is no longer wanted, and starts the wanted test once the previous one has
+   * ended. The first call also deletes a restored data directory that an earlier daemon has left.
    */
   private void follow(Optional<RestoreTestRun> wanted) {
     if (worker.isPresent() && wanted.equals(running)) {

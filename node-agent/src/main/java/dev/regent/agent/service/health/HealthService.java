@@ -75,7 +75,12 @@ public final class HealthService implements Service, HealthAccess {
   private final Map<ProtectiveSwitchover.Cause, ProtectiveSwitchover> attempts =
       new EnumMap<>(ProtectiveSwitchover.Cause.class);
 
-  /** {@code history} receives each protective action, and must not block. */
+  /**
+   * Creates the service.
+   *
+   * @param history receives each protective action, such as stopping writes on a full disk, and
+   *     must not block
+   */
   public HealthService(ServiceContext context, PostgresEngine engine, Consumer<HookResult> history)
       throws IOException {
     this.context = context;

@@ -14,8 +14,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Keeps the known clients of an address in the run directory, for the next daemon. The file has one
- * {@link ListMessage} for each generation, after its length.
+ * Keeps the {@link KnownClients} of an address in the run directory, for the next daemon. For each
+ * generation of the list, the file has a length followed by one {@link ListMessage}.
  */
 record ClientListFile(Path directory, InetAddress address) {
   private static final int MOST_BYTES = 2 << 20;

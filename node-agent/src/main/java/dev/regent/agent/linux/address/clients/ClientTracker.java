@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Ends the connections of a virtual address's previous holder when the address moves to this node
- * (E2). Nothing runs while no address is tracked. This class is thread-safe, and no method blocks.
+ * When a virtual address moves to this node, ends the connections that clients still have to the
+ * node that held it before (E2). Nothing runs while no address is tracked. This class is
+ * thread-safe, and no method blocks.
  */
 public final class ClientTracker implements AutoCloseable {
   private final Link link;

@@ -9,6 +9,9 @@ import java.util.Optional;
 /**
  * A part of an address's list of clients. Its bytes are a version, the length of the address, the
  * address, the generation and the connections.
+ *
+ * @param generation identifies the edition of the list to which this part belongs; see {@code
+ *     KnownClients}
  */
 record ListMessage(long generation, Connections connections) {
   /** Limits the connections in one message, so that it occupies the transport only briefly. */

@@ -42,7 +42,10 @@ final class ListPublisher implements AutoCloseable {
     reporter.start();
   }
 
-  /** Begins a generation with all open connections, and returns how many did not fit. */
+  /**
+   * Sends all open connections as a new generation of the list (see {@code KnownClients}), and
+   * returns how many were left out because of {@link Connections#MOST}.
+   */
   int publishAll() throws IOException {
     long next = ThreadLocalRandom.current().nextLong();
     generation = next;

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies E2 to one address, on a thread of its own. While another node holds the address, it
- * remembers that node's clients. When the address appears here, it ends their connections, and
- * publishes this node's clients. It never adds or removes the address.
+ * Tracks the clients of one virtual address, on a thread of its own (E2). While another node holds
+ * the address, this class remembers that node's clients. When the address appears here, it ends
+ * their connections, and sends this node's clients to the other data nodes. It never adds or
+ * removes the address.
  */
 final class TrackedAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedAddress.class);
@@ -80,7 +81,10 @@ final class TrackedAddress implements AutoCloseable {
     }
   }
 
-  /** Takes over what the previous daemon knew, unless the holder has already sent something. */
+  /**
+   * Loads the clients that the previous daemon saved, unless the node that holds the address has
+   * already sent a list.
+   */
   private void restore() {
     try {
       saved = file.read();
