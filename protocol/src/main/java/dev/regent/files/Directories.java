@@ -19,7 +19,7 @@ public final class Directories {
     return createMissing(directory);
   }
 
-  /** Creates the directory and those above it where they are missing, for their owner alone. */
+  /** Creates the directory and those above it where they are missing, with mode 0700. */
   public static Path createPrivate(Path directory) throws IOException {
     return createMissing(
         directory,

@@ -1,7 +1,8 @@
 package dev.regent.protocol;
 
 /**
- * The formats in which records are written (M17).
+ * The version numbers of the formats in which ledger records are written (M17). Each constant names
+ * a feature, and its value is the first format that supports that feature.
  *
  * <p>An older release ignores fields that it does not know, which is harmless if they are only
  * displayed. Anything that a decision depends on gets a new number here. It is written only after
@@ -26,13 +27,16 @@ public final class Format {
   /** Scheduled commands, results of hooks, signed settings, and a second site. */
   public static final int SCHEDULE = 6;
 
-  /** Settings and pg_hba.conf rules of more than 8,192 characters, and their abridged form. */
+  /**
+   * Settings and pg_hba.conf rules of more than 8,192 characters, and the abridged form in which a
+   * ledger entry only refers to them (M18).
+   */
   public static final int LARGE_SETTINGS = 7;
 
   /** Backups and restores. */
   public static final int BACKUPS = 8;
 
-  /** A profile that is stored in the ledger (V8). */
+  /** A timing profile that is stored in the ledger (V8). */
   public static final int PROFILES = BACKUPS;
 
   /** Format 9. Each feature that uses it has its own constant with this value. */
@@ -47,12 +51,13 @@ public final class Format {
   /** Online upgrades of PostgreSQL's major version. */
   public static final int ONLINE_UPGRADES = 11;
 
-  /** The profile lan. */
+  /** The timing profile {@code lan}. */
   public static final int LAN_PROFILE = 12;
 
   /**
    * A restore that maps tablespaces, and the undoing of an upgrade's switch. Older releases can
-   * read these entries but would not carry them out, so no journal is written in this format.
+   * read these entries but would not carry them out. The number therefore only decides whether
+   * these commands are allowed, and no journal is written in this format.
    */
   public static final int VOLUMES = 13;
 
@@ -74,7 +79,7 @@ public final class Format {
   /** Format 17. Each feature that uses it has its own constant with this value. */
   public static final int SEVENTEENTH = 17;
 
-  /** Orders with a data node's signature. */
+  /** Operators' commands that carry a data node's signature. */
   public static final int SIGNED_ORDERS = SEVENTEENTH;
 
   /** A reinitialization in place. */

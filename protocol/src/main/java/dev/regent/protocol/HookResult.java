@@ -29,7 +29,8 @@ public record HookResult(
   }
 
   /**
-   * Records a command that has changed the trust list. Older releases show it like a hook's result.
+   * Records a command that has changed the trust list, which holds a secured cluster's keys and
+   * tokens. Older releases show it like a hook's result.
    */
   public static HookResult accessChanged(NodeId node, String text) {
     return new HookResult(node, ACCESS_CHANGED, true, text);

@@ -32,8 +32,8 @@ public final class Invariants {
   }
 
   /**
-   * Thrown when an invariant is broken. It stops the actor in which it occurs, and an agent first
-   * fences its server.
+   * Thrown when an invariant is broken. It stops the actor in which it occurs. If that actor is an
+   * agent, it first fences its PostgreSQL server.
    */
   public static final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1L;

@@ -63,7 +63,7 @@ record ClusterState(
     return others().anyMatch(NodeReport::announcesStop);
   }
 
-  /** Whether a node still counts as reporting, but has not done so since this time. */
+  /** Whether another node's last report is recent enough to count, but arrived before this time. */
   boolean isAnotherNodeSilentSince(MonotonicTime time) {
     return heardFromOthers().anyMatch(heard -> heard.at().isBefore(time));
   }

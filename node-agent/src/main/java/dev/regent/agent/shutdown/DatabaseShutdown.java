@@ -22,7 +22,7 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseShutdown.class);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Time for the promotion, and for the old primary's start as a standby. */
+  /** The time allowed for the promotion, and for the old primary's start as a standby. */
   private static final Duration ROLE_CHANGE = Duration.ofSeconds(10);
 
   /** How long a node waits for another node that has announced its own stop. */
@@ -35,12 +35,14 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   private static final Duration LAST_VOTE = Duration.ofSeconds(10);
 
   /**
-   * Prepares for an exit that leaves PostgreSQL running. A node that remains or becomes the primary
-   * stays until its guard renews the lease, which begins only once the server admits clients (G4).
+   * Prepares for an exit that leaves PostgreSQL running. A primary first tries to switch over. If
+   * this node remains or becomes the primary, the daemon waits for a limited time until the guard
+   * renews the lease. The guard begins to do that only once the server admits clients (G4).
    */
   void prepareExit() throws InterruptedException {
-    // Wait until all other nodes have reported again. A daemon that has just exited still counts as
-    // a target, and a switchover to it would stop this server until the coordinator gives up.
+    // Wait until all other nodes have reported again. A node whose daemon has just exited still
+    // counts as a switchover target, and a switchover to it would stop this server until the
+    // coordinator gives up.
     MonotonicTime begun = cluster.now();
     waitWhile(
         () -> cluster.isPrimary() && cluster.isAnotherNodeSilentSince(begun),

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /** Prepares all databases of a node, in parallel, for the exit of its daemon. */
 public final class NodeShutdown {
-  /** The package's unit sets this variable to "yes". */
+  /**
+   * The environment variable that makes SIGTERM stop PostgreSQL. The package's systemd unit sets it
+   * to "yes".
+   */
   private static final String ORDERLY = "REGENT_ORDERLY_STOP";
 
   private final List<DatabaseShutdown> databases;

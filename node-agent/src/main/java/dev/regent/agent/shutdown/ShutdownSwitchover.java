@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * for its lease to expire.
  *
  * <p><b>Guarantees.</b> {@link #run} returns when another node is the primary and this node follows
- * it, and at once when this node is not the primary or no standby is ready. A switchover to this
- * node that has already begun is completed first.
+ * it, when the switchover has failed, or at its time limit. It returns at once when this node is
+ * not the primary or no standby is ready. If a switchover to this node has already begun, it waits
+ * for that one and requests no other.
  */
 final class ShutdownSwitchover {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownSwitchover.class);
@@ -102,8 +103,8 @@ final class ShutdownSwitchover {
   /**
    * Decides the next step.
    *
-   * @param begun the revision at which a switchover away from this node began. The local voter may
-   *     learn of that revision slightly later.
+   * @param begun the revision of the switchover that this node has requested, or at which it first
+   *     saw one in progress. The local voter may learn of a requested switchover slightly later.
    */
   static Next next(NodeId self, Standing now, Optional<Revision> begun) {
     if (begun.filter(since -> since.isAbove(now.revision())).isPresent()) {

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Excludes a machine, and finds out whether it has lost its connections (K6). The ledger is not
- * changed: the other nodes treat an excluded member like one that has failed.
+ * Excludes a machine by revoking its keys in the {@code TrustList}, and finds out whether the other
+ * nodes have ended their connections to it (K6). The ledger is not changed: the other nodes treat
+ * an excluded member like one that has failed.
  */
 public final class Exclusions {
   private static final Logger LOG = LoggerFactory.getLogger(Exclusions.class);
@@ -61,7 +62,9 @@ public final class Exclusions {
   /**
    * The answer to an {@link Order}.
    *
-   * @param withoutMember the nodes whose keys this request has withdrawn, too
+   * @param withoutMember the other nodes whose keys this request has withdrawn, because they belong
+   *     to no database cluster
+   * @param witness whether the excluded node is a witness
    */
   public record Outcome(List<Node> nodes, List<String> withoutMember, boolean witness) {}
 
@@ -85,7 +88,10 @@ public final class Exclusions {
     return nodeKeys;
   }
 
-  /** Returns the node of this name, if it may be excluded here. */
+  /**
+   * Returns the node that the order names. It refuses to exclude this node itself, or a node
+   * without a known key.
+   */
   NodeId target(Order order) throws NodeRequest.Refused {
     var node = new NodeId(order.node());
     if (node.equals(store.self())) {
@@ -108,9 +114,10 @@ public final class Exclusions {
   }
 
   /**
-   * Returns the entries that exclude a node. An attacker who controls that node may have listed
-   * keys that belong to no member, and could use them to list more. Those keys are only marked as
-   * removed, which {@code add-node} reverses, because this node's ledger may be out of date.
+   * Returns the trust list entries that exclude a node, and that withdraw the keys of all nodes
+   * that are not members. An attacker who controls the excluded node may have listed those keys,
+   * and could use them to list more. They are only marked as removed, which {@code add-node}
+   * reverses, because this node's ledger may be out of date.
    */
   List<TrustEntry> entries(NodeId node, List<NodeId> withoutMember) {
     List<TrustEntry> entries = new ArrayList<>(overlay().exclusion(node));
@@ -118,7 +125,7 @@ public final class Exclusions {
     return entries;
   }
 
-  /** Asks all remaining nodes in parallel. */
+  /** Asks all remaining nodes in parallel whether they have cut off the excluded node. */
   List<Node> survey() {
     return keys.exchange().nodes().stream()
         .map(node ->

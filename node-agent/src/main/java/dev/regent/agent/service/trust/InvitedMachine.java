@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 /**
  * A machine that has presented a join token.
  *
- * @param votes whether a data node is to vote
- * @param replacedKey the key that the name had when the machine was invited, if it had one
+ * @param votes whether the machine becomes a voter. A witness always does.
+ * @param replacedKey the key of the node with the same name at the time of the invitation, if there
+ *     was such a node
  */
 public record InvitedMachine(
     DatabaseName database,
@@ -40,7 +41,10 @@ public record InvitedMachine(
   private static final int POSTGRES_PORT = 5432;
   private static final int PRIORITY = 100;
 
-  /** Returns the entries that admit the machine, and revoke every earlier key of its name. */
+  /**
+   * Returns the {@link TrustList} entries that admit the machine, and revoke every earlier key of
+   * its name.
+   */
   public List<TrustEntry> entries(TrustOverlay known) throws NodeRequest.Refused {
     ClusterSettings cluster = known.settings();
     TrustList list = known.list();

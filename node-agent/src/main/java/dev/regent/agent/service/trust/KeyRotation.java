@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces node keys (K5). A node makes a key, a data node lists it beside the old one, and the
- * node changes to it once the running nodes know it. A data node then revokes the old key.
+ * Replaces node keys (K5). A node generates a new key, and a data node adds that key to the {@link
+ * TrustList} beside the old one. The node changes to the new key once the running nodes know it. A
+ * data node then revokes the old key.
  */
 record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path file) {
   private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
@@ -37,7 +38,10 @@ record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path 
     return Optional.ofNullable(store.security().nextKeys().get(node));
   }
 
-  /** Takes this node's next step, and returns the key that it wants to have listed. */
+  /**
+   * Takes the next step in replacing this node's key. Returns the new key until this node begins to
+   * use it, so that a data node can add it to the trust list.
+   */
   Optional<KeyDigest> stepOwn(TrustedNode daemon) throws IOException {
     NodeId self = store.self();
     if (isComplete(self) || next(self).equals(Optional.of(tls.own().digest()))) {
@@ -67,7 +71,10 @@ record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path 
         && running.size() >= Math.min(2, exchange.nodes().size());
   }
 
-  /** Returns the entries that this data node has to add for itself and for the witnesses. */
+  /**
+   * Returns the trust list entries that this data node must add to advance its own key change and
+   * those of the witnesses.
+   */
   List<TrustEntry> entries() {
     return exchange.nodes().stream()
         .filter(node -> node.equals(store.self()) || !store.get().isDataNode(node))

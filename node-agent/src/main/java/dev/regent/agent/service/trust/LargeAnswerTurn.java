@@ -4,7 +4,8 @@ import java.util.concurrent.Semaphore;
 
 /**
  * Permission to read a large response from a server that has not proved that it has a node's key.
- * All nodes are called at once, so only one call in the process gets this permission at a time.
+ * Only one call in the process holds it at a time. That limits the memory in use, because all nodes
+ * are called in parallel.
  */
 final class LargeAnswerTurn implements AutoCloseable {
   private static final Semaphore TURN = new Semaphore(1);

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the trust list with the other nodes over HTTPS. Nothing is sent while all of them are
- * known to have the same list. The class is thread-safe.
+ * Exchanges the {@link TrustList} with the other nodes over HTTPS, together with each node's {@link
+ * Progress} in a rotation. The class is thread-safe.
  */
 final class ListExchange {
   private static final Logger LOG = LoggerFactory.getLogger(ListExchange.class);
@@ -72,7 +72,7 @@ final class ListExchange {
     progress = own;
   }
 
-  /** Returns the nodes that have not been excluded. */
+  /** Returns this node, and the other nodes that have not been excluded. */
   List<NodeId> nodes() {
     return store.get().nodes().stream()
         .map(NodeSettings::id)
@@ -111,8 +111,8 @@ final class ListExchange {
   }
 
   /**
-   * Calls the selected nodes in parallel, and waits for the results. An excluded node is called
-   * only if no other answers, because a new machine may have replaced it.
+   * Calls the selected nodes in parallel, and waits for the results. If no other node answered its
+   * last call, excluded nodes are called too, because a new machine may have replaced such a node.
    */
   void exchange(Predicate<NodeId> selected) {
     List<NodeId> trusted = nodes();

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Updates the trust list for the {@code add-node} and {@code remove-node} commands. */
+/** Updates the {@code TrustList} for the {@code add-node} and {@code remove-node} commands. */
 public final class MemberCommands {
   /** The time that a readmitted daemon gets to connect. An HTTP request may take 20 s in all. */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(12);
@@ -79,7 +79,8 @@ public final class MemberCommands {
       isAccepted = !(result instanceof CommandResult.Refused);
       return result;
     } finally {
-      // If the ledger did not answer, the key is refused again until the command is repeated.
+      // Unless the node has become a member, refuse its key again. If the ledger merely did not
+      // answer, the command must be repeated.
       if (!isAccepted && members.get().filter(all -> all.contains(add.node())).isEmpty()) {
         setRemoved(add.node(), true);
       }
@@ -87,8 +88,9 @@ public final class MemberCommands {
   }
 
   /**
-   * Marks a node as removed in the trust list if the ledger does not know it. A machine whose
-   * invitation was never completed has a key, but is not a member.
+   * Marks a node as removed in the trust list if the ledger has refused its removal because it does
+   * not know the node. A machine whose invitation was never completed has a key, but is not a
+   * member.
    */
   private CommandResult withdraw(NodeId node, CommandResult result)
       throws NodeRequest.Refused, IOException {

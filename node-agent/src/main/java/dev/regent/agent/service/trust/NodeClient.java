@@ -53,6 +53,8 @@ record NodeClient(NodeSettings node, SSLSocketFactory sockets) {
    * Returns the response, or nothing if the node accepts no connection.
    *
    * @param body gives the request's body for the key that the server has presented
+   * @param isGenuine whether a key belongs to the called node, which may then send a larger
+   *     response
    * @param turn must stay open until the caller has parsed the response
    */
   Optional<Response> post(

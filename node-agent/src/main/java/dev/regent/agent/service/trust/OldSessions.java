@@ -31,7 +31,10 @@ final class OldSessions {
     this.daemon = daemon;
   }
 
-  /** Notices that this node has begun to use other passwords. */
+  /**
+   * Records that this node has begun to use new passwords, so that {@link #end} ends the sessions
+   * that used the old ones.
+   */
   void follow(Progress applied) throws IOException {
     if (!applied.stage().isBefore(RotationStage.PASSWORDS) && !applied.secrets().equals(secrets)) {
       isPending = file.read().hasOldSessions().orElse(false);

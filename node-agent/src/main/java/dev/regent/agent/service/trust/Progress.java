@@ -7,11 +7,12 @@ import dev.regent.protocol.text.MessageText;
 import java.util.Optional;
 
 /**
- * How far a node has come in a rotation.
+ * How far a node has come in a rotation of the cluster's keys and secrets (see {@link
+ * RotationStage}).
  *
- * @param offeredKey the new key that the node asks a data node to list
- * @param secrets identifies the newest secrets that a data node has
- * @param stage the stage to which it has applied them
+ * @param offeredKey the node's new key, which it asks a data node to add to the trust list
+ * @param secrets the identifier of the newest secrets that this data node has applied
+ * @param stage the stage up to which it has applied them
  * @param problem why the node's last step failed
  * @param endsSessions whether the node is about to end the sessions that used the old passwords.
  *     Release 0.4.0 never does, and leaves this out.

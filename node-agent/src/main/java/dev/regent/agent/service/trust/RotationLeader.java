@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** On the primary's node, begins each stage of a rotation when the nodes are ready for it (A4). */
+/**
+ * Begins each {@link RotationStage} of a rotation of secrets when the nodes are ready for it (A4).
+ * Only the node with the primary of the first configured database cluster does this.
+ */
 final class RotationLeader {
   /** The time that poolers get to load a stage's certificates. */
   private static final Duration SETTLING = Duration.ofSeconds(3);
@@ -59,7 +62,7 @@ final class RotationLeader {
         && Instant.now().isBefore(rotation.graceEnds());
   }
 
-  /** Returns what has to happen before the present stage is complete. */
+  /** Returns the nodes that the present stage still waits for, as phrases for the operator. */
   List<String> obstacles(TrustEntry.Rotation rotation) {
     List<String> found = new ArrayList<>();
     for (NodeId node : keys.exchange().nodes()) {
@@ -158,8 +161,9 @@ final class RotationLeader {
   }
 
   /**
-   * Has the settings and orders signed by the new certificate authority, and returns whether that
-   * is complete. It must be before the old authority's signatures stop counting.
+   * Has the settings and the signed commands in the ledger signed again by the new certificate
+   * authority, and returns whether that is complete. The signing must finish while the old
+   * authority's signatures are still accepted.
    */
   private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {
     boolean isDone = true;

@@ -22,7 +22,10 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings this data node's passwords and authority to the stage that the trust list names (A4). */
+/**
+ * Brings this data node's passwords and certificate authority to the {@link RotationStage} that the
+ * trust list names (A4).
+ */
 final class SecretRotation {
   private static final Logger LOG = LoggerFactory.getLogger(SecretRotation.class);
 
@@ -35,7 +38,8 @@ final class SecretRotation {
   record Wanted(String secrets) {}
 
   /**
-   * Creates the rotation. The servers must already be using the secrets that the files hold now.
+   * Creates the rotation. The PostgreSQL servers must already be using the secrets in this node's
+   * secret files.
    */
   SecretRotation(KeyRotation keys, RotationFile file, TrustedNode daemon) throws IOException {
     this.keys = keys;
@@ -79,7 +83,10 @@ final class SecretRotation {
     return file.inUse(store.security().hasAuthority());
   }
 
-  /** Only a data node that has already replaced its key gets the new secrets. */
+  /**
+   * Returns the old and new secrets to another node. The caller must be a data node that has
+   * already replaced its key.
+   */
   SharedSecrets.Change share(NodeId caller, Wanted wanted) throws NodeRequest.Refused, IOException {
     RotationFile.Content content = file.read();
     if (!store.get().isDataNode(caller)

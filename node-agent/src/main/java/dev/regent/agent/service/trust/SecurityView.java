@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * A data node's answer to a request about keys, tokens or a rotation.
  *
- * @param unreachable the nodes that get the trust list when they return
+ * @param unreachable the nodes that do not answer. They get the {@code TrustList} when they return.
  * @param behind the running nodes that do not have this node's trust list
- * @param nodes absent in the answer of release 0.4.0
+ * @param nodes each node with its keys. Release 0.4.0 leaves this out.
  */
 public record SecurityView(
     List<String> unreachable,
@@ -20,9 +20,11 @@ public record SecurityView(
   /**
    * The latest rotation.
    *
-   * @param graceEnds present while the rotation waits for clients to trust the new authority
+   * @param graceEnds the end of the time that clients get to trust the new certificate authority;
+   *     present only while the rotation waits for it
    * @param keysOnly whether the passwords and the authority stay as they are
-   * @param waitingFor empty when all running nodes have completed the stage
+   * @param waitingFor the nodes that the stage still waits for; empty when all running nodes have
+   *     completed it
    * @param keepingSessions the data nodes whose release does not end sessions with old passwords
    */
   public record Rotation(

@@ -19,7 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A trust list as it travels between nodes. A witness can pass it on, but cannot change it (W1).
+ * A {@link TrustList} as it travels between nodes. A witness can pass it on, but cannot change it
+ * (W1).
  *
  * @param signer the public key of the data node that signed it
  */
@@ -27,8 +28,9 @@ record SignedList(String text, String signer, String signature) {
   private static final String ENDORSED = "regent-data-node-key ";
 
   /**
-   * The longest chain of endorsements that is followed. A node that was down can thus miss this
-   * many invitations, each made by the previously invited node.
+   * The longest chain of endorsements that is followed. An endorsement is a data node's signature
+   * on a new data node key. A node that was down can thus miss this many invitations, each made by
+   * the previously invited node.
    */
   private static final int MAX_ENDORSEMENTS = 32;
 
@@ -40,7 +42,8 @@ record SignedList(String text, String signer, String signature) {
   }
 
   /**
-   * Returns a function like {@link #of} for a part of the list, which signs only after a change.
+   * Returns a function that signs a part of a list, like {@link #of}. The function reuses its last
+   * result until the list or the key changes.
    */
   static BiFunction<TrustList, MemberKey, SignedList> cached(UnaryOperator<TrustList> part) {
     LastResult<Map.Entry<TrustList, MemberKey>, SignedList> last =

@@ -7,14 +7,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies a request's change to the trust list, and records who asked for it (C6).
+ * Applies a request's change to the {@code TrustList}, and records who asked for it (C6).
  *
  * @param history takes a sentence for the history, and never blocks
  */
 record TrustChanges(KeyRotation keys, Consumer<String> history) {
   private static final Logger LOG = LoggerFactory.getLogger(TrustChanges.class);
 
-  /** {@code what} describes the change in the past tense, as in "revoked the credential ann". */
+  /**
+   * Applies and records a change, unless this node has been excluded.
+   *
+   * @param what describes the change in the past tense, as in "revoked the credential ann"
+   */
   void apply(NodeRequest request, String what, TrustStore.Change change)
       throws NodeRequest.Refused, IOException {
     TrustStore store = keys.store();

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** Carries out the requests that read or change the trust list. Each method may block. */
+/** Carries out the requests that read or change the {@link TrustList}. Each method may block. */
 public final class TrustRequests {
   private final TrustChanges changes;
   private final KeyRotation keys;
@@ -37,9 +37,11 @@ public final class TrustRequests {
   private final Exclusions exclusions;
 
   /**
-   * An order to rotate the secrets.
+   * A request to rotate the secrets.
    *
-   * @param finish end the grace period of the running rotation, and never begin another
+   * @param graceMs the time that clients get to trust the new certificate authority
+   * @param finish whether to end the grace period of the running rotation. Such a request never
+   *     begins another rotation.
    */
   public record Rotate(Long graceMs, boolean finish) {}
 
@@ -243,9 +245,10 @@ public final class TrustRequests {
   }
 
   /**
-   * Returns whether a running rotation can continue instead of starting over. It cannot if a
-   * machine that may know the new secrets was removed, replaced or excluded, or if no running node
-   * has those secrets.
+   * Returns whether a running rotation can continue instead of starting over. In the stage KEYS it
+   * always can, because there are no new secrets yet. Later it cannot if a machine that may know
+   * the new secrets was removed, replaced or excluded. After the stage SHARING, a running node must
+   * also have those secrets.
    */
   private boolean canContinue(TrustEntry.Rotation rotation) {
     boolean hasLostMachine =

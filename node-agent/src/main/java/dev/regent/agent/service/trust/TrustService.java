@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that distributes the trust list and applies it to this node. Every step starts from
- * the list and the files, so a rotation continues after any crash. No role change waits for this
- * thread.
+ * The thread that distributes the {@code TrustList} and applies it to this node. Every step starts
+ * from the list and the files, so a rotation of keys and secrets continues after any crash. No role
+ * change waits for this thread.
  */
 public final class TrustService implements Service {
   static final String EXCLUDED =
@@ -88,7 +88,11 @@ public final class TrustService implements Service {
     new CatchUp(store).run(tls);
   }
 
-  /** {@code history} takes a sentence about each change, and must not block. */
+  /**
+   * Returns the handler of requests about the trust list.
+   *
+   * @param history takes a sentence about each change, and must not block
+   */
   public TrustRequests requests(Consumer<String> history) {
     return new TrustRequests(new TrustChanges(keys, history), leader, names, exclusions);
   }
@@ -144,7 +148,8 @@ public final class TrustService implements Service {
     boolean isExcluded = isExcluded(store, keys.tls());
     daemon.setExcluded(isExcluded);
     if (System.nanoTime() - polledAt >= pause.toNanos()) {
-      // A node that hears nothing may have missed a change of keys, or its own removal.
+      // A node that hears from no other data node asks all nodes, because it may have missed a
+      // change of keys, or its own removal.
       boolean asksAll = isRotating || daemon.isAlone();
       exchange.exchange(node -> asksAll || !exchange.isInformed(node));
       polledAt = System.nanoTime();
@@ -230,8 +235,8 @@ public final class TrustService implements Service {
   }
 
   /**
-   * Warns of excluded nodes and of keys without a member. Only a primary's node does so, to keep
-   * the status from repeating the warning.
+   * Warns of excluded nodes, and of valid keys that belong to no member. Only a primary's node does
+   * so, to keep the status from repeating the warning.
    */
   private void warnOfKeys(boolean isExcluded) {
     boolean isSpeaking =

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * This node's trust list, and the cluster's settings with that list applied. A change is on disk
- * before it takes effect. The class is thread-safe, and {@link #get} never blocks.
+ * This node's {@link TrustList}, and the cluster's settings with that list applied. A change is on
+ * disk before it takes effect. The class is thread-safe, and {@link #get} never blocks.
  */
 public final class TrustStore implements Supplier<ClusterSettings> {
   private final Path file;
@@ -76,12 +76,17 @@ public final class TrustStore implements Supplier<ClusterSettings> {
     return settings.isDataNode(self);
   }
 
-  /** The listener must not block. */
+  /**
+   * Sets the listener that runs after each change of the list or the settings. It must not block.
+   */
   void onChange(Runnable changed) {
     listener = changed;
   }
 
-  /** Applies the list to the files' present settings, and returns the problem if that fails. */
+  /**
+   * Applies the list to the current settings from the configuration files, and returns the problem
+   * if that fails.
+   */
   public synchronized Optional<String> refresh() {
     try {
       ClusterSettings next = applied(list);
@@ -135,7 +140,7 @@ public final class TrustStore implements Supplier<ClusterSettings> {
     store(list.merge(verified.get()));
   }
 
-  /** Returns the last signed list that this witness has received. */
+  /** Returns the signed list that this witness has stored in order to pass it on to other nodes. */
   Optional<SignedList> relayed() throws IOException {
     try {
       return Optional.of(NodeJson.read(Files.readString(relayFile), SignedList.class));

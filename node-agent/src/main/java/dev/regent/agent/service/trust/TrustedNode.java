@@ -22,7 +22,7 @@ public interface TrustedNode {
   /** Presents an HTTPS certificate from this authority from now on. */
   void useAuthority(Authority authority);
 
-  /** Keeps PostgreSQL stopped while the cluster refuses this node. */
+  /** Sets whether the cluster refuses this node's key. PostgreSQL is kept stopped while it does. */
   void setExcluded(boolean excluded);
 
   /** Sets a warning in the status. An empty problem clears it. */

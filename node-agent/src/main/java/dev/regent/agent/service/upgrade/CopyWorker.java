@@ -19,7 +19,8 @@ import java.util.Optional;
 
 /**
  * The thread that maintains this node's copy during an online upgrade, and reports its state to the
- * ledger.
+ * ledger. The copy is a second PostgreSQL server, which runs the major version that clients are not
+ * using.
  */
 final class CopyWorker implements Runnable {
   private static final Duration WHILE_SYNCHRONIZING = Duration.ofMillis(300);
@@ -41,7 +42,7 @@ final class CopyWorker implements Runnable {
     this.healthyAt = server.waits().now();
   }
 
-  /** Works until the thread is interrupted. The copy's server ends with the thread. */
+  /** Works until the thread is interrupted. The second PostgreSQL server ends with the thread. */
   @Override
   public void run() {
     Periodic.repeat(

@@ -31,7 +31,10 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a witness's store for as long as the ledger asks for it, and keeps checking its files. */
+/**
+ * Runs a witness's {@link WalStore}, which keeps the primary's recent WAL, for as long as the
+ * ledger asks for it. It also checks the store's files periodically.
+ */
 public final class StoreService implements Service, StoreServer.Access {
   private static final Logger LOG = LoggerFactory.getLogger(StoreService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);

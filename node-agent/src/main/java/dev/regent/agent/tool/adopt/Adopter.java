@@ -119,8 +119,8 @@ public final class Adopter implements Takeover {
     }
     adoption.prepare(facts.ownFiles(), !facts.standby());
     if (altered) {
-      // ALTER SYSTEM would override Regent's value, so commits would wait for a standby that Regent
-      // restarts.
+      // A value from ALTER SYSTEM would override Regent's, so commits would wait for a standby
+      // while Regent restarts it.
       sql.rows("ALTER SYSTEM RESET " + SYNCHRONOUS);
     }
     reload();

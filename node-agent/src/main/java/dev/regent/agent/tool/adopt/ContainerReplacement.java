@@ -42,7 +42,10 @@ public final class ContainerReplacement {
 
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
-  /** Selects the settings from the command line and the files, except those of ALTER SYSTEM. */
+  /**
+   * Selects the settings from the command line and the files, except those of ALTER SYSTEM, the
+   * port and the file locations.
+   */
   private static final String SETTINGS =
       """
       SELECT name, setting FROM (
@@ -135,8 +138,8 @@ public final class ContainerReplacement {
   }
 
   /**
-   * Returns whether {@link #prepare} still has to run. It writes the description last, so that file
-   * proves that it has finished.
+   * Returns whether {@link #prepare} still has to run. That method saves the old container's
+   * description last, so the saved file proves that it has finished.
    */
   private boolean isToBePrepared() throws IOException {
     return !(exists(next) && Files.exists(description)) && !old.isIdle();
@@ -203,7 +206,8 @@ public final class ContainerReplacement {
   }
 
   /**
-   * Removes the lock files. Their PID is from the old container, and means another process here.
+   * Removes PostgreSQL's lock files. They hold a PID from the old container, which may belong to an
+   * unrelated process in the new one.
    */
   private void removeLocks() throws IOException {
     settings.files().deleteUnsynced(settings.dataDirectory().resolve("postmaster.pid"));

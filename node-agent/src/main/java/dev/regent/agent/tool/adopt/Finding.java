@@ -3,9 +3,9 @@ package dev.regent.agent.tool.adopt;
 import java.util.Optional;
 
 /**
- * One line of a survey's result.
+ * One line of the report that {@link Takeover#survey} gives before a takeover.
  *
- * @param command the command that resolves the finding, if there is one
+ * @param command the command or advice that resolves the finding, if there is any
  */
 public record Finding(Kind kind, String text, Optional<String> command) {
   /** What a finding means for the operator. */

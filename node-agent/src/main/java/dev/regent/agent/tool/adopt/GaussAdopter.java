@@ -32,7 +32,7 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
     server.own();
   }
 
-  /** Returns nothing, because the survey has already logged in as the agent will. */
+  /** Returns nothing, because {@link #survey} has already tested the agent's login. */
   @Override
   public Optional<String> refusal() {
     return Optional.empty();

@@ -97,7 +97,10 @@ final class Keepalived {
     }
   }
 
-  /** Binaries are skipped, because their text shows what they can do and not what they will do. */
+  /**
+   * Returns whether a script promotes or stops PostgreSQL. Binaries are skipped, because their text
+   * shows what they can do and not what they will do.
+   */
   private static boolean promotes(Path script) {
     try {
       String text = Files.isRegularFile(script) ? read(script) : "";

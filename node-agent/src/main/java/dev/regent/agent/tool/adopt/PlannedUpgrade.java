@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The upgrade that is to follow a takeover.
+ * The major upgrade of PostgreSQL that is to follow a takeover.
  *
- * @param binaries the directory that the operator has named, if any
+ * @param to the new major version
+ * @param binaries the directory of the new binaries, if the operator has named one
  */
 public record PlannedUpgrade(int to, Optional<Path> binaries) {
   /** Returns the command that carries the upgrade out. */
@@ -34,7 +35,8 @@ public record PlannedUpgrade(int to, Optional<Path> binaries) {
           Finding.obstacle("PostgreSQL in a container cannot be upgraded in place")
               .endedBy("upgrade it with a dump and a restore"));
     }
-    // The libpq of version 12 has no channel binding, which those two modes demand.
+    // The libpq of version 12 has no channel binding, which the TLS modes require and verify-full
+    // demand.
     if (major < Versions.OLDEST
         && settings
             .security()

@@ -63,13 +63,19 @@ record Postmaster(
     return all().stream().filter(found -> found.data().equals(real)).findFirst();
   }
 
-  /** Adapts this to a container, where users are numeric and the unit would be Docker's own. */
+  /**
+   * Returns this server as it runs in a container. The user is given as a number, and the systemd
+   * unit is left out, because it would be Docker's own.
+   */
   Postmaster inContainer() throws IOException {
     Object user = Files.getAttribute(data, "unix:uid");
     return new Postmaster(pid, data, programs, user.toString(), port, socket, Optional.empty());
   }
 
-  /** Returns the names in its environment. The values may be secrets, and are left out. */
+  /**
+   * Returns the names of the server's environment variables. The values may be secrets, and are
+   * left out.
+   */
   List<String> variableNames() throws IOException {
     try (InputStream file = Files.newInputStream(PROC.resolve(pid + "/environ"))) {
       String text = new String(file.readNBytes(ENVIRONMENT_BYTES), StandardCharsets.ISO_8859_1);
@@ -77,7 +83,10 @@ record Postmaster(
     }
   }
 
-  /** Reads a process if it is a postmaster. Only postmaster.pid tells it from its backends. */
+  /**
+   * Describes a process if it is a postmaster. Only postmaster.pid distinguishes a postmaster from
+   * its backends.
+   */
   private static Optional<Postmaster> read(Path process) {
     try {
       Path program = Files.readSymbolicLink(process.resolve("exe"));

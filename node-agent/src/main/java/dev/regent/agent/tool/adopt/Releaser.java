@@ -132,7 +132,10 @@ public final class Releaser {
     run("start", "-l", settings.logFile().toString(), "-o", "-c config_file=" + config);
   }
 
-  /** A unit can ignore the failure of its start command, or return before the server exists. */
+  /**
+   * Waits for the server to appear, and fails if it does not. A unit can ignore the failure of its
+   * start command, or return before the server exists.
+   */
   private void requireServer(Unit unit) throws IOException {
     try {
       if (!new Waits(System::nanoTime)

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  */
 final class StartCheck {
   /**
-   * Selects the settings that are set only on the command line. Regent sets cluster_name itself,
-   * and does not need external_pid_file.
+   * Selects the command-line settings whose value is in no configuration file. Regent sets
+   * cluster_name itself, and does not need external_pid_file.
    */
   private static final String ONLY_ON_COMMAND_LINE =
       "SELECT name FROM pg_settings s WHERE source = 'command line'"
@@ -23,7 +23,10 @@ final class StartCheck {
           + " (SELECT FROM pg_file_settings f WHERE lower(f.name) = lower(s.name)"
           + " AND f.setting IN (s.setting, current_setting(s.name))) ORDER BY 1";
 
-  /** Shells, sudo and systemd set these for every program. */
+  /**
+   * The environment variables that need no warning, because shells, sudo and systemd set them for
+   * every program.
+   */
   private static final Pattern ORDINARY =
       Pattern.compile(
           "PATH|HOME|USER|LOGNAME|SHELL|HOSTNAME|TERM|COLORTERM|LS_COLORS|LESS.*|HIST.*"
@@ -43,7 +46,7 @@ final class StartCheck {
 
   /**
    * Returns warnings about the environment variables and unit settings that would be lost. Regent
-   * does not copy the variables, because root would then run programs with them.
+   * does not copy the server's variables, because root would then run programs with them.
    */
   static List<Finding> ofMachine(Postmaster server) throws IOException {
     List<String> variables =

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The distribution's systemd unit for a server. Regent adds a condition to it instead of masking
- * it, so that the unit starts PostgreSQL, even after a reboot, exactly until Regent has taken the
- * server over.
+ * The distribution's systemd unit for a server. Regent adds a condition to the unit instead of
+ * masking it. The unit thus still starts PostgreSQL, even after a reboot, until Regent has taken
+ * the server over, and not afterwards.
  *
  * @param directory the directory for local changes to units
  */
@@ -78,7 +78,10 @@ record Unit(String name, Path directory) {
         .toList();
   }
 
-  /** Returns the unit's condition. Only Regent creates standby.signal as a symbolic link. */
+  /**
+   * Returns the condition that lets the unit start only while standby.signal is not a symbolic
+   * link. Only Regent creates that file as a symbolic link.
+   */
   static String condition(Path data) {
     return "# While Regent manages this database, only Regent may start it.\n"
         + "[Unit]\nConditionPathIsSymbolicLink=!"

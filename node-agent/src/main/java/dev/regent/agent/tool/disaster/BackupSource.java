@@ -7,7 +7,7 @@ import dev.regent.protocol.restore.TablespaceMap;
 /**
  * The backup that a new cluster is built from.
  *
- * @param isClone whether the original cluster lives on, and must not be affected
+ * @param isClone whether the original cluster keeps running, and must not be affected
  * @param by the operator, for the history
  */
 public record BackupSource(

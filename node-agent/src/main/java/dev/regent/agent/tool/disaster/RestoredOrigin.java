@@ -58,8 +58,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The database of a new cluster, restored from a repository beside the first machine's data
- * directory. Nothing here writes to the repository.
+ * The database of a new cluster, which is restored from a backup repository into a directory beside
+ * the first machine's data directory. Nothing here writes to the repository.
  *
  * <p>One platform thread must use an instance from beginning to end. Closing it deletes a database
  * that was not installed.
@@ -67,7 +67,10 @@ import java.util.TreeMap;
 public final class RestoredOrigin implements Origin, AutoCloseable {
   private static final String NAME = "from_backup";
 
-  /** These settings would make the new cluster use the archive without Regent's knowledge. */
+  /**
+   * The old cluster's archiving settings, which are removed. They would make the new cluster use
+   * the archive without Regent's knowledge.
+   */
   private static final List<String> ARCHIVE_PROGRAMS =
       List.of("archive_command", "archive_library", "archive_cleanup_command", "restore_command");
 
@@ -245,7 +248,8 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
 
   /**
    * Returns the pooler that the old cluster had, which the new one runs too. Its address is left
-   * out, because the old cluster's clients must not reach a copy unless the operator says so.
+   * out, because the old cluster's clients must not reach the restored database unless the operator
+   * says so.
    */
   public Optional<PoolerPlan> pooler() {
     return record

@@ -98,7 +98,10 @@ public final class Survivor {
     return server.settings().cluster().members(server.database());
   }
 
-  /** Refuses a recovery that is not needed, or that this node's data cannot support. */
+  /**
+   * Refuses a recovery if another node still accepts connections, if the cluster has a second site,
+   * if this node was removed, or if its data directory is not complete.
+   */
   public void requireFit() throws Refused, IOException {
     if (state().site().isPresent() || server.database().site().isPresent()) {
       throw new Refused(
@@ -155,7 +158,10 @@ public final class Survivor {
             .formatted(seconds(lastWalWrite())));
   }
 
-  /** Says what the node's last known role means for the transactions up to its last WAL. */
+  /**
+   * Returns a sentence on whether the node has all transactions up to its last WAL, which depends
+   * on its last known role.
+   */
   static String role(DatabaseState state, NodeId node) {
     if (state.isLastPromoted(node)) {
       return "It was the primary, so it has every transaction up to then.";

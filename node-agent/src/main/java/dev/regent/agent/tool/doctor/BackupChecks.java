@@ -21,7 +21,8 @@ final class BackupChecks {
   private BackupChecks() {}
 
   /**
-   * Returns nothing if the server's version is unknown, or its binaries are not on this machine.
+   * Checks the installed version of pgBackRest. Returns nothing for openGauss, for a server in a
+   * container, or if PostgreSQL's version is unknown.
    */
   static Optional<Diagnosis> program(LocalSettings local, LocalPostgres postgres) {
     if (postgres.container().isPresent() || postgres.engine() != EngineKind.POSTGRESQL) {

@@ -21,7 +21,10 @@ final class DiskChecks {
   private static final Duration LIMIT = Duration.ofSeconds(2);
   private static final int PAGE_BYTES = 8192;
 
-  /** The limit for one fsync. A failover waits for about ten of them in sequence. */
+  /**
+   * A median fsync time above this causes a warning. A failover waits for about ten fsyncs in
+   * sequence.
+   */
   private static final Duration SLOW = Duration.ofMillis(20);
 
   private static final String ROOM = "room for a copy";
@@ -111,7 +114,8 @@ final class DiskChecks {
   }
 
   /**
-   * Warns of a file system on which allocating the reserve file does not guarantee the space (F3).
+   * Warns of a file system on which allocating the reserve file does not guarantee the space.
+   * Regent deletes that file to make room for WAL when the volume is nearly full (F3).
    */
   static Optional<Diagnosis> reserve(Path data) {
     Path wal = data.resolve("pg_wal");

@@ -25,7 +25,10 @@ final class DistanceCheck {
 
   private DistanceCheck() {}
 
-  /** Returns nothing if no other node runs, which {@link PortChecks} reports. */
+  /**
+   * Measures the round trips, and judges the longest. Returns nothing if no other node answers,
+   * which {@link PortChecks} reports.
+   */
   static Optional<Diagnosis> of(LoadResult.Loaded settings) {
     return settings.cluster().nodes().stream()
         .filter(node -> !node.id().equals(settings.local().self()))

@@ -55,7 +55,7 @@ final class HostSecurityChecks {
                 && number <= Integer.parseInt(range[range.length - 2]));
   }
 
-  /** Reports nothing on a machine without SELinux. */
+  /** Warns if SELinux is enforcing. Returns nothing on a machine without SELinux. */
   static Optional<Diagnosis> selinux(Path root) {
     try {
       boolean enforcing = Files.readString(root.resolve("sys/fs/selinux/enforce")).startsWith("1");

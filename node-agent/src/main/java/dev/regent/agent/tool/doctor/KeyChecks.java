@@ -30,7 +30,10 @@ final class KeyChecks {
 
   private KeyChecks() {}
 
-  /** Returns nothing in an unsecured cluster. {@link PortChecks} reports unreachable nodes. */
+  /**
+   * Checks this machine's key, and a handshake with each other node. Returns nothing in an
+   * unsecured cluster. {@link PortChecks} reports unreachable nodes.
+   */
   static List<Diagnosis> all(LoadResult.Loaded settings) {
     try {
       Optional<MemberTls> tls = NodeKey.tls(settings, (who, key) -> {});
@@ -59,7 +62,8 @@ final class KeyChecks {
   }
 
   /**
-   * Returns the nodes that reject this one. A node whose HTTP port is unreachable counts as down.
+   * Returns the running nodes with which a TLS handshake fails. A node whose HTTP port is
+   * unreachable counts as down.
    */
   static List<NodeId> strangers(LoadResult.Loaded settings) {
     try {

@@ -38,7 +38,10 @@ final class PortChecks {
 
   private PortChecks() {}
 
-  /** Checks this node's own ports, unless it is running and therefore uses them itself. */
+  /**
+   * Checks that this node's own ports are free. The check is skipped while the node is running,
+   * because it then uses them itself.
+   */
   static List<Diagnosis> own(LoadResult.Loaded settings, boolean running) {
     NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
     return running ? List.of() : ports(settings, self).map(PortChecks::listen).toList();
@@ -50,7 +53,10 @@ final class PortChecks {
         settings.cluster().security().stream().map(_ -> node.httpsEndpoint()));
   }
 
-  /** Returns the ports that other machines must reach on this node, such as {@code 7400/tcp}. */
+  /**
+   * Returns the ports that other machines must reach on this node, such as {@code 7400/tcp}. The
+   * ports of a witness's WAL store and of {@code regent invite} are not included.
+   */
   static List<String> needed(LoadResult.Loaded settings) {
     NodeSettings self = settings.cluster().node(settings.local().self()).orElseThrow();
     Stream<Endpoint> servers =

@@ -14,7 +14,7 @@ import java.util.Optional;
 final class SharedMemoryCheck {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The setting RemoveIPC does not apply to system users. */
+  /** The highest UID of a system user. RemoveIPC does not apply to system users. */
   private static final int LAST_SYSTEM_UID = 999;
 
   /**

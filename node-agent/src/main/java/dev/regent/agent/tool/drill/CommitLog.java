@@ -3,7 +3,9 @@ package dev.regent.agent.tool.drill;
 import java.time.Duration;
 import java.util.BitSet;
 
-/** What the drill's client has seen: its acknowledged rows, its errors and its longest wait. */
+/**
+ * What the {@link DrillClient} has seen: its acknowledged rows, its errors and its longest wait.
+ */
 final class CommitLog {
   private final BitSet acknowledged = new BitSet();
   private long lastCommitNanos;

@@ -9,7 +9,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Runs three faults, each on a redundant cluster, and then moves the primary back to where it was.
+ * Measures a switchover, a killed postmaster and a lost node, and then moves the primary back to
+ * where it was. Each fault begins only when the cluster is redundant.
  *
  * @param self the data node on this machine, which is made the primary before a fault is injected
  *     into it

@@ -44,7 +44,7 @@ public final class DrillClient implements AutoCloseable {
     this.login = login;
   }
 
-  /** Creates the table, which also keeps a second drill out, and starts to write. */
+  /** Creates the table, and starts to write. A second drill cannot start while the table exists. */
   public static DrillClient start(Login login) throws DrillFailed {
     DrillClient client = new DrillClient(login);
     try (Connection connection = client.connect();
@@ -84,7 +84,8 @@ public final class DrillClient implements AutoCloseable {
       try {
         return DriverManager.getConnection(Quote.jdbcUrl(server, login.database()), properties);
       } catch (SQLException failed) {
-        // The primary's own error is more informative than the report of a skipped standby.
+        // Keep the first error that a server has sent. It is more informative than a failed
+        // connection or a skipped standby.
         boolean isFromServer = !String.valueOf(failure.getSQLState()).matches("null|08...");
         failure = isFromServer ? failure : failed;
       }

@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Injects faults on this machine only. Nothing in Regent's API can kill a process. */
+/**
+ * Injects faults into this machine's processes. A drill cannot do that on other machines, because
+ * nothing in Regent's API can kill a process.
+ */
 public final class LocalFaults {
   private final LocalServer server;
   private Optional<Long> frozenDaemon = Optional.empty();

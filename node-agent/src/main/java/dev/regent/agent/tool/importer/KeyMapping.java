@@ -10,7 +10,10 @@ public record KeyMapping(String path, Kind kind, String text) {
     IMPORTED,
     /** The operator has to act or check, as the text says. */
     MANUAL,
-    /** Regent does this without being told, or leaves it in place. */
+    /**
+     * The key is not needed, because Regent does the same by itself or keeps the server's existing
+     * configuration.
+     */
     UNNEEDED,
     /** Patroni ignores the key, so it is not imported. */
     IGNORED,

@@ -9,7 +9,10 @@ import static dev.regent.agent.tool.importer.KeyMapping.Kind.UNSUPPORTED;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What becomes of each Patroni key, whatever its value. The longest known prefix decides. */
+/**
+ * What becomes of each Patroni key, whatever its value. A key is looked up by the longest known
+ * prefix of its dotted path.
+ */
 final class KeyMappings {
   private static final String DCS = PatroniFile.DCS + ".";
   private static final String NOT_KNOWN = "Regent does not know this key. Check its spelling.";

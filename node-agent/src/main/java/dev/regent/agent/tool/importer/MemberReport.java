@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Lists what became of every key of one member, in the order of the file.
+ * Lists what became of every key of one Patroni member, in the order of the file.
  *
  * <p>A mistyped password can turn into a key: {@code {password: ab,cd}} has the key {@code cd}, and
- * {@code {password:abcd}} is all key. Keys without a value are therefore left out, and keys that do
- * not look like names are not shown.
+ * YAML reads {@code {password:abcd}} as one key without a value. Keys without a value are therefore
+ * left out, and keys that do not look like names are not shown.
  */
 final class MemberReport {
   private static final Pattern NAME = Pattern.compile("[\\w-]{1,60}");

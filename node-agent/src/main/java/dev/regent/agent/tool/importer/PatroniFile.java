@@ -85,7 +85,7 @@ record PatroniFile(Path file, YamlValue root) {
     }
   }
 
-  /** Names the key but not its value, which may be a secret. */
+  /** Returns an error that names the key but not its value, which may be a secret. */
   Unreadable problem(String path, String what) {
     return new Unreadable("%s: %s %s".formatted(file, path, what));
   }

@@ -111,14 +111,16 @@ public final class PatroniImport {
   }
 
   /**
-   * Returns the name of a node's file. A node named "cell" or "cluster" gets a longer suffix, so
-   * that its file does not have the name of the shared file.
+   * Returns the name of a node's file. A node named "cell" or "cluster" gets a longer suffix,
+   * because cell.conf and cluster.conf are the two possible names of the shared file.
    */
   private static String fileOf(String node) {
     return node + (List.of("cell", "cluster").contains(node) ? ".node.conf" : ".conf");
   }
 
-  /** Returns what became of each key, file by file. A line that several files share comes once. */
+  /**
+   * Returns what became of each key, file by file. A line that several files share appears once.
+   */
   public List<KeyMapping> fates() {
     return fates;
   }

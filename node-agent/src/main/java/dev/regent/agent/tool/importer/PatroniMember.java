@@ -57,8 +57,9 @@ record PatroniMember(
   }
 
   /**
-   * Without {@code connect_address}, Patroni announces the listen address, or localhost for a
-   * wildcard. Regent's nodes must reach each other, so an address of the machine is preferred.
+   * Chooses the host of a member that has no {@code connect_address}. Patroni then announces the
+   * listen address, or localhost for a wildcard. Regent's nodes must reach each other, so an
+   * address that other machines can reach is preferred.
    */
   private static String hostOf(PatroniAddress listen, Optional<PatroniAddress> rest) {
     Stream<String> ofRestApi =
@@ -81,7 +82,10 @@ record PatroniMember(
     return new PatroniTags(name, file.get("tags"));
   }
 
-  /** Returns a callback that is one program without arguments, which is what Regent can call. */
+  /**
+   * Returns the callback's path if the callback is an absolute path without arguments. Regent can
+   * call no other form.
+   */
   Optional<String> program(String path) throws Unreadable {
     return file.text(path)
         .map(command -> PROGRAM.matcher(command.strip()))

@@ -62,7 +62,9 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
           "standby_mode",
           "trigger_file");
 
-  /** A member's own parameters override those of the dynamic configuration. */
+  /**
+   * Reads a member's parameters. Its own parameters override those of the dynamic configuration.
+   */
   static PatroniParameters of(PatroniFile file) throws Unreadable {
     PatroniParameters result = new PatroniParameters(new LinkedHashMap<>(), new ArrayList<>());
     for (String section : List.of(DYNAMIC, LOCAL)) {

@@ -51,7 +51,10 @@ record PatroniTags(String node, YamlValue tags) {
     return fates;
   }
 
-  /** Returns the tag that excludes the member. The boolean tag wins over its priority tag. */
+  /**
+   * Returns the tag that excludes the member from a role: the boolean tag if it is on, or the
+   * priority tag if it is 0 or less. The priority tag counts only if the boolean tag is absent.
+   */
   private Optional<String> cause(String flag, String priority) {
     return tags.get(flag) instanceof YamlValue.Null
         ? number(priority).filter(value -> value <= 0).map(_ -> priority)

@@ -109,7 +109,10 @@ final class YamlReader {
     return value;
   }
 
-  /** A map's own keys win over those that {@code <<} merges in, and earlier merges over later. */
+  /**
+   * Converts a map. Its own keys override those that {@code <<} merges in, and in a list of merged
+   * maps the earlier ones override the later.
+   */
   private YamlValue mapping(MappingNode node) throws Unreadable {
     Map<String, YamlValue> map = new LinkedHashMap<>();
     Map<String, YamlValue> own = new LinkedHashMap<>();

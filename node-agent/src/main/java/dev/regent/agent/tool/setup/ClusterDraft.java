@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The cluster as far as its machines are known. The machine that began the setup comes first.
+ * A cluster during its setup, with the machines that are known so far. The machine that began the
+ * setup comes first.
  *
  * @param vip an address that follows the primary, with its prefix length
  */
@@ -65,8 +66,8 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
     if (another.role() == NodeRole.WITNESS) {
       return Optional.empty();
     }
-    // A draft of a running cluster has version 0. There, the version is checked with the other
-    // requirements in the Terms.
+    // A draft of a running cluster has version 0. The invited machine then checks the version
+    // itself, with the other Requirements.
     if (first.postgres() != 0 && another.postgres() != first.postgres()) {
       return Optional.of(
           ("this machine has PostgreSQL %d, but the version is %d on"

@@ -34,7 +34,10 @@ record ClusterFile(Path place, String text) {
     return new ClusterFile(place, Files.readString(place));
   }
 
-  /** Returns the file with lines for a new machine, unless its form or content rules that out. */
+  /**
+   * Returns this file with lines for a new machine. Returns nothing if the lines cannot be
+   * inserted, or if the result is not a valid configuration with that machine.
+   */
   Optional<ClusterFile> with(ClusterMachine machine, DatabaseName database, Path node)
       throws IOException {
     String name = ConfigUtil.quoteString(machine.name().name());

@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  * The machine that sets up a cluster. It waits for a second data node and a witness to join, and
  * sends each its configuration.
  *
- * <p><b>Guarantees.</b> Either all three machines get their files, or none does and each reports
- * why.
+ * <p><b>Guarantees.</b> If any machine cannot be prepared, all three remove their files and report
+ * why. If a machine disconnects after all are prepared, the others keep their files, and the
+ * operator must write that machine's files by hand.
  *
  * @param say receives messages for the operator
  */
@@ -31,7 +32,7 @@ public record FirstMachine(
     DatabaseName database,
     Optional<String> vip,
     Consumer<String> say) {
-  /** The port at which machines join. The daemon later uses it for the HTTP API. */
+  /** The port at which machines join. The daemon later uses it as its HTTPS port. */
   public static final int PORT = 7481;
 
   /**
@@ -97,7 +98,7 @@ public record FirstMachine(
 
   private Optional<String> install(Origin origin) {
     try {
-      // The files were loaded and examined a moment ago.
+      // The cast is safe, because the files were loaded and examined a moment ago.
       origin.install((LoadResult.Loaded) ConfigLoader.load(files.node().toAbsolutePath()));
       return Optional.empty();
     } catch (IOException failed) {

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A data node of a running secured cluster, which lets one more machine in. The cluster changes
+ * A data node of a running secured cluster, which invites one more machine. The cluster changes
  * only after that machine has passed its checks and written its files.
  *
  * @param node this node's own configuration file
@@ -77,7 +77,7 @@ public record InvitingMachine(
    */
   public record Admitted(NodeId name, Optional<Zone> zone) {}
 
-  /** Adds a machine to the cluster's trust list. */
+  /** Adds a machine to the cluster's {@link TrustList}. */
   public interface Admitter {
     void admit(InvitedMachine machine) throws IOException;
   }
@@ -147,7 +147,10 @@ public record InvitingMachine(
     return settings.cluster().node(settings.local().self()).orElseThrow();
   }
 
-  /** Adds the secrets to the shared file. A witness gets none. */
+  /**
+   * Returns an offer of the shared file, with the passwords and the certificate authority. A
+   * witness gets no secrets.
+   */
   private Offer offer(NodeRole role, String sharedFile) throws SetupRefused {
     if (role == NodeRole.WITNESS) {
       return new Offer(database, sharedFile, Optional.empty(), Optional.empty(), true);
@@ -189,8 +192,9 @@ public record InvitingMachine(
   }
 
   /**
-   * Sends the machine its terms and its offer, and waits until it has written its files. The
-   * configuration is read again, because it may have changed during the hour of the invitation.
+   * Sends the machine its {@link Terms} and its {@link Offer}, and waits until it has written its
+   * files. The configuration is read again, because it may have changed while the invitation was
+   * open.
    */
   private void prepare(
       JoinConnection guest, InvitedMachine invited, Vacancy vacancy, ClusterFile shared)

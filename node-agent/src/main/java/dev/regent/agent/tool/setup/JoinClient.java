@@ -20,8 +20,9 @@ import javax.net.ssl.SSLSocket;
 /**
  * The client of a {@link JoinServer}.
  *
- * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. It removes the
- * files that it wrote unless all machines are ready.
+ * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. If the setup
+ * fails or the connection is lost before all machines are ready, it removes the files that it
+ * wrote.
  */
 record JoinClient(Part part, Consumer<String> say) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -34,7 +35,7 @@ record JoinClient(Part part, Consumer<String> say) {
     /** Writes the machine's files, and returns a problem or {@link JoinConnection#READY}. */
     String prepare(Offer offer);
 
-    /** Does the same for a machine that a running cluster has invited. */
+    /** Like {@link #prepare(Offer)}, for a machine that a running cluster has invited. */
     default String prepare(Offer offer, Terms terms) {
       return "this token is for regent setup --join";
     }
@@ -81,8 +82,8 @@ record JoinClient(Part part, Consumer<String> say) {
   }
 
   /**
-   * Connects to the inviting machine. The port of a running cluster is tried first, and is closed
-   * if there is no such cluster.
+   * Connects to the inviting machine. The port on which a running cluster invites machines is tried
+   * first, and then the port of a new cluster's setup.
    */
   private static Socket reach(String first, Optional<InetAddress> from) throws SetupRefused {
     if (from.filter(own -> IpAddresses.differInVersion(IpAddresses.text(own), first)).isPresent()) {

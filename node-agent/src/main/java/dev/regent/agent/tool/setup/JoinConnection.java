@@ -39,7 +39,7 @@ record JoinConnection(
   enum Told {
     /** Asks the machine to confirm that it is still connected. */
     PING,
-    /** The terms of a running cluster follow. They get no answer. */
+    /** The {@link Terms} of a running cluster follow. The machine does not answer them. */
     TERMS,
     /** An {@link Offer} follows. The machine writes its files, and answers with any problem. */
     PREPARE,

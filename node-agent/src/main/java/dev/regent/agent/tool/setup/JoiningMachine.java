@@ -17,10 +17,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A machine that joins the one that sets up the cluster.
+ * A machine that joins a cluster, either during the cluster's setup or by invitation.
  *
- * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. It removes the
- * files that it wrote unless all machines are ready.
+ * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. If the setup
+ * fails or the connection is lost before all machines are ready, it removes the files that it
+ * wrote.
  *
  * @param say receives messages for the operator
  */

@@ -59,7 +59,10 @@ public record MachineDefaults(
     }
   }
 
-  /** Returns the addresses by which other machines may reach this one: IPv4 if it has any. */
+  /**
+   * Returns the addresses by which other machines may reach this one. IPv6 addresses are returned
+   * only if the machine has no IPv4 address.
+   */
   public static List<InetAddress> addresses() throws IOException {
     List<InetAddress> found = new ArrayList<>();
     for (NetworkInterface device : Collections.list(NetworkInterface.getNetworkInterfaces())) {

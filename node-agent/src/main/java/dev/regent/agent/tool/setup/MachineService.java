@@ -32,7 +32,7 @@ public record MachineService(Path root) {
     return run(List.of("systemctl", "restart", "regent"));
   }
 
-  /** Stops the daemon and its PostgreSQL, if there is a systemd to do that. */
+  /** Stops the daemon and its PostgreSQL. It does nothing if the machine has no systemd. */
   public void stop() throws IOException {
     run(List.of("systemctl", "stop", "regent"));
   }

@@ -23,7 +23,9 @@ import java.util.function.Consumer;
  * Gives keys to the nodes of an unsecured cluster, and a certificate authority to its data nodes.
  *
  * <p><b>Guarantees.</b> No configuration file changes until all nodes have connected and role
- * changes are paused. If one node cannot take part, all files are restored.
+ * changes are paused. If any node cannot write its files, all nodes restore theirs. If a node
+ * disconnects after all have written them, the others keep the new files, and the operator must
+ * write that node's files by hand.
  *
  * @param node this node's own configuration file
  * @param say receives messages for the operator
@@ -35,7 +37,10 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
     void begin() throws SetupRefused;
   }
 
-  /** Takes part from one of the other nodes. Its daemon must be restarted afterwards. */
+  /**
+   * Secures this node while another node runs {@link #lead}. This node's daemon must be restarted
+   * afterwards.
+   */
   public void join(String first, JoinToken token) throws SetupRefused, IOException {
     UnsecuredNode own = new UnsecuredNode(node, settings);
     own.key();

@@ -87,7 +87,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     }
   }
 
-  /** Returns a copy that switches these servers off before it writes. */
+  /**
+   * Returns a copy of this record that stops and disables these PostgreSQL servers before it writes
+   * the files.
+   */
   public SetupFiles displacing(List<DistributionCluster> others) {
     return new SetupFiles(node, state, root, others);
   }
@@ -100,7 +103,10 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
     return state.resolve(TrustFile.NAME);
   }
 
-  /** Writes the trust list, which may be the only file that lists an invited machine as a node. */
+  /**
+   * Writes the {@code TrustList}, which may be the only file that lists an invited machine as a
+   * node.
+   */
   void writeTrustList(String text) throws IOException {
     AtomicFile.readable(trustList()).create(text, Durability.DURABLE);
   }

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
  * cell.conf} with {@code regent.cell}, and keeps it.
  *
  * <p>A joining machine gets the name that the cluster uses, so that operators can copy the file
- * between nodes. The text always travels with {@code regent.cell}, because the other machine may
- * run an older release. A comment in its first line tells a newer release to restore the new name.
+ * between nodes. The text is always sent with the section {@code regent.cell}, because the other
+ * machine may run an older release. A comment in its first line tells a newer release to restore
+ * the new name.
  */
 enum SharedFileName {
   CLUSTER("cluster.conf"),
@@ -28,7 +29,10 @@ enum SharedFileName {
     this.fileName = fileName;
   }
 
-  /** Returns the name in use beside a node's own file. If both exist, the include decides. */
+  /**
+   * Returns the name of the shared file beside a node's own file. If both shared files exist, it
+   * returns the one that the node's file includes.
+   */
   static SharedFileName beside(Path node) throws IOException {
     if (!Files.exists(FORMER.in(node))) {
       return CLUSTER;

@@ -15,7 +15,8 @@ import java.util.Optional;
  * What a running cluster tells an invited machine before its {@link Offer}.
  *
  * @param name the machine's name in the cluster, which a replacement takes from the old machine
- * @param trustList the list as it will be once the machine has been admitted
+ * @param trustList the text of the {@link TrustList} as it will be once the machine has been
+ *     admitted
  * @param requirements empty for a witness
  */
 record Terms(NodeId name, String trustList, Optional<Requirements> requirements) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a data node has for each of its servers.
+ * The memory, CPU cores and WAL space that a data node has for each of its PostgreSQL servers.
  *
- * @param walVolumeBytes the size of the volume that holds {@code pg_wal}
+ * @param walVolumeBytes the server's share of the volume that holds {@code pg_wal}
  */
 public record Resources(long memoryBytes, int cores, long walVolumeBytes) {
   /**
-   * Measures this machine, and divides its memory and its smallest volume among its servers. A
+   * Measures this machine, and divides its memory and its smallest WAL volume among its servers. A
    * container's memory limit is not divided, because it applies to one server.
    */
   public static Resources of(List<LocalPostgres> servers, List<Container> containers)

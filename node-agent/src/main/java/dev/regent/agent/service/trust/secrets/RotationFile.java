@@ -37,7 +37,8 @@ public record RotationFile(SecretFiles files) {
   /**
    * The file's content.
    *
-   * @param change empty once the rotation is complete
+   * @param secrets the identifier of the rotation's new secrets
+   * @param change the old and new secrets; empty once the rotation is complete
    * @param formerPasswords the superuser's former passwords, the newest first
    * @param hasOldSessions whether sessions with former passwords have yet to be ended. Release
    *     0.4.0 does not write it.
@@ -88,7 +89,10 @@ public record RotationFile(SecretFiles files) {
     return read().passwords();
   }
 
-  /** Returns the authority in use together with the other one of a rotation. */
+  /**
+   * Returns the certificate authority in use and, during a rotation, the old or new authority that
+   * must also be trusted.
+   */
   public Authorities authorities(Authority current) throws IOException {
     SequencedMap<KeyDigest, Authority> all =
         new LinkedHashMap<>(Map.of(current.key().digest(), current));

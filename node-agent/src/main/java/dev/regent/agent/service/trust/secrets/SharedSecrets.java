@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The secrets that all data nodes share.
  *
- * @param authority the key and certificate in PEM, unless the cluster has no authority
+ * @param authority the certificate authority's key and certificate in PEM, if the cluster has an
+ *     authority
  */
 public record SharedSecrets(RolePasswords passwords, Optional<String> authority) {
   /** The secrets before and after a rotation. */

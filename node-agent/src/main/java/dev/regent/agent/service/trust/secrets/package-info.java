@@ -1,4 +1,7 @@
-/** The passwords and the authority of a rotation, and the files that hold them. */
+/**
+ * The passwords and the certificate authority that a rotation replaces, and the files that hold
+ * them.
+ */
 @NullMarked
 package dev.regent.agent.service.trust.secrets;
 

@@ -112,7 +112,8 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
     List<String> found = new ArrayList<>();
     Map<Path, Long> sizes = new LinkedHashMap<>(Map.of(server.dataDirectory(), wanted.dataBytes()));
     for (Map.Entry<String, Long> tablespace : wanted.tablespaces().entrySet()) {
-      // The copy goes beside the original location, whatever suffix it has on the other node.
+      // Check the tablespace's original location, without any suffix that Regent has added on the
+      // other node. This node's copy goes beside that location.
       Path place = RelocatedDirectories.origin(server.files(), Path.of(tablespace.getKey()));
       sizes.put(place, tablespace.getValue());
       if (!run(

@@ -53,7 +53,7 @@ public record Requirements(
         (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND objid <> 0)
       """;
 
-  /** Asks this node's running server. */
+  /** Reads the requirements from this node's running PostgreSQL server. */
   public static Requirements read(
       PostgresSettings server, Optional<Repository> repository, Optional<Integer> poolerPort)
       throws JobFailed {
