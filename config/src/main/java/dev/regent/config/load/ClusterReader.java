@@ -26,7 +26,10 @@ final class ClusterReader {
     this.findings = findings;
   }
 
-  /** A cluster's settings as they were read, before their consistency is known. */
+  /**
+   * A cluster's settings as they were read. They may still contain placeholders or contradict each
+   * other.
+   */
   record Draft(
       String name,
       List<NodeSettings> nodes,
@@ -68,7 +71,10 @@ final class ClusterReader {
     return draft;
   }
 
-  /** Even an empty security section counts, so that an oversight cannot leave a cluster open. */
+  /**
+   * Reads the security section. Even an empty section makes the cluster secured, so that an
+   * oversight cannot leave it open.
+   */
   private ClusterSecurity security(Section cluster) {
     Section section = cluster.section("security", Defaults.none(Schema.SECURITY));
     TreeMap<NodeId, KeyDigest> keys = new TreeMap<>();

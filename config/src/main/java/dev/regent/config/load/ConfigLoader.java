@@ -18,9 +18,10 @@ import java.util.function.UnaryOperator;
  * Reads a node's configuration file. Every key is described in reference.conf.
  *
  * <p>The loader never throws because of what is in the file, or because the file is missing. It
- * returns all problems together, but only the first one if the file is not valid HOCON. It reads
- * only the files, the environment variables that they name, and the trust list. It does not check
- * whether directories exist.
+ * returns all problems together, up to 200, but only the first one if the file is not valid HOCON.
+ * It reads only the files, the environment variables that they name, and the {@linkplain
+ * dev.regent.config.trust.TrustList trust list}, which holds the nodes, keys and tokens that
+ * commands have added or revoked. It does not check whether directories exist.
  */
 public final class ConfigLoader {
   private ConfigLoader() {}

@@ -4,7 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.regent.protocol.ProfileName;
 
-/** The defaults from reference.conf, for settings that no file sets. */
+/**
+ * The defaults from reference.conf, for settings that no file sets. They are returned as a {@link
+ * Section.Shape}, which pairs the keys of a section with their defaults.
+ */
 final class Defaults {
   /**
    * The resource with the defaults. It is not at the root of the class path, where it would be

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /**
  * Collects where each setting was written, and the problems that have been found so far.
  *
- * <p>An unusable value is reported once, where it is read. A violated rule that involves such a
- * value is not reported as well, because it would only describe the placeholder.
+ * <p>An unusable value is reported once, where it is read, and a {@linkplain Form#placeholder
+ * placeholder} replaces it. A violated rule that involves such a value is not reported as well,
+ * because it would only describe the placeholder.
  */
 final class Findings {
   private static final int MAX_PROBLEMS = 200;
@@ -26,7 +27,12 @@ final class Findings {
   private final TreeSet<String> incomplete = new TreeSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
-  /** A missing setting is reported at {@code start} if no section around it was written either. */
+  /**
+   * Creates empty findings.
+   *
+   * @param start the line at which a missing setting is reported if no section around it was
+   *     written either
+   */
   Findings(SourceLine start) {
     this.start = start;
   }

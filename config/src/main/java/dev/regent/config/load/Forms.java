@@ -95,7 +95,10 @@ final class Forms {
           "128MB",
           text -> text.matches("[1-9][0-9]{0,8} ?[kMGT]B"));
 
-  /** The upper limit is that of pg_basebackup. */
+  /**
+   * The maximum rate of a base backup, in megabytes per second. The upper limit is that of
+   * pg_basebackup.
+   */
   static final Form<Integer> RATE =
       new Form<>(
           "megabytes per second, from 1MB to 1024MB",
@@ -218,7 +221,7 @@ final class Forms {
     try {
       return isLine(text) && !text.startsWith("~") && !Path.of(text).toString().isEmpty();
     } catch (InvalidPathException e) {
-      return false; // the encoding of file names on this machine lacks a character
+      return false; // The encoding of file names on this machine lacks a character of the path.
     }
   }
 

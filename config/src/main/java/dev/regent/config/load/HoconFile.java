@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** Reads a HOCON file and the files that it includes, within Regent's limits. */
 public final class HoconFile {
-  /** The parser's advice to rename the file, which does not apply to Regent's files. */
+  /** Matches the parser's advice to rename the file, which does not apply to Regent's files. */
   private static final Pattern ADVICE = Pattern.compile("(?s) \\(if you .*");
 
   private static final Pattern LOCATION = Pattern.compile("^.*?: [0-9]+: ");
@@ -20,8 +20,8 @@ public final class HoconFile {
   /** The file's content, or why it could not be read. */
   public sealed interface Content {
     /**
-     * The content with all substitutions resolved. The shared section is at {@code regent.cell},
-     * whichever name the files use for it.
+     * The content with all substitutions resolved. The section that all nodes share is at {@code
+     * regent.cell}, even if the files call it {@code regent.cluster}.
      *
      * @param usesOldName whether the files say {@code regent.cell} and never {@code regent.cluster}
      * @param sources the files on which the content depends, including missing ones; empty if it
@@ -50,7 +50,8 @@ public final class HoconFile {
     } catch (ConfigException e) {
       return unreadable(placeOf(e, start), "syntax error: " + message(e));
     } catch (StackOverflowError e) {
-      // The parser also recurses on malformed text that the scanner passes on, such as ${${${.
+      // Malformed text such as ${${${ passes the limits of HoconScanner, and also makes the parser
+      // recurse.
       return unreadable(start, "syntax error: the file is nested too deeply");
     }
   }

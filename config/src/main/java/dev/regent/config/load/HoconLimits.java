@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * Bounds the stack, memory and time that the HOCON parser can need for a file and all that it
- * includes. Every method throws a {@link Refusal} that names the limit.
+ * includes. When a limit is exceeded, the method that counts it throws a {@link Refusal} that names
+ * the limit.
  */
 final class HoconLimits {
   private static final int MAX_DEPTH = 32;

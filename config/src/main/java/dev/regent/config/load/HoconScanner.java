@@ -63,7 +63,12 @@ final class HoconScanner {
     this.limits = limits;
   }
 
-  /** The text for the parser, and which names the file uses for the shared section. */
+  /**
+   * The text for the parser, and which names the file uses for the section that all nodes share.
+   *
+   * @param usesFormerSection whether the file says {@code regent.cell}
+   * @param saysCluster whether the file says {@code regent.cluster}
+   */
   record Prepared(String text, boolean usesFormerSection, boolean saysCluster) {}
 
   private enum Expecting {

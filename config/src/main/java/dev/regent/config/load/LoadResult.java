@@ -10,8 +10,8 @@ public sealed interface LoadResult {
   /**
    * The settings, which have passed all checks.
    *
-   * @param settingsHash the hash of the shared files, without the trust list; it must be equal on
-   *     all nodes (L6)
+   * @param settingsHash the hash of the shared settings as the files have them, before the trust
+   *     list is applied; it must be equal on all nodes (L6)
    */
   record Loaded(ClusterSettings cluster, LocalSettings local, String settingsHash)
       implements LoadResult {}
@@ -19,7 +19,7 @@ public sealed interface LoadResult {
   /**
    * The configuration cannot be used.
    *
-   * @param problems all problems, ordered by file and line; at least one
+   * @param problems the problems, ordered by file and line; at least one and at most 200
    */
   record Invalid(List<ConfigProblem> problems) implements LoadResult {
     public Invalid {

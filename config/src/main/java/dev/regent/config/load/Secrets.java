@@ -10,7 +10,10 @@ final class Secrets {
       Pattern.compile("(?is).*(passw|pwd|passphrase|secret|token|credential|private).*");
   private static final Pattern URL_WITH_USER = Pattern.compile("(?s).*://[^/]*@.*");
 
-  /** Matches from the first quote to the last, because the text between may contain quotes. */
+  /**
+   * Matches the quoted text in a parser message, unless it is a single character. The match runs
+   * from the first quote to the last, because the text between may contain quotes.
+   */
   private static final Pattern QUOTED = Pattern.compile("(?s)'(?!.'[^']*$).*'");
 
   private Secrets() {}
@@ -24,8 +27,8 @@ final class Secrets {
   }
 
   /**
-   * Removes the text that a HOCON parser message quotes from the file. A quoted single character is
-   * kept.
+   * Replaces the text that a HOCON parser message quotes from the file with the word "this". A
+   * quoted single character is kept.
    */
   static String withoutQuotes(String message) {
     return QUOTED.matcher(message).replaceAll("this");

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /**
  * One object of a configuration file, with the defaults of its keys.
  *
- * <p>Reading never fails. A problem is added to the findings, and a placeholder is returned.
+ * <p>Reading never fails. If a value is missing or invalid, the problem is added to the {@link
+ * Findings}, and a {@linkplain Form#placeholder placeholder} is returned.
  */
 final class Section {
   private static final String REQUIRED = "this key is required";

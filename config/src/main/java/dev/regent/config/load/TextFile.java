@@ -11,7 +11,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Reads a configuration file of limited size, as any editor may have saved it. */
+/**
+ * Reads a configuration file of limited size, in UTF-8 or UTF-16 and with or without a byte-order
+ * mark.
+ */
 public final class TextFile {
   /** The size of the largest file that is read. */
   public static final int MAX_BYTES = 1 << 20;

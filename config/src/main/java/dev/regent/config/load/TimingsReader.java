@@ -24,8 +24,8 @@ final class TimingsReader {
   }
 
   /**
-   * Reads both sections. One that is inconsistent in itself is reported, and is replaced by that of
-   * the default profile.
+   * Reads both sections. If the values of one section contradict each other, this is reported, and
+   * the default profile's timings replace that section.
    */
   ClusterRules.Clockwork read(Section cluster) {
     return new ClusterRules.Clockwork(

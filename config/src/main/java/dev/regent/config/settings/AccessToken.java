@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  * What a node knows of an API token or a client certificate: enough to recognize it, but not enough
  * to use it.
  *
- * @param digest the SHA-256 of the token, in 64 hexadecimal digits
+ * @param digest the SHA-256 of the token, or of the certificate's public key, in 64 hexadecimal
+ *     digits
  */
 public record AccessToken(AccessRole role, String digest, Optional<Instant> expires) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");

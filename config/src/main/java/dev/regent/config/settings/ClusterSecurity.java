@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  * The keys of a secured cluster's nodes, and the credentials of its other users. {@link
  * SecurityRules} has the invariants.
  *
- * @param tokens by the holder's name, which the history shows
- * @param clients the same for client certificates, each known by the digest of its public key
+ * @param tokens the API tokens by their holder's name, which the history shows
+ * @param clients the client certificates by their holder's name; each is recognized by the digest
+ *     of its public key
  * @param nextKeys the second key of each node that is changing its key
  */
 public record ClusterSecurity(
@@ -63,7 +64,7 @@ public record ClusterSecurity(
     return Optional.ofNullable(keys.get(node));
   }
 
-  /** Returns the keys that this node may present. */
+  /** Returns the keys that the given node may present. */
   public List<KeyDigest> validKeys(NodeId node) {
     return Stream.concat(key(node).stream(), Stream.ofNullable(nextKeys.get(node))).toList();
   }
@@ -74,8 +75,9 @@ public record ClusterSecurity(
   }
 
   /**
-   * Returns the placeholder digest that replaces an excluded node's key (K6). It matches no key, so
-   * every release of Regent refuses the machine, but still counts the node as part of the cluster.
+   * Returns the placeholder digest that replaces the revoked key of an excluded node, such as a
+   * stolen machine (K6). It matches no key, so every release of Regent refuses the machine, but
+   * still counts the node as part of the cluster.
    */
   public static KeyDigest inPlaceOf(KeyDigest revoked) {
     return new KeyDigest(NO_KEY + revoked.hex().substring(0, NO_KEY.length()));

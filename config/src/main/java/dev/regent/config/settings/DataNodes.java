@@ -18,7 +18,10 @@ public final class DataNodes {
         .toList();
   }
 
-  /** Releases before 0.5.0 could store any number in the ledger. */
+  /**
+   * Returns the priority, limited to the valid range. Releases before 0.5.0 could store any number
+   * in the ledger.
+   */
   private static int priority(Member.Copy copy) {
     return Math.clamp(copy.priority(), 0, DataNodeSettings.HIGHEST_PRIORITY);
   }

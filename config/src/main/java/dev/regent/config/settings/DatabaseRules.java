@@ -14,12 +14,13 @@ import java.util.stream.Stream;
  * Checks which nodes vote and hold data for one database.
  *
  * <ol>
- *   <li>The voters are distinct nodes of the cluster, and a new cluster has at least {@link
- *       #FEWEST_VOTERS}. An even number tolerates no more losses than the odd number below it. It
- *       is allowed because voters change one at a time (L7).
+ *   <li>The voters are distinct nodes of the cluster, and a new cluster has from {@link
+ *       #FEWEST_VOTERS} to {@link #MOST_VOTERS} of them. An even number tolerates no more losses
+ *       than the odd number below it. It is allowed because voters change one at a time (L7).
  *   <li>The data nodes are distinct nodes of the cluster with the role {@code data}, and there is
  *       at least one. They need not vote.
- *   <li>In the synchronous modes, {@code confirmations} is at most the number of standbys.
+ *   <li>In the synchronous modes, a new cluster has at least {@code confirmations} standbys.
+ *   <li>The names of the other site's nodes differ from each other and from those of this site.
  * </ol>
  */
 final class DatabaseRules {
@@ -46,8 +47,9 @@ final class DatabaseRules {
   }
 
   /**
-   * Reports nodes of the other site whose names are already taken. A standby with the name of a
-   * local node would confirm commits, and use a replication slot, in place of that node.
+   * Reports nodes of the other site whose names are already taken. PostgreSQL would mistake a
+   * standby with the name of a local node for that node, so the standby would confirm commits and
+   * use a replication slot in its place.
    */
   private static List<Violation> otherSiteHasOtherNames(
       DatabaseSettings database, List<NodeSettings> nodes) {

@@ -75,7 +75,10 @@ public record DatabaseSettings(
     return voters.contains(node);
   }
 
-  /** Returns the settings of a node's server, or nothing for a witness. */
+  /**
+   * Returns the settings of a node's server, or nothing if the node is not a data node of this
+   * database at this site.
+   */
   public Optional<DataNodeSettings> dataNode(NodeId node) {
     for (DataNodeSettings copy : dataNodes) {
       if (copy.node().equals(node)) {

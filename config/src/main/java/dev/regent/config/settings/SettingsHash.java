@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 /**
  * A digest by which two nodes check that they have the same shared settings (L6).
  *
- * <p>It depends only on values in {@link ClusterSettings}. The order, format and location of the
- * files do not matter, and neither does whether a value was written or is a default.
+ * <p>It depends only on values in {@link ClusterSettings}, but not on all of them: zones, sites,
+ * tokens, client certificates and {@code postgres-tls} are left out. The order, format and location
+ * of the files do not matter, and neither does whether a value was written or is a default.
  */
 public final class SettingsHash {
   /**
@@ -80,7 +81,10 @@ public final class SettingsHash {
             text(database.timings()));
   }
 
-  /** Addresses for readers appear only if there are any, so that older hashes stay the same. */
+  /**
+   * Formats a VIP. The addresses for readers appear only if there are any, so that the hash equals
+   * that of older releases.
+   */
   private static String text(VipSettings vip) {
     String readers = vip.readers().isEmpty() ? "" : "," + String.join(" ", vip.readers());
     return String.join(" ", vip.addresses()) + "," + vip.device() + readers;

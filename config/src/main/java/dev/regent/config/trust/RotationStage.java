@@ -1,13 +1,16 @@
 package dev.regent.config.trust;
 
 /**
- * The stages in which the cluster's secrets are replaced. Nodes that are in adjacent stages can log
- * in to each other (A4).
+ * The stages in which the cluster's secrets are replaced: the nodes' keys, the passwords of
+ * Regent's roles, and the certificate authority. Nodes that are in adjacent stages can log in to
+ * each other (A4).
  */
 public enum RotationStage {
   /** Each node replaces its key. */
   KEYS,
-  /** The data nodes fetch the new secrets and trust both authorities. */
+  /**
+   * The data nodes fetch the new secrets, and trust both the old and the new certificate authority.
+   */
   SHARING,
   /** Regent's roles have the new passwords. This stage lasts until the grace period has ended. */
   PASSWORDS,

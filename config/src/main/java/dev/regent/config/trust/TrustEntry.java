@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One fact in a {@link TrustList}. Of two entries with the same {@link #id}, the later one counts.
+ * One fact in a {@link TrustList}. Of two entries with the same {@link #id}, the later one counts,
+ * except that a {@link Rotation} never goes back to an earlier number or stage.
  */
 public sealed interface TrustEntry {
   /** Returns the stored form: the kind, the subject and the values. No word contains a space. */
@@ -117,8 +118,9 @@ public sealed interface TrustEntry {
   }
 
   /**
-   * A data node's proof that it has admitted a new key of a data node. With these proofs, a node
-   * that was down can verify a list although it has never seen the signer's key.
+   * A data node's signature of a new key of a data node, which proves that the signer has admitted
+   * that key. With these endorsements, a node that was down can verify a list that is signed with a
+   * key that it has never seen.
    *
    * @param signer the public key that made the signature, in base64
    */

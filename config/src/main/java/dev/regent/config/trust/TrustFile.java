@@ -17,7 +17,7 @@ public final class TrustFile {
 
   private TrustFile() {}
 
-  /** Returns the place of a node's own list. */
+  /** Returns the path of a node's own list. */
   public static Path of(LocalSettings local) {
     return Path.of(local.stateDirectory(), NAME);
   }

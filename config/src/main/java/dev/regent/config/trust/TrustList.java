@@ -28,7 +28,9 @@ import java.util.stream.Stream;
 public record TrustList(SortedMap<String, Line> lines) {
   public static final TrustList EMPTY = new TrustList(new TreeMap<>());
 
-  /** There is room for about 10,000 tokens and revocations. */
+  /**
+   * The size limit of the list's text, which leaves room for about 10,000 tokens and revocations.
+   */
   public static final int MAX_CHARACTERS = 1 << 20;
 
   private static final String HEADER = "regent-trust-list 1\n";

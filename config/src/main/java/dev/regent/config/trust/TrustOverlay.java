@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Applies a trust list to the settings of the configuration files (K4).
+ * Applies a {@link TrustList} to the settings of the configuration files (K4).
  *
  * @param self this node, which stays in the result even if it has been removed, so that its daemon
  *     can report the removal
@@ -65,7 +65,10 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
         .toList();
   }
 
-  /** Returns the entries that exclude a node, or none if it has no key left to revoke (K6). */
+  /**
+   * Returns the entries that exclude a node: they revoke all its keys, and list a placeholder
+   * instead. There are none if the node has no key left to revoke (K6).
+   */
   public List<TrustEntry> exclusion(NodeId node) {
     List<KeyDigest> unrevoked =
         knownKeys(node).stream()
@@ -90,8 +93,9 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
   }
 
   /**
-   * Returns a node's current key. The key in the file takes precedence unless it has been revoked,
-   * because a key that the list has never had was put into the file on purpose.
+   * Returns a node's current key. The key in the file takes precedence unless it has been revoked.
+   * A key that the list replaces is also revoked, so an unrevoked key in the file is either still
+   * in use or was put there on purpose by the operator.
    */
   private KeyDigest key(NodeId node) {
     Optional<KeyDigest> inFile = file.security().flatMap(security -> security.key(node));

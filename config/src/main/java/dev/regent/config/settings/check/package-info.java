@@ -1,4 +1,4 @@
-/** What the rules about settings are built from: value formats, keys and violations. */
+/** The building blocks of the checks of settings: value formats, keys and violations. */
 @NullMarked
 package dev.regent.config.settings.check;
 

@@ -9,6 +9,7 @@ import java.util.Optional;
  * @param prePromote runs before this node takes over from another primary, and can refuse the
  *     promotion
  * @param fence powers off the machine of an unreachable primary
+ * @param notification receives each notification, for example to send it by mail
  * @param user the operating system user that runs the programs; if empty, each file's owner
  */
 public record Hooks(

@@ -18,7 +18,8 @@ import java.util.Optional;
  *     record of a pause, and the secrets
  * @param runDirectory holds what need not survive a reboot: sockets and process IDs
  * @param logDirectory holds the logs of the daemon, the guard and PostgreSQL
- * @param asideRetention how long a diverged data directory is kept aside (D1)
+ * @param asideRetention how long the old data directory is kept after a reinitialization has
+ *     replaced it (D1)
  * @param httpNames the host names that HTTP requests may use for this node, in addition to those in
  *     the shared settings
  * @param httpsCertificate a file with a certificate chain, and with its private key unless that is

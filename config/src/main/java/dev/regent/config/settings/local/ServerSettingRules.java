@@ -10,7 +10,8 @@ import java.util.TreeSet;
 /**
  * Refuses a node's file if it sets a PostgreSQL setting on which Regent's guarantees depend.
  *
- * <p>The file may set any other setting, including those that Regent would otherwise set itself.
+ * <p>The file may contain any other setting. Regent still overrides some of those when it starts
+ * the server; see {@link dev.regent.config.settings.parameters.ServerParameters}.
  */
 final class ServerSettingRules {
   private static final Set<String> OWNED =

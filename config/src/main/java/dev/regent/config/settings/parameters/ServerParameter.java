@@ -25,9 +25,9 @@ record ServerParameter(String name, Treatment treatment, Versions versions, Stri
     record Owned() implements Treatment {}
 
     /**
-     * Only Regent sets it, to the value that an operator has ordered through the ledger.
+     * Only Regent sets it, to the value that an operator's command has stored in the ledger.
      *
-     * @param unset the value without such an order
+     * @param unset the value that applies if there has been no such command
      */
     record Ordered(String unset) implements Treatment {}
 

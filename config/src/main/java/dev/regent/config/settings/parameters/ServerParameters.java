@@ -127,7 +127,7 @@ public final class ServerParameters {
     };
   }
 
-  /** PostgreSQL ignores case in the names of settings. */
+  /** Looks up a setting by its name, ignoring case as PostgreSQL does. */
   private static Optional<ServerParameter> find(String name) {
     return Optional.ofNullable(ALL.get(name.toLowerCase(Locale.ROOT)));
   }

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
  */
 public final class LeaseTimingRules {
   /**
-   * A longer TTL would make a failover slower than with any comparable tool, and suggests a wrong
-   * unit.
+   * The longest allowed TTL. A longer one would make a failover slower than with any comparable
+   * tool, and suggests a wrong unit.
    */
   public static final Duration LONGEST_TTL = Duration.ofSeconds(60);
 

@@ -93,12 +93,18 @@ public record LeaseTimings(
     return validity(least, clockRateBound).minus(guardBudget);
   }
 
-  /** The time between two renewals after which the holder is fenced or suspected (H2, R1). */
+  /**
+   * Returns the longest gap between two renewals that the lease tolerates. After that time, the
+   * holder fences itself or the voters suspect it (H2, R1).
+   */
   public Duration toleratedSilence() {
     return Collections.min(List.of(fenceAfter(), suspectTime));
   }
 
-  /** Returns the longest silence of a live holder that has lost one renewal (R1, R7). */
+  /**
+   * Returns the longest time between two successful renewals of a healthy holder if one renewal
+   * between them is lost (R1, R7).
+   */
   public Duration oneRenewalLost() {
     return oneRenewalLost(renewInterval, fenceBudget);
   }

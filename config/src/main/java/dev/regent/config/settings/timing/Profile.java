@@ -83,7 +83,9 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
   /**
    * Returns the timings that apply instead of these, which come from a node's file, once an
    * operator has set the profile {@code name} (V8). The node keeps what does not differ between the
-   * profiles: its restart timings, and its clock rate bound if that is higher than the profile's.
+   * profiles: {@code restartFirst}, its {@code restartDeadline} (raised to the new {@link
+   * LeaseTimings#patience} if necessary), and its clock rate bound if that is higher than the
+   * profile's.
    */
   public Profile overriddenBy(ProfileName name) {
     Profile next = of(name);

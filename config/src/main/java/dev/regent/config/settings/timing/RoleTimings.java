@@ -16,7 +16,7 @@ import java.time.Duration;
  *     synchronous standby
  * @param restartDeadline how long the primary's node keeps renewing the lease while the recovery
  *     before a promotion makes no progress (R5). It also bounds the replay for which a failover is
- *     preferred to a restart, and the start of a restored copy.
+ *     preferred to a restart, and the start of a server that was restored from a backup.
  * @param restartFirst how long a restart in place is preferred to a failover if PostgreSQL has died
  *     while its daemon lives (R5). With zero, an eligible standby takes over immediately.
  * @param candidateWait how long the leader waits for the remaining candidates once enough have
