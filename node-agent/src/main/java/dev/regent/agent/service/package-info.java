@@ -1,6 +1,6 @@
 /**
- * What the daemon's services have in common: their interface, their context and their list. Each
- * service has a subpackage.
+ * The interface of the daemon's background services, the context that they may use, and the list of
+ * running services. Each service has a subpackage.
  */
 @NullMarked
 package dev.regent.agent.service;

@@ -19,7 +19,10 @@ final class PostmasterRefusal {
 
   private PostmasterRefusal() {}
 
-  /** Returns nothing if the postmaster has accepted the connection without an error. */
+  /**
+   * Returns why the postmaster refuses a connection, or empty if it accepts the connection without
+   * an error.
+   */
   static Optional<String> of(Endpoint server) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(server.host(), server.port()), LIMIT_MILLIS);

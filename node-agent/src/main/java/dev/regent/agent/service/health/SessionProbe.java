@@ -22,8 +22,8 @@ import java.util.function.Supplier;
  */
 final class SessionProbe {
   /**
-   * The interval between probes. A login takes about 8 ms of CPU time in client and server
-   * together.
+   * The interval between probes on a primary while logins work. A login takes about 8 ms of CPU
+   * time in client and server together.
    */
   static final Duration PACE = Duration.ofSeconds(6);
 
@@ -41,7 +41,12 @@ final class SessionProbe {
   private long probedAt;
   private volatile LoginFailures failures = LoginFailures.NONE;
 
-  /** The supplier gives nothing while the server does not answer, or its role is changing. */
+  /**
+   * Creates the probe.
+   *
+   * @param role supplies the server's status, or empty while the server does not answer or its role
+   *     is changing
+   */
   SessionProbe(ServerContext server, Supplier<Optional<PostgresStatus>> role) {
     this.server = server;
     this.role = role;

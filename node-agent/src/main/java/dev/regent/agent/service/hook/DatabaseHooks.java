@@ -73,8 +73,8 @@ public final class DatabaseHooks implements Service {
   }
 
   /**
-   * Returns a function that tells why a promotion may not begin. It blocks while {@code
-   * pre-promote} runs.
+   * Returns a function that gives the reason why a promotion may not begin, or empty if it may. The
+   * function blocks while {@code pre-promote} runs.
    */
   public Function<Job.Promote, Optional<JobResult>> gate() {
     Optional<PromotionGate> gate =

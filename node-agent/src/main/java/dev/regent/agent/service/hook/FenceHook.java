@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the fence program while this node is the leader, once for each fencing token for which
- * {@link FenceRules} wants it.
+ * Runs the operator's fence program against a revoked primary while this node is the leader. It
+ * runs once for each fencing token for which {@link FenceRules} asks for it.
  */
 final class FenceHook {
   private final HookProgram program;
@@ -75,7 +75,8 @@ final class FenceHook {
               Map.of(
                   "REGENT_OLD_PRIMARY", node, "REGENT_FENCING_TOKEN", revoked.token().toString()));
       if (result.succeeded()) {
-        // The leader refuses this if the lease has expired meanwhile, which has the same effect.
+        // The leader refuses this if the old primary's lease has expired meanwhile. That is
+        // harmless, because an expired lease also lets the failover proceed.
         var _ =
             leader.apply(
                 new Command.RecordFence(revoked.token(), "the fence program of " + program.self()));

@@ -12,7 +12,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records a node's own events, such as the results of hooks, once no role change is under way. */
+/**
+ * Records a node's own events, such as the results of hooks, in the ledger. Events wait in a queue
+ * while a role change is under way.
+ */
 final class HookHistory implements Consumer<HookResult>, Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(HookHistory.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 /**
  * Runs the {@code pre-promote} program before this node takes over from another node.
  *
- * <p>The program runs under the lease while the server is still in recovery. It is part of a job,
- * so fencing does not wait for it. It is not run on the last primary, which can therefore always
- * resume.
+ * <p>The program runs while this node holds the lease and its server is still in recovery. It is
+ * part of a job, so fencing does not wait for it. It is not run on the node that was the primary
+ * last, which can therefore always resume.
  */
 final class PromotionGate {
   private final HookProgram program;
@@ -27,7 +27,10 @@ final class PromotionGate {
   private final Consumer<HookResult> history;
   private Optional<Token> passed = Optional.empty();
 
-  /** The fencing token of the primary that this node was last refused permission to succeed. */
+  /**
+   * The fencing token of the previous primary, as of the last time that the program refused a
+   * promotion.
+   */
   private Optional<Token> refusedAfter = Optional.empty();
 
   PromotionGate(
@@ -39,8 +42,8 @@ final class PromotionGate {
 
   /** Returns why the promotion may not begin, or empty if it may. */
   synchronized Optional<JobResult> refusal(Job.Promote job) {
-    // The grant may not have reached this node's disk yet. The entry before it is good enough,
-    // because it names the last primary too.
+    // The entry that grants this node the primary role may not have reached its disk yet. The entry
+    // before it is good enough, because it names the last primary too.
     Optional<Entry> known =
         ledger
             .get()
@@ -54,9 +57,9 @@ final class PromotionGate {
   }
 
   /**
-   * Runs the program. Its first refusal ends the lease grant, so that another node can get one. If
-   * no other node can take over, later refusals are retried under the same grant, because each new
-   * grant uses up a timeline (S5).
+   * Runs the program. After its first refusal, this node loses the primary role, so that another
+   * node can be promoted. If this node is chosen again, later refusals are retried under the same
+   * fencing token, because each new grant of the role uses up a timeline (S5).
    */
   private Optional<JobResult> ask(Token token, Optional<Promotion> last) {
     Token after = last.map(Promotion::token).orElse(new Token(Revision.NONE));

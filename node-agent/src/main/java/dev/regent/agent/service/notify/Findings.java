@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Turns the status's alerts into findings that say whether planned work has caused them. */
+/**
+ * Turns the status's alerts into findings, which are problems together with their cause: a fault,
+ * or planned work such as a switchover.
+ */
 final class Findings {
   private final AtomicReference<PlannedWork> work = new AtomicReference<>(PlannedWork.NONE);
 
@@ -75,7 +78,10 @@ final class Findings {
     return state.members().stream().flatMap(List::stream);
   }
 
-  /** Returns the nodes whose daemons may be away as planned. */
+  /**
+   * Returns the nodes whose daemons may be down for a planned reason: removal, maintenance, a drain
+   * or an announced stop.
+   */
   private static Set<NodeId> excused(VoterState voter, DatabaseState state) {
     return Stream.concat(
             members(state)

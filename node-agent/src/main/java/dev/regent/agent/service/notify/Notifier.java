@@ -119,7 +119,10 @@ public final class Notifier implements Service {
         .orElse(true);
   }
 
-  /** Sends a test message to each receiver, and returns the error of each. */
+  /**
+   * Sends a test message to each receiver. Returns each receiver's name with its error, which is
+   * empty if the message was delivered.
+   */
   public Map<String, Optional<String>> test(String by) {
     webhooks().ifPresent(receivers::follow);
     return receivers.test(
@@ -227,7 +230,10 @@ public final class Notifier implements Service {
     return step.next();
   }
 
-  /** Asks the ledger to record what has changed, and returns whether it did (Q11). */
+  /**
+   * Asks the ledger to record which notifications have been sent, and returns whether a new record
+   * was written (Q11).
+   */
   private boolean isRecorded(Announcer announcer, DatabaseState state, MonotonicTime now) {
     Announced next = announcer.toRecord(receivers.waiting());
     boolean isKnown =
@@ -248,7 +254,10 @@ public final class Notifier implements Service {
             .join();
   }
 
-  /** Sends the heartbeats. Alertmanager gets the open problems again, or it would resolve them. */
+  /**
+   * Once a minute, sends a heartbeat if a primary is serving. Alertmanager also gets the open
+   * problems again, or it would resolve them.
+   */
   private void repeat(boolean serves, MonotonicTime now) {
     if (!serves) {
       receivers.of(Webhook.Kind.HEARTBEAT).forEach(Outbox::clear);

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 
 /** A notification with its origin, in each format that a receiver may expect. */
 record OutgoingMessage(Notification content, Origin origin, Instant at) {
-  /** Alertmanager shows an event without an end for this long. */
+  /** How long a one-time event, such as a promotion, stays active in Alertmanager. */
   private static final Duration EVENT_LIFETIME = Duration.ofMinutes(15);
 
   private static final int SHORT_TEXT = 500;

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says why a node was promoted, from the entries that this node has. */
+/** Describes a promotion and its reason, from the ledger entries in this node's journal. */
 final class PromotionNews {
   private static final Logger LOG = LoggerFactory.getLogger(PromotionNews.class);
   private static final int MOST_ENTRIES = 200;

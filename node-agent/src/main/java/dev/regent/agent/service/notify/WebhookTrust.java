@@ -97,7 +97,10 @@ final class WebhookTrust {
     return new Loaded(context(factory.getTrustManagers()), List.copyOf(problems));
   }
 
-  /** Without any trust manager, the context trusts no server and reads no trust store. */
+  /**
+   * Returns a TLS context with these trust managers. If none is given, the context trusts no server
+   * and reads no trust store.
+   */
   static SSLContext context(TrustManager... trusted) throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trusted, null);

@@ -1,4 +1,7 @@
-/** Tells people of problems and failovers, through webhooks and a program. */
+/**
+ * Sends notifications of problems and failovers to webhooks and to the operator's notification
+ * program.
+ */
 @NullMarked
 package dev.regent.agent.service.notify;
 

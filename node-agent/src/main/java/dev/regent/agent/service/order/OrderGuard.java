@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one data node obey only the orders that it has accepted (W3). In a cluster without a
- * certificate authority it changes nothing. This class is thread-safe.
+ * Makes one data node obey only the orders that it has accepted (W3). An order is a setting that
+ * needs a data node's signature; see {@link AcceptedOrders}. In a cluster without a certificate
+ * authority, the ledger's orders apply unchecked. This class is thread-safe.
  */
 public final class OrderGuard implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);

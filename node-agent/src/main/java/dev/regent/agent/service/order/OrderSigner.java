@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Signs the order that results from applying a command to this node's accepted orders. It never
- * starts from the ledger's orders, which may be unsigned.
+ * Signs the order that results from applying a command to this node's {@link AcceptedOrders}. It
+ * never starts from the ledger's orders, which may be unsigned.
  */
 record OrderSigner(
     DatabaseSettings database, Authority authority, AcceptedOrders accepted, DatabaseState ledger) {
@@ -89,8 +89,8 @@ record OrderSigner(
   }
 
   /**
-   * Fills in the values that a SetMode command omits from the accepted order. The coordinator would
-   * otherwise take them from the ledger.
+   * Takes the values that a SetMode command omits from this node's accepted order. The coordinator
+   * would otherwise take them from the ledger.
    */
   private Command completed(Command command) {
     return command instanceof Command.SetMode(var mode, var confirmations, var by)

@@ -23,9 +23,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Signs orders, and keeps the accepted ones in a file, so that a witness cannot bring back older
- * ones (W3). Until that file exists, the ledger's orders apply unchecked. This class is
- * thread-safe, and only the methods that declare {@link IOException} use the disk.
+ * Signs orders, which are the settings that need a data node's signature. It keeps the {@link
+ * AcceptedOrders} in a file, so that a witness cannot bring back older ones (W3). Until that file
+ * exists, the ledger's orders apply unchecked. This class is thread-safe, and only the methods that
+ * declare {@link IOException} use the disk.
  */
 public final class SignedOrders {
   private static final String FILE = "accepted-orders";

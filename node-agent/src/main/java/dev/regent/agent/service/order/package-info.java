@@ -1,4 +1,7 @@
-/** How a data node signs orders, and keeps those that it has accepted (W3). */
+/**
+ * Signs orders on a data node, and keeps those that the node has accepted (W3). An order is a
+ * setting that needs a data node's signature, such as the replication mode or the webhooks.
+ */
 @NullMarked
 package dev.regent.agent.service.order;
 

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pooler of an application machine. It talks only to the data nodes' PostgreSQL, and is no
- * member of the cluster.
+ * The pooler of an application machine, which is a machine outside the cluster that runs PgBouncer
+ * for its own applications. It talks only to the PostgreSQL servers of the data nodes, and learns
+ * their roles from each one's {@link RouteNotice}.
  */
 public final class ApplicationPooler {
   static final String HOST = "localhost";
@@ -88,8 +89,8 @@ public final class ApplicationPooler {
   }
 
   /**
-   * Returns the database to which the session was connected that received this notice from the
-   * primary.
+   * Returns the database in which PgBouncer looks up roles. It is the database of the session that
+   * received this notice from the primary.
    */
   private String lookupDatabase(RouteNotice notice) {
     return watches.values().stream()

@@ -32,7 +32,10 @@ final class DrainRequests implements ManagedPoolers {
   /** The ID of the current request, which is the monotonic time at which it was made. */
   private volatile Optional<Long> request = Optional.empty();
 
-  /** The application machines, which answer through their sessions with this node's server. */
+  /**
+   * The application machines (see {@link ApplicationPooler}), which answer through their sessions
+   * with this node's server.
+   */
   interface Machines {
     List<MachineSessions.Machine> now();
 

@@ -31,8 +31,9 @@ import java.util.regex.Pattern;
 import org.postgresql.util.PasswordUtil;
 
 /**
- * The login of an application machine. It is a PostgreSQL role without privileges of its own, which
- * may ask for the {@link RouteNotice} and for the password verifiers of the machine's roles.
+ * The login of an application machine (see {@link ApplicationPooler}). It is a PostgreSQL role
+ * without privileges of its own, which may ask for the {@link RouteNotice} and for the password
+ * verifiers of the roles that may use the machine's pooler.
  *
  * @param servers the data nodes, as the machine last knew them
  */
@@ -96,7 +97,7 @@ public record MachineKey(DatabaseName database, String name, String password, Li
             .encodeToString(text().getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns nothing for a token that is mistyped or incomplete. */
+  /** Parses a join token. Returns empty if the token is mistyped or incomplete. */
   public static Optional<MachineKey> ofToken(String token) {
     try {
       byte[] bytes = Base64.getUrlDecoder().decode(token.strip().replaceFirst(TOKEN_PREFIX, ""));

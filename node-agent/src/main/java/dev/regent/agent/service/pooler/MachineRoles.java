@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Invites application machines, lets them join, and removes them. */
+/**
+ * Invites application machines (see {@link ApplicationPooler}), lets them join, and removes them.
+ * Each machine is a PostgreSQL role.
+ */
 public final class MachineRoles {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(30);
   private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(5);

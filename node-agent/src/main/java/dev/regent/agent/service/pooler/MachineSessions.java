@@ -11,7 +11,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application machines, as a data node sees them among the sessions of its server. */
+/**
+ * The application machines (see {@link ApplicationPooler}), as a data node sees them among the
+ * sessions of its server.
+ */
 final class MachineSessions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MachineSessions.class);
 

@@ -9,10 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The state of an application machine's pooler. The machine shows it to each data node as the
+ * The state of an {@link ApplicationPooler}. Its machine shows the state to each data node as the
  * {@code application_name} of its session, which can have 63 characters.
  *
- * @param answered the drain request that all of its ports have acted on
+ * @param answered the ID of the request to pause on which all of its ports have acted; see {@link
+ *     DrainRequests}
  */
 record MachineState(Activity activity, Optional<Long> answered, PoolerReport.Load load) {
   private static final Pattern FORM =

@@ -10,7 +10,7 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * Decides where each port of an application machine's pooler sends its statements. It has no side
+ * Decides where each port of an {@link ApplicationPooler} sends its statements. It has no side
  * effects.
  *
  * @param notices the notices of the servers that have answered recently, with the highest timeline
@@ -40,7 +40,10 @@ record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Route
     return notices.containsKey(node);
   }
 
-  /** An application machine learns of a failover only from the new primary. */
+  /**
+   * Returns false, because an application machine has no ledger, and learns of a failover only from
+   * the new primary.
+   */
   @Override
   public boolean isDeposed(NodeId node) {
     return false;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The commands that Regent gives to one running PgBouncer. For one thread at a time. */
+/** The commands that Regent gives to one running PgBouncer. This class is not thread-safe. */
 final class PgBouncerProcess implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PgBouncerProcess.class);
   private static final Duration STEP = Duration.ofMillis(2);
@@ -94,7 +94,7 @@ final class PgBouncerProcess implements AutoCloseable {
     paused = false;
   }
 
-  /** Ends the process without waiting for its server connections, which may be dead. */
+  /** Tells the process to exit without waiting for its server connections, which may be dead. */
   void exit() {
     try {
       console.send("SHUTDOWN");
@@ -149,7 +149,8 @@ final class PgBouncerProcess implements AutoCloseable {
   /**
    * Fails the transactions in flight, which could otherwise wait for a dead server for minutes.
    *
-   * @param onFormerTarget whether only connections from before the last change of target count
+   * @param onFormerTarget whether to include only connections that were opened before the process
+   *     was last pointed at another server
    */
   void abortTransactions(boolean onFormerTarget) throws IOException {
     List<Link> active =
@@ -188,9 +189,10 @@ final class PgBouncerProcess implements AutoCloseable {
   }
 
   /**
-   * Describes an open transaction, preferring the one that has been without a statement longest.
+   * Describes the open transaction that has gone longest without a statement.
    *
-   * @param onFormerTarget whether only connections from before the last change of target count
+   * @param onFormerTarget whether to include only connections that were opened before the process
+   *     was last pointed at another server
    */
   Optional<String> openTransaction(boolean onFormerTarget) throws IOException {
     return activeServers(

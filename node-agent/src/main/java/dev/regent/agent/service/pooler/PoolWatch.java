@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 
 /**
- * Reads the pools of one PgBouncer process. It keeps them within the machine's share of the
- * server's connections, and notices when the process cannot log in to the server.
+ * Reads the pools of one PgBouncer process. It keeps them within the port's allowance, which is its
+ * part of the machine's {@link Share} of server connections. It also notices when the process
+ * cannot log in to the server.
  */
 final class PoolWatch {
   private static final Duration WHILE_OVERCOMMITTED = Duration.ofMillis(5);
@@ -83,13 +84,19 @@ final class PoolWatch {
     probeSoon();
   }
 
-  /** Tests a login soon, unless a client's own lookup succeeds first. */
+  /**
+   * Tests a login soon, unless PgBouncer first succeeds in looking up a real client's password
+   * verifier.
+   */
   private void probeSoon() {
     long now = System.nanoTime();
     nextProbe = now + Math.min(nextProbe - now, PROBE_INTERVAL.toNanos());
   }
 
-  /** Tells the following readings whether the server is about to stop. */
+  /**
+   * Notes whether the server is about to stop. If so, the next readings make PgBouncer close its
+   * idle connections.
+   */
   void expectStop(boolean expected) {
     expectsStop = expected;
   }

@@ -42,7 +42,7 @@ final class PoolerLogins {
     return problem;
   }
 
-  /** What the server last said about its connections. */
+  /** Returns the server's connection limit and usage as of the last check. */
   ConnectionBudget.Usage usage() {
     return usage;
   }

@@ -39,7 +39,10 @@ final class PoolerPorts implements AutoCloseable {
     return ports.stream().flatMap(port -> port.status().report().stream()).toList();
   }
 
-  /** Returns the verdict on the transaction port, once that has a controller. Never blocks. */
+  /**
+   * Returns the {@link PoolerVerdict} of the transaction port, or empty until that port has a
+   * controller. Never blocks.
+   */
   Optional<PoolerVerdict> verdict() {
     return ports.stream()
         .filter(port -> port.files().kind() == PoolerPort.TRANSACTION)
@@ -52,7 +55,11 @@ final class PoolerPorts implements AutoCloseable {
     ports.forEach(PortController::wake);
   }
 
-  /** Throws an exception that says why a process could not start with this plan. */
+  /**
+   * Checks that PgBouncer can start on each port of this plan.
+   *
+   * @throws IOException with the reason if it cannot
+   */
   void requireStartable(PoolerPlan plan) throws IOException {
     for (PoolerPort kind : PoolerPort.values()) {
       PgBouncerProgram.requireStartable(host, plan.port(kind));
@@ -157,7 +164,7 @@ final class PoolerPorts implements AutoCloseable {
     }
   }
 
-  /** Waits while a port is serving clients. */
+  /** Waits until no unpaused port has clients, or until the limit has passed. */
   void awaitNoClients(Duration limit) {
     long start = System.nanoTime();
     while (System.nanoTime() - start < limit.toNanos()

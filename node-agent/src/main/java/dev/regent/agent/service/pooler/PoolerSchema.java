@@ -20,8 +20,9 @@ final class PoolerSchema {
               + " AND rolpassword LIKE 'SCRAM-SHA-256$%'");
 
   /**
-   * The body of the lookup function. An application machine may look up only the roles that are
-   * listed in the comment on its own role.
+   * The body of the function that looks up a role's password verifier. An application machine (see
+   * {@link ApplicationPooler}) may look up only the roles that are listed in the comment on its own
+   * role.
    */
   private static final Sql LOOKUP =
       Sql.of(

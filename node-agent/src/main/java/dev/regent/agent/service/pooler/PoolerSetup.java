@@ -56,7 +56,10 @@ final class PoolerSetup implements DrainRequests.Machines {
     return logins.isReady();
   }
 
-  /** Returns the application machines of the last round. Never blocks. */
+  /**
+   * Returns the application machines (see {@link ApplicationPooler}) that the last {@link #run}
+   * found. Never blocks.
+   */
   List<PoolerReport.Machine> machines() {
     return machines.stream().map(MachineSessions.Machine::report).toList();
   }
@@ -138,7 +141,10 @@ final class PoolerSetup implements DrainRequests.Machines {
             node.servers()));
   }
 
-  /** Undoes the setup. {@code publisher} is told before the file of its notice is deleted. */
+  /**
+   * Undoes the setup. {@code publisher} is told before the file with its {@link RouteNotice} is
+   * deleted.
+   */
   void withdraw(RoutePublisher publisher) throws IOException {
     planInForce = Optional.empty();
     machines = List.of();

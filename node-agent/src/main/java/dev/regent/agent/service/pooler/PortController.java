@@ -43,7 +43,7 @@ final class PortController implements AutoCloseable {
 
   /** What a controller needs from its node. No method blocks. */
   interface Surroundings {
-    /** Empty while the node is starting. */
+    /** Returns what the node knows about the servers, or empty while the node is starting. */
     Optional<? extends Routes> routing();
 
     /** The servers to which this node may connect. */
@@ -51,13 +51,19 @@ final class PortController implements AutoCloseable {
 
     PortSettings settings();
 
-    /** Tells the node that the port's answer to a drain request has changed. */
+    /**
+     * Tells the node that the port's answer to a request to pause has changed; see {@link
+     * DrainRequests}.
+     */
     void reportChanged();
 
     /** Tells the node that the port has started or stopped taking clients. */
     default void verdictChanged() {}
 
-    /** What a server whose daemon is silent has recently said about its role, if anything. */
+    /**
+     * Returns whether a server whose daemon has stopped reporting is the primary, if the server
+     * itself has recently answered that question.
+     */
     default Optional<Boolean> isPrimary(Peer server) {
       return Optional.empty();
     }

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The directory of one PgBouncer process. It lies under {@code /run}, so that no target survives a
- * reboot. Regent uses it only as PgBouncer's own user.
+ * The directory of one PgBouncer process. It lies under {@code /run}, so that after a reboot no
+ * configuration names a server whose role may have changed. Regent accesses it only as PgBouncer's
+ * own user.
  *
  * @param ownSettings lines for pgbouncer.ini that the supervisor needs
  */
@@ -102,12 +103,15 @@ record PortFiles(
             directory);
   }
 
-  /** Returns the name of the target that an earlier daemon has written. */
+  /** Returns the name of the node at whose server the existing configuration file points. */
   Optional<String> lastTarget() throws IOException {
     return written(TARGET);
   }
 
-  /** Returns the files with the port that an earlier daemon has written. */
+  /**
+   * Returns a copy of this record with the port number from the existing configuration file, or
+   * empty if there is none.
+   */
   Optional<PortFiles> withLastPort() throws IOException {
     return written(PORT)
         .map(last -> new PortFiles(kind, Integer.parseInt(last), directory, files, ownSettings));

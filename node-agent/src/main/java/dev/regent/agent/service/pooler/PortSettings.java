@@ -77,7 +77,7 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
   }
 
   /**
-   * The logins on an application machine. PgBouncer listens only on localhost, and PostgreSQL
+   * The logins of an {@link ApplicationPooler}. PgBouncer listens only on localhost, and PostgreSQL
    * applies the pg_hba.conf rules to the machine's address.
    */
   record OnApplicationMachine(MachineKey key, String database) implements Logins {

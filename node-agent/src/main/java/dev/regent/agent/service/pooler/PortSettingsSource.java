@@ -13,7 +13,10 @@ import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Gathers the rules and the certificates for a data node's PgBouncer. For one thread. */
+/**
+ * Gathers the pg_hba.conf rules and the certificates for a data node's PgBouncer. This class is not
+ * thread-safe.
+ */
 final class PortSettingsSource {
   private final ServerContext server;
   private final Optional<SignedSettings> signed;

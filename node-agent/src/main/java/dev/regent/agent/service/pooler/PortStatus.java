@@ -21,7 +21,7 @@ final class PortStatus {
     this.node = node;
   }
 
-  /** Empty while the process does not answer. */
+  /** Returns the port's last state, or empty while its PgBouncer does not answer. */
   Optional<PoolerReport.Port> report() {
     return report;
   }
@@ -44,7 +44,10 @@ final class PortStatus {
     idle = hasNoTransaction;
   }
 
-  /** Returns whether the port has no open transaction since {@link #wantIdle}, or no process. */
+  /**
+   * Returns whether the port has been seen without an open transaction since the last call of
+   * {@link #wantIdle}, or its PgBouncer does not answer.
+   */
   boolean isIdle() {
     return idle || report.isEmpty();
   }
@@ -59,8 +62,9 @@ final class PortStatus {
   }
 
   /**
-   * Stores the port's state. The node is notified at once of a new answer to a drain request, and
-   * of a verdict that moves clients. Other changes go out with the next regular report.
+   * Stores the port's state. The node is notified at once of a new answer to a request to pause
+   * (see {@link DrainRequests}), and of a new verdict, unless the port takes clients both before
+   * and after. Other changes go out with the next regular report.
    */
   void publish(Optional<PoolerReport.Port> nextReport, PoolerVerdict nextVerdict) {
     boolean hasAnswered = !answer(nextReport).equals(answer(report));

@@ -111,7 +111,7 @@ final class PortTarget {
     }
   }
 
-  /** Queries that were left to finish on another server are failed if that server dies. */
+  /** Aborts the queries that were left to finish on the previous server if that server has died. */
   void watchFormerTarget(PgBouncerProcess pgbouncer, Routes routing) throws IOException {
     if (mayUseFormerTarget) {
       mayUseFormerTarget = pgbouncer.openTransaction(true).isPresent();
@@ -122,9 +122,10 @@ final class PortTarget {
   }
 
   /**
-   * Returns whether a server counts as alive. For the read port it is enough that PostgreSQL
-   * answers, because it can finish queries while its daemon is silent. Other daemons also seem
-   * silent for a moment after this one has started or was frozen.
+   * Returns whether a server counts as alive, which it does while its daemon reports. For the read
+   * port it is enough that PostgreSQL answers, because it can finish queries without its daemon.
+   * Other daemons' reports are also missing for a moment after this daemon has started or was
+   * frozen.
    */
   private boolean isAlive(NodeId server, Routes routing) {
     return routing.isHeard(server) || (files.kind() == PoolerPort.READ && answers(server));
@@ -195,8 +196,9 @@ final class PortTarget {
   }
 
   /**
-   * Returns whether the server of a silent daemon can be this port's target. A former primary comes
-   * back as a standby, so a closed port reopens only if the server confirms that it is the primary.
+   * Returns whether a server whose daemon has stopped reporting can be this port's target. A former
+   * primary comes back as a standby, so a closed port reopens only if the server confirms that it
+   * is the primary.
    */
   private boolean answers(NodeId silent) {
     boolean stopped = isStopped.getAsBoolean();

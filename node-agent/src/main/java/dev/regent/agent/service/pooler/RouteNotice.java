@@ -17,10 +17,12 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * What a data node tells the poolers on application machines. Its daemon keeps this in a file, and
- * they read the file through the function {@code regent_pooler.route()}.
+ * What a data node tells each {@link ApplicationPooler}: which statements its server takes, and the
+ * pooler's settings. The daemon keeps this in a file, which the poolers read through the function
+ * {@code regent_pooler.route()}.
  *
- * @param drain present while the node is about to stop its server
+ * @param drain the ID of the node's request that poolers pause, present while the node is about to
+ *     stop its server
  * @param port the first of the pooler's ports
  */
 record RouteNotice(
@@ -99,7 +101,10 @@ record RouteNotice(
     }
   }
 
-  /** A node of release 0.3.0 publishes only the pool size. */
+  /**
+   * Reads the machine's share of connections. It is derived from the pool size for a node of
+   * release 0.3.0, which publishes only that.
+   */
   private static Share share(Properties fields) {
     int poolSize = Integer.parseInt(fields.getProperty("pool-size"));
     return fields.containsKey("connections")

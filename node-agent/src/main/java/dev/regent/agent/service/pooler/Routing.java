@@ -28,13 +28,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Decides where each port of a data node's pooler sends its statements. It is pure.
+ * Decides where each port of a data node's pooler sends its statements. It has no side effects. A
+ * daemon is silent if it has not reported for a second, or for two renewal intervals if that is
+ * longer.
  *
- * @param recent the reports of the data nodes that have not fallen silent
- * @param tags what operators have said about each node
+ * @param recent the reports of the data nodes whose daemons are not silent
+ * @param tags the tags that operators have set on each node
  * @param isNear whether a node is known to be in the same zone as this one
  * @param holder the node that the ledger allows to be the primary
- * @param paused whether automatic failover is paused, so that silent daemons mean nothing
+ * @param paused whether automatic failover is paused, so that a server keeps its role even if its
+ *     daemon is silent
  */
 record Routing(
     NodeId self,
@@ -137,7 +140,12 @@ record Routing(
     return primaryReport().map(Routing::node).equals(Optional.of(self));
   }
 
-  /** Returns what this node's own server offers, given what it offered so far. */
+  /**
+   * Returns which statements this node's own server takes from application machines.
+   *
+   * @param before the previous result, because a standby that already serves readers may lag
+   *     further
+   */
   RouteNotice.Offer offer(RouteNotice.Offer before) {
     Optional<NodeId> here = Optional.of(self);
     if (primary().equals(here)) {
@@ -152,7 +160,10 @@ record Routing(
     return primaryReport().filter(Routing::admits).map(Routing::node);
   }
 
-  /** A former primary's last report can still be recent, so the newest lease wins. */
+  /**
+   * Returns the primary's report. A former primary's last report can still be recent, so the report
+   * with the highest fencing token wins.
+   */
   private Optional<NodeReport> primaryReport() {
     return recent.stream()
         .filter(Routing::isPrimary)
@@ -161,7 +172,10 @@ record Routing(
                 report -> report.lease().map(Token::revision).orElse(Revision.NONE)));
   }
 
-  /** Prefers a standby in this zone (Z5), then the current one, and then this machine's. */
+  /**
+   * Chooses a standby for readers. It prefers one in this zone (Z5), then the current one, and then
+   * this machine's.
+   */
   private Optional<NodeId> standby(Optional<NodeId> current) {
     Predicate<NodeReport> isCurrent = report -> current.equals(Optional.of(node(report)));
     return recent.stream()

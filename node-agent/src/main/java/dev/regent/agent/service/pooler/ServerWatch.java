@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An application machine's session with one data node. It sends the pooler's state and receives the
- * node's {@link RouteNotice}.
+ * The session of an {@link ApplicationPooler} with one data node. It sends the pooler's state and
+ * receives the node's {@link RouteNotice}.
  */
 final class ServerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);

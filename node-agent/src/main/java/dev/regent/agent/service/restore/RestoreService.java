@@ -42,8 +42,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Does the work of each committed stage of a restore on this node, and reports the result to the
- * leader. It decides nothing, and never touches the data directory. A new stage interrupts the work
- * of the previous one, and a new daemon starts the current stage again.
+ * leader. The backup is restored into a separate directory with a server of its own, the {@link
+ * RestoredCopy}. This service decides nothing, and never touches the live data directory. A new
+ * stage interrupts the work of the previous one, and a new daemon starts the current stage again.
  */
 public final class RestoreService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreService.class);
@@ -194,7 +195,10 @@ public final class RestoreService implements Service {
     }
   }
 
-  /** Has the primary archive its WAL. Returns false also if the primary cannot be asked. */
+  /**
+   * Has the primary archive its current WAL, and returns whether that timed out. The result is
+   * false if the primary cannot be asked.
+   */
   private boolean isBehindAfterFlush(NodeId primary) {
     Endpoint endpoint =
         live.peers().now().stream()

@@ -33,7 +33,10 @@ final class RoundTrips {
     latest.keySet().removeIf(voters.negate());
   }
 
-  /** Returns the farthest voter among those that have answered often enough. */
+  /**
+   * Returns the voter with the longest round trip, among those that have answered {@link #SAMPLES}
+   * times.
+   */
   Optional<RoundTrip> farthest() {
     return latest.entrySet().stream()
         .filter(voter -> voter.getValue().size() == SAMPLES)

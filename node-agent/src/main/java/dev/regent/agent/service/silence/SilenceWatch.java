@@ -27,7 +27,10 @@ import java.util.Optional;
  */
 public final class SilenceWatch {
 
-  /** Shorter silences are recorded only if they are unusual for a short renew interval. */
+  /**
+   * A shorter gap between renewals is recorded only if it exceeds the renew interval by {@link
+   * RenewalGaps#UNUSUAL}. A shorter hang of PostgreSQL is never recorded.
+   */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   private final SilenceLog log;

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 /** The secret values that a node knows. They are removed even where no pattern would find them. */
 final class KnownSecrets {
   /**
-   * The minimum length of a secret. A shorter text also occurs by chance, and removing it would
-   * garble the logs.
+   * The minimum length of a secret, except for the passwords in Regent's own files. A shorter text
+   * also occurs by chance, and removing it would garble the logs.
    */
   private static final int SHORTEST_SECRET = 6;
 
@@ -40,7 +40,7 @@ final class KnownSecrets {
   private static final Pattern URL_PATH = Pattern.compile("://[^/]*+/(.{16,})");
   private static final PostgresFiles OWN = new PostgresFiles(() -> Account.SELF);
 
-  /** The longest comes first, because one secret can contain another. */
+  /** The secrets, with the longest first, because one secret can contain another. */
   private final SortedSet<String> values =
       new TreeSet<>(
           Comparator.comparingInt(String::length)

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the trust lists that a starting node has missed. It compares all lists before it merges
- * any, because this node still trusts a node that was excluded while it was down, and that node may
- * answer first (K6).
+ * Fetches the other nodes' {@link TrustList}s when a node starts, to learn the changes of keys that
+ * it has missed. It compares all lists before it merges any, because this node still trusts a node
+ * that was excluded while this one was down, and the excluded node may answer first (K6).
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 /** A request to add client names to a database cluster, or to remove some (E5). */
 public record ClientNameChange(String database, List<String> names, boolean remove) {
-  /** Returns the entries that make the change. One bad name refuses the whole request. */
+  /**
+   * Returns the entries for the trust list that make the change. If any name is invalid, the whole
+   * request is refused.
+   */
   List<TrustEntry> entries(ClientNames known) throws NodeRequest.Refused {
     List<String> present = known.all();
     List<String> wanted = names.stream().map(ClientNames::normalize).distinct().toList();

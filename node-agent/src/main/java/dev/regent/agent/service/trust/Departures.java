@@ -22,8 +22,8 @@ import java.util.TreeSet;
 
 /**
  * Notices that a node has left the ledger, by {@code remove-node} or {@code recover}, and marks it
- * as removed in the trust list (K2). A file remembers the members, because a node that has been
- * invited but not added yet is missing from the ledger too.
+ * as removed in the trust list, which records the nodes' keys (K2). A file remembers the members,
+ * because a node that has been invited but not added yet is missing from the ledger too.
  */
 final class Departures {
   private final TrustStore store;
@@ -50,7 +50,10 @@ final class Departures {
         : file;
   }
 
-  /** Returns the nodes of all database clusters, or nothing while a ledger is changing. */
+  /**
+   * Returns the nodes of all database clusters, or nothing while the newest entry of any ledger may
+   * be uncommitted.
+   */
   Optional<Set<NodeId>> members() {
     Set<NodeId> members = new TreeSet<>();
     for (DatabaseSettings database : store.get().databases()) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /**
  * Decides whether a primary with a fault of its own machine asks to be replaced (F5, Q3, Q10). The
- * coordinator checks the request like an operator's, so it can never lose a commit.
+ * coordinator checks the request like an operator's, so the change of primary never loses a commit.
  *
  * @param acceptedAt when the coordinator last accepted such a request from this node
  * @param forced whether that request was a failover
@@ -45,7 +45,10 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
       this.freePercent = freePercent;
     }
 
-    /** Returns the cause for which the rules for disk space ask for a switchover, if they do. */
+    /**
+     * Returns the cause of a switchover if the actions that {@link SpaceRules} has chosen include
+     * one.
+     */
     public static Optional<Cause> of(List<SpaceRules.Action> due) {
       return due.contains(SpaceRules.Action.MOVE_WRITES)
           ? Optional.of(STOPPED_WRITES)

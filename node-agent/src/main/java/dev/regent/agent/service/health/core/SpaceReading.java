@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * One measurement of a volume.
  *
- * @param reserveBytes the size of the reserve file when it is allocated
+ * @param reserveBytes the allocated size of the reserve file, which holds disk space that is
+ *     released for WAL in an emergency (F3)
  * @param usage empty until it has been measured, which happens only while space is low
  */
 public record SpaceReading(

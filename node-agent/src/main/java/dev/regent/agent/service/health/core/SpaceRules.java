@@ -23,7 +23,10 @@ public final class SpaceRules {
   /** Writes are stopped when the free space would last less than this at the current burst rate. */
   private static final Duration BRAKING_TIME = Duration.ofSeconds(15);
 
-  /** A warning names a replication slot for this long before Regent limits the slot's WAL. */
+  /**
+   * A warning must have named a replication slot for this long before Regent limits the WAL that
+   * slots may retain.
+   */
   private static final Duration SLOT_NOTICE = Duration.ofSeconds(30);
 
   /** Stopped writes are reconsidered after the free space has been steady for this long. */
@@ -37,7 +40,10 @@ public final class SpaceRules {
   private final long room;
   private final long threshold;
 
-  /** What the node should do now. The lasting measures are in the {@link SpaceState}. */
+  /**
+   * What the node should do once, now. Measures that stay in effect, such as stopped writes, are in
+   * the {@link SpaceState}.
+   */
   public enum Action {
     RELEASE_RESERVE,
     ALLOCATE_RESERVE,
@@ -221,8 +227,9 @@ public final class SpaceRules {
   }
 
   /**
-   * Returns the free space below which the reserve file is released. PostgreSQL needs two WAL
-   * segments to start, and a burst must not fill the volume before the next measurement.
+   * Returns the free space below which the preallocated reserve file is released (F3). PostgreSQL
+   * needs two WAL segments to start, and a burst must not fill the volume before the next
+   * measurement.
    */
   private long reserveIsNeededBelow() {
     return Math.max(FOUR_SEGMENTS / 2, Math.min(threshold, 2 * trend.burstRate()));

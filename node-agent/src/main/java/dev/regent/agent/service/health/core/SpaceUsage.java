@@ -3,11 +3,12 @@ package dev.regent.agent.service.health.core;
 import java.util.Optional;
 
 /**
- * What takes the room on one volume, in bytes (F2).
+ * What occupies the space of one volume, in bytes (F2).
  *
  * @param slot the replication slot that retains the most WAL
  * @param spareWal old WAL that neither the archiver nor a slot needs
- * @param kept the directories that Regent keeps beside the data directory
+ * @param kept the directories that Regent retains beside the data directory, such as a replaced
+ *     data directory
  * @param other files that belong neither to PostgreSQL nor to Regent
  */
 public record SpaceUsage(

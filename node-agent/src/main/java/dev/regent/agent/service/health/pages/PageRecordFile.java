@@ -26,7 +26,8 @@ record PageRecordFile(Layout layout) {
 
   /**
    * Returns the data directory's inode number as its identity. A new directory cannot reuse the
-   * number, because Regent retains the directory that it replaces.
+   * number, because it is created while the old one still exists. A directory that is overwritten
+   * in place, such as a mount point, keeps its number.
    */
   String currentDirectory() throws IOException {
     return Long.toString(layout.files().inode(layout.data()));

@@ -22,7 +22,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Keeps the mark of a damaged data directory, and runs the scans that set and clear it (Q1, Q2).
+ * Records whether the data directory has damaged pages, and runs the checksum scans that set and
+ * clear that mark (Q1, Q2).
  */
 public final class PageWatch {
   private static final Duration RETRY = Duration.ofHours(1);
@@ -39,9 +40,10 @@ public final class PageWatch {
   private Optional<PageRecord> stored;
 
   /**
-   * What the running server says.
+   * The checksum settings and statistics of the running server.
    *
-   * @param megabytesPerSecond the rate of a scan that no operator is waiting for; 0 turns it off
+   * @param megabytesPerSecond the rate of a scan that no operator is waiting for; 0 turns such
+   *     scans off
    */
   public record Facts(boolean checksums, Instant lastFailure, int megabytesPerSecond) {}
 
@@ -80,7 +82,10 @@ public final class PageWatch {
     return now;
   }
 
-  /** Brings the weekly scan forward, unless one has begun since damage was suspected. */
+  /**
+   * Makes the weekly scan due at the time when damage was suspected. Nothing changes if a scan that
+   * began later has finished, or if the damage is already known.
+   */
   public synchronized void suspect(Instant at) {
     if (Stream.of(scanned, known.flatMap(PageRecord::clean))
         .flatMap(Optional::stream)

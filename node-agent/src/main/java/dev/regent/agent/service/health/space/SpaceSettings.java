@@ -54,8 +54,8 @@ final class SpaceSettings {
   }
 
   /**
-   * Writes the settings that the volumes need, and reloads PostgreSQL if they have changed. An
-   * empty file is not deleted, because PostgreSQL may be about to include it.
+   * Writes the settings that the volumes need, and reloads PostgreSQL if they have changed. The
+   * file is kept even when it is empty, because PostgreSQL may be about to include it.
    */
   void apply(List<WatchedVolume.Result> volumes) throws IOException {
     SortedMap<String, String> wanted = wanted(volumes);

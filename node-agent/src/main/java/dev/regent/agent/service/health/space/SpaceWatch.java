@@ -88,7 +88,10 @@ public final class SpaceWatch {
     statements.checkpoint();
   }
 
-  /** Takes one step, and returns the time until the next. */
+  /**
+   * Measures each volume, carries out the actions that are due, and returns the time until the next
+   * call.
+   */
   public Duration step(Autonomy autonomy) {
     server.checks().run("which volumes the server uses", this::discoverIfDue);
     List<WatchedVolume.Result> results = new ArrayList<>();
@@ -145,7 +148,8 @@ public final class SpaceWatch {
       case END_WRITERS -> statements.endWriters();
       case CHECKPOINT -> statements.checkpoint();
       case GIVE_UP_COPIES, SWITCH_OVER, MOVE_WRITES -> {
-        // Other services poll for these actions: those that own the copies, and HealthService.
+        // Other code polls for these actions. The owners of restored copies and of an online
+        // upgrade's second server delete them, and HealthService requests the switchover.
       }
     }
   }

@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what takes the room on a volume. It reads every directory, so it can take long. */
+/**
+ * Finds out what occupies the space of a volume. It reads all of the server's directories there, so
+ * it can take a long time.
+ */
 record UsageSurvey(ServerContext server, KeptFiles kept, Path volume) {
   private static final Logger LOG = LoggerFactory.getLogger(UsageSurvey.class);
   private static final String END =

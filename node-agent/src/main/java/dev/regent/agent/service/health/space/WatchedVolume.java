@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One volume of a server, with the state of its rules. */
+/** One volume of a server, with the state that {@link SpaceRules} keeps for it. */
 final class WatchedVolume {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedVolume.class);
 
@@ -39,7 +39,7 @@ final class WatchedVolume {
 
   private record Surveyed(Optional<SpaceUsage> usage, long free, long endedAt, Duration took) {}
 
-  /** What one measurement has led to. */
+  /** One measurement of the volume, and the decision that followed from it. */
   record Result(Path path, VolumeState measured, SpaceReading reading, SpaceRules.Step step) {
     SpaceState state() {
       return step.next();

@@ -121,14 +121,15 @@ public final class Announcer {
         new Announcer(source, sequence, promotion.timeline(), tracks), List.of(message));
   }
 
-  /** Returns the messages about the problems that have not ended. */
+  /** Returns the message that announced each problem whose end has not been announced yet. */
   public List<Notification> open() {
     return tracks.values().stream().flatMap(track -> track.beginning().stream()).toList();
   }
 
   /** Returns what the ledger should record, given the messages that wait for each receiver. */
   public Announced toRecord(SortedMap<String, List<Notification>> waiting) {
-    // The longest queue gives the order. Another may hold a message that only its receiver refuses.
+    // The longest queue determines the order. A shorter queue may begin with an older message that
+    // only its own receiver has refused.
     List<Notice> undelivered =
         waiting.values().stream()
             .sorted(Comparator.comparingInt(queue -> -queue.size()))

@@ -4,16 +4,20 @@ import dev.regent.protocol.notify.Notice;
 import dev.regent.protocol.notify.Problem;
 
 /**
- * One message.
+ * One notification.
  *
- * @param subject identifies the problem from its beginning to its end, or the role change
+ * @param subject the ID that all messages about one occurrence of a problem share, or the ID of a
+ *     promotion
  */
 public record Notification(Notice.Kind kind, String subject, Problem problem, String text) {
   Notice notice() {
     return new Notice(kind, subject, problem);
   }
 
-  /** A message that is sent again, also by another coordinator, has the same ID. */
+  /**
+   * Returns the message's ID. A message that is sent again has the same ID, even if another
+   * coordinator sends it.
+   */
   public String id() {
     return kind == Notice.Kind.ENDED ? subject + "-ended" : subject;
   }

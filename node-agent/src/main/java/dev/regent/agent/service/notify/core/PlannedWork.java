@@ -52,10 +52,11 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
   }
 
   /**
-   * Returns the work after another observation. A planned role change concerns all data nodes, and
-   * a failover ends the allowance for earlier work.
+   * Returns the planned work after another observation. A planned role change counts as work on all
+   * data nodes. A failover clears the record, so that earlier work no longer excuses any problem.
    *
-   * @param workedOn the nodes that are being restarted, copied, removed, maintained or shut down
+   * @param workedOn the nodes that are being restarted, reinitialized, removed, maintained or shut
+   *     down
    */
   public PlannedWork after(
       Phase phase, Set<NodeId> workedOn, Set<NodeId> dataNodes, MonotonicTime now) {

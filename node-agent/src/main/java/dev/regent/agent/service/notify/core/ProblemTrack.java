@@ -50,7 +50,11 @@ record ProblemTrack(
         unrecorded);
   }
 
-  /** Returns the track after its next message, if one is due. */
+  /**
+   * Returns this problem's state after its next message, or empty if no message is due.
+   *
+   * @param prefix the start of the ID of a new message
+   */
   Optional<ProblemTrack> announced(String prefix, MonotonicTime now) {
     Duration untilEnd = isFlapping() ? QUIET : Cause.STEADY;
     Duration wait = present ? cause.patience() : untilEnd;

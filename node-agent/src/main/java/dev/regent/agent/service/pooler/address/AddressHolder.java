@@ -10,7 +10,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out the {@link AddressChoice} for one address. For one thread at a time. */
+/**
+ * Adds, renews and removes the pooler's address on this machine, as {@link AddressChoice} decides.
+ * This class is not thread-safe.
+ */
 final class AddressHolder {
   private static final Logger LOG = LoggerFactory.getLogger(AddressHolder.class);
   private static final Duration RENEWAL = Duration.ofSeconds(1);
@@ -37,9 +40,13 @@ final class AddressHolder {
   private MonotonicTime renewAt;
   private MonotonicTime lastHeld;
 
-  /** What a holder needs from its node. */
+  /** What this class needs from its data node. */
   interface Node {
-    /** Throws an exception that says why this node cannot hold the address. */
+    /**
+     * Finds the network device for the address.
+     *
+     * @throws IOException with the reason why this node cannot hold the address
+     */
     LocalAddress find(String address) throws IOException;
 
     /** Runs a step while the pooler has no open transaction, or after a bounded wait for that. */

@@ -25,7 +25,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads an {@link AddressView} from a voter's state, and probes the port of a silent holder. */
+/**
+ * Builds an {@link AddressView} from a voter's state. If the node that holds the pooler's address
+ * has stopped reporting, it also probes that node's pooler port.
+ */
 record AddressViews(
     VoterState voter, PoolerPlan plan, Reachability reachability, MonotonicTime now) {
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The pooler's address on this machine. This class never changes an address that another program
- * has configured. It recognizes its own by the short lifetime.
+ * has configured. It recognizes an address that Regent added by its short lifetime.
  */
 final class LocalAddress {
   private static final Logger LOG = LoggerFactory.getLogger(LocalAddress.class);

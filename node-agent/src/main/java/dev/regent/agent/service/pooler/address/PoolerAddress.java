@@ -43,8 +43,8 @@ public final class PoolerAddress implements Service {
   /**
    * Creates the service.
    *
-   * @param conflict says why an address is not allowed. Each node checks that itself, because a
-   *     stolen witness can write to the ledger.
+   * @param conflict says why an address is not allowed. Each node checks that itself, because an
+   *     attacker who controls the witness can write to the ledger.
    * @param changed receives each new {@link #status}
    */
   public PoolerAddress(

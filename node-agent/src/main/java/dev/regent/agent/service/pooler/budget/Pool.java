@@ -22,7 +22,7 @@ public record Pool(
     return servers > loggingIn;
   }
 
-  /** Returns how many connections the pool would have at this pool size. */
+  /** Returns how many connections the pool would need for its present clients at this pool size. */
   int demand(int size) {
     return Math.min(forLookups ? 1 : size, servers + Math.max(0, waiting - loggingIn));
   }

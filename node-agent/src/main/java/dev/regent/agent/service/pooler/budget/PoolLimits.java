@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The settings that keep one PgBouncer process within its allowance of server connections.
- * PgBouncer limits a pool, a role and a database, but not their sum, so Regent recomputes these
- * settings after each reading of the pools. None of them ends a transaction or refuses a client.
+ * The settings that keep one PgBouncer process within its allowance of server connections (see
+ * {@link Share#allowance}). PgBouncer limits a pool, a role and a database, but not their sum, so
+ * Regent recomputes these settings each time that it reads SHOW POOLS. None of them ends a
+ * transaction or refuses a client.
  *
  * @param poolSize the connections that a pool may keep
  * @param growthLimit the size up to which a pool may open connections before the next reading
@@ -36,7 +37,10 @@ public record PoolLimits(
     CLOSE_BUSY
   }
 
-  /** Returns the limits with the largest pool size, up to {@code fullSize}, at which all fit. */
+  /**
+   * Returns the limits with the largest pool size, up to {@code fullSize}, at which all pools
+   * together fit into the allowance.
+   */
   public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
     // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 public record Contact(
     boolean hasMajority, boolean missesPrimary, Duration electionLimit, Duration revocationLimit) {
   /**
-   * The value for an application machine, which never closes a port because its clients have no
-   * other pooler to go to.
+   * The value for a pooler on a machine outside the cluster, which never closes a port because its
+   * clients have no other pooler to go to.
    */
   public static final Contact FULL = new Contact(true, false, Duration.ZERO, Duration.ZERO);
 

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a server whose daemon is silent whether it is still the primary. A node that is cut off from
- * the other daemons has no other way to learn that the server has come back as a standby.
+ * Asks a server whose daemon has stopped reporting whether it is still the primary. A node that is
+ * cut off from the other daemons has no other way to learn that the server has come back as a
+ * standby.
  */
 public final class RoleProbe {
   private static final Logger LOG = LoggerFactory.getLogger(RoleProbe.class);

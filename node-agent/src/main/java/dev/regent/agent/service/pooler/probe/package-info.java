@@ -1,4 +1,4 @@
-/** Asks a server directly while its daemon is silent. */
+/** Probes a PostgreSQL server or a pooler directly while its node's daemon sends no reports. */
 @NullMarked
 package dev.regent.agent.service.pooler.probe;
 

@@ -144,16 +144,18 @@ public record AddressChoice(
   }
 
   /**
-   * Keeps the address, and announces it only once this node is steady. A node that was frozen or
-   * cut off may have a successor, whose clients it must not attract.
+   * Keeps the address, and announces it only after this daemon has run for a while with a majority
+   * and without freezing. A node that was frozen or cut off may have a successor, whose clients it
+   * must not attract.
    */
   private Action keep(AddressView view) {
     return isSteady(view) ? Action.ANNOUNCE : Action.RENEW;
   }
 
   /**
-   * Returns whether this node must release the address to another holder. A working pooler wins.
-   * Between equals, the node that took the address later wins, because it has the clients.
+   * Returns whether this node must release the address to another node that holds it too. A working
+   * pooler wins. Between equals, the node that took the address later wins, because it has the
+   * clients.
    */
   private boolean yieldsTo(Peer rival, AddressView view) {
     if (rival.isReady() != works(view)) {
@@ -205,8 +207,8 @@ public record AddressChoice(
 
   /**
    * Returns whether the last holder has just reported that it released the address. A report that
-   * does not mention the address proves nothing, because a restarted daemon sends those while it
-   * still has it.
+   * does not mention the address proves nothing, because a restarted daemon sends such reports
+   * while its machine still has the address.
    */
   private boolean wasJustReleased(AddressView view) {
     return former
@@ -218,8 +220,8 @@ public record AddressChoice(
   }
 
   /**
-   * Returns whether the pooler of a silent node probably still serves clients. PgBouncer runs
-   * without its daemon, but cannot then follow a change of primary.
+   * Returns whether the pooler of a node that has stopped reporting probably still serves clients.
+   * PgBouncer runs without its daemon, but cannot then follow a change of primary.
    */
   private static boolean serves(Peer silent, AddressView view) {
     boolean isOutdated =

@@ -57,8 +57,8 @@ public record AddressView(
   /** The timings of the cluster's profile that matter here. */
   public record Timings(Duration reportInterval, Duration electionTimeout) {
     /**
-     * Returns the time without a report after which another node counts as silent. If this node is
-     * the one that is cut off, it finds that out sooner.
+     * Returns the time without a report after which another node counts as silent. If this node
+     * itself is cut off, it notices the loss of its majority before this time has passed.
      */
     public Duration silence() {
       return reportInterval.plus(electionTimeout.multipliedBy(2));
