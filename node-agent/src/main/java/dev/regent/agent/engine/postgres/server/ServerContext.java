@@ -37,8 +37,10 @@ import java.util.function.LongSupplier;
  * @param deaths how often the guard has reported that its PostgreSQL exited
  * @param warnings the findings of checks, for {@code regent status}
  * @param checks which checks keep failing
- * @param needsRoom whether a copy beside this server must give up its room (F9)
- * @param copying the progress of a running copy, for {@code regent status}
+ * @param needsRoom whether this server is short of disk space, so that a restored copy or an
+ *     upgrade's copy beside it must free its space (F9)
+ * @param copying the progress of a running base backup, restore or rewind, for {@code regent
+ *     status}
  */
 public record ServerContext(
     PostgresSettings settings,
@@ -60,7 +62,7 @@ public record ServerContext(
     StartValues startValues,
     FileWriters writers) {
 
-  /** Whether the session has read the configuration files since a point in time. */
+  /** Tests whether the session has read the configuration files since a point in time. */
   public static final String LOADED_SINCE = "SELECT pg_conf_load_time() >= ?::timestamptz";
 
   private static final Duration STEP = Duration.ofMillis(5);
@@ -197,9 +199,9 @@ public record ServerContext(
   }
 
   /**
-   * Reloads, and waits until the working session has the new settings. The postmaster signals that
-   * session during its own reload, and forks no backend before it has finished. Other processes may
-   * reload a moment later.
+   * Reloads, and waits until the running job's session has the new settings. The postmaster signals
+   * that session during its own reload, and forks no backend before it has finished. Other
+   * processes may reload a moment later.
    */
   public void reloadSeen() throws JobFailed, IOException {
     reloadSeen(() -> {});

@@ -13,8 +13,9 @@ public record ServerSecrets(ServerContext server) {
   /** Rewrites the server's password file and certificates, and has it load them. */
   public void write() throws IOException {
     server.config().writePassfile();
-    // Fail if a new certificate cannot be issued. A start may fall back to the previous one, but a
-    // rotation is about to distrust the authority that signed it.
+    // Fail if a new certificate cannot be issued. A start may fall back to the previous
+    // certificate, but a rotation must not, because it is about to distrust the authority that
+    // signed that certificate.
     if (server.settings().security().isPresent()) {
       server.settings().security().get().requireCurrentCertificate();
     }
@@ -38,7 +39,8 @@ public record ServerSecrets(ServerContext server) {
   /**
    * Ends the sessions of Regent's roles that began before this time (A5).
    *
-   * @return false while a login from before that time could still finish
+   * @return false if the call must be repeated later, because a login that began before that time
+   *     could still finish
    */
   public boolean endSessionsBefore(String time) throws JobFailed {
     try (SqlSession session = server.sessions().fresh()) {

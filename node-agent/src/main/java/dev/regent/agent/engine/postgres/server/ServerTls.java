@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The TLS settings of this node's server, and of its connections to the other data nodes.
  *
- * <p><b>Guarantees.</b> The certificates do not depend on the date. The files lie outside the data
- * directory, because a new copy replaces that directory.
+ * <p><b>Guarantees.</b> The certificates are valid whatever date a clock shows. The files lie
+ * outside the data directory, because a base backup replaces that directory.
  */
 public record ServerTls(PostgresSettings settings) {
   /** Matches the parameters of {@link #conninfo} in a connection string. */
@@ -65,14 +65,21 @@ public record ServerTls(PostgresSettings settings) {
     }
   }
 
-  /** Returns the TLS settings of the lowest precedence, which any other setting overrides. */
+  /**
+   * Returns the TLS settings of the lowest precedence, which any other setting overrides. There are
+   * none if TLS is off, or if the data directory has a certificate or key at PostgreSQL's default
+   * path.
+   */
   public Map<String, String> defaults() {
     return mode() == PostgresTls.OFF || usual().stream().anyMatch(settings.files()::exists)
         ? Map.of()
         : serving();
   }
 
-  /** Lets the server verify the poolers' certificates. Every other setting overrides this. */
+  /**
+   * Returns the setting that lets the server verify the poolers' certificates. Any other value of
+   * that setting overrides it.
+   */
   Map<String, String> forPoolers() {
     return mode() != PostgresTls.OFF && settings.files().exists(Layout.of(settings).poolerMarker())
         ? Map.of("ssl_ca_file", file(AUTHORITY))

@@ -52,7 +52,10 @@ public final class Sessions implements AutoCloseable {
   private Optional<SqlSession> working = Optional.empty();
   private volatile boolean wasIdle;
 
-  /** The maintenance database that this node's catalog named last. */
+  /**
+   * The {@link MaintenanceDatabase} that was found to be the preferred one at the last check of
+   * this node's catalog.
+   */
   private volatile String preferred = MaintenanceDatabase.USUAL;
 
   /** The database in which a login to this node's server is tried first. */
@@ -66,7 +69,7 @@ public final class Sessions implements AutoCloseable {
     this(settings, _ -> false);
   }
 
-  /** No session is opened on the server of an excluded node (K6). */
+  /** Creates an instance that opens no session on the server of an excluded node (K6). */
   Sessions(PostgresSettings settings, Predicate<Endpoint> isExcluded) {
     this.settings = settings;
     this.isExcluded = isExcluded;
@@ -134,7 +137,7 @@ public final class Sessions implements AutoCloseable {
   }
 
   /**
-   * Marks the working session to be tested before its next use, since it may have ended unnoticed
+   * Marks the jobs' session to be tested before its next use, since it may have ended unnoticed
    * between jobs. Never blocks.
    */
   public void beginJob() {
@@ -262,8 +265,8 @@ public final class Sessions implements AutoCloseable {
   }
 
   /**
-   * Opens an ordinary session, for one that may be held for long and so must not use up a WAL
-   * sender that a standby needs.
+   * Opens an ordinary session, never a WAL sender session. A session that is held for long must not
+   * use up a WAL sender that a standby needs.
    */
   SqlSession ordinary(Endpoint endpoint) throws JobFailed {
     return open(endpoint, new Properties());
@@ -291,7 +294,10 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /** Each attempt gets a copy of the properties, because a login adds to them. */
+  /**
+   * Opens a session in the first usable maintenance database. Each attempt gets a copy of the
+   * properties, because a login adds to them.
+   */
   private SqlSession open(Endpoint endpoint, Properties properties) throws JobFailed {
     return MaintenanceDatabase.open(
         firstOn(endpoint), database -> open(endpoint, database, (Properties) properties.clone()));

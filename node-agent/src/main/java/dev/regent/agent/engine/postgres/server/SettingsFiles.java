@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Concatenates all configuration files that a server reads. Equal texts imply equal settings. */
+/**
+ * Concatenates the configuration files that a server reads. If two texts are equal, so are the
+ * settings, except for those of {@link ConfigFiles.Dynamic}.
+ */
 public final class SettingsFiles {
   /** PostgreSQL's own limit on nested includes. */
   private static final int MOST_NESTED = 10;

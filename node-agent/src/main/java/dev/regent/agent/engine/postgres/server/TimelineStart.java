@@ -24,7 +24,10 @@ public record TimelineStart(ServerContext server, Tool tool) {
   /** A checkpoint record and a page header fit into this many bytes. */
   private static final long LAST_RECORD_BYTES = 160;
 
-  /** Returns whether the timeline is known to begin with the end of a shutdown checkpoint. */
+  /**
+   * Returns whether the last WAL record before the timeline's start is known to be a shutdown
+   * checkpoint.
+   */
   public boolean followsShutdown(TimelineHistory history, long segmentBytes) throws IOException {
     Lsn begin = history.begin().orElse(Lsn.ZERO);
     long back = Math.min(LAST_RECORD_BYTES, begin.value() % segmentBytes);

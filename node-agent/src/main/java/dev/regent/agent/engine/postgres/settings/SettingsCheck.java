@@ -94,8 +94,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns whether Regent started the server. Otherwise the server uses the operator's own files,
-   * from which Regent must remove nothing.
+   * Returns whether Regent started the server. If it did not, the server uses the operator's own
+   * files, from which Regent must remove nothing.
    */
   private boolean isStartedByRegent(SqlSession session) throws JobFailed {
     return session

@@ -88,7 +88,10 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
         .orElse(output);
   }
 
-  /** Refuses a lower value, because every start begins in recovery, which would reject it (M15). */
+  /**
+   * Returns a problem if {@code next} is lower than the present value of one of the {@link
+   * RecoveryMinimums}. Every start begins in recovery, which would reject the lower value (M15).
+   */
   private Optional<String> lowers(String name, long next) {
     try (SqlSession session = server.sessions().beside()) {
       String now = session.value("SELECT setting FROM pg_settings WHERE name = ?", name);

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the cluster-wide settings to this node's server (M14). They take effect immediately, and
- * are applied again if the data directory is replaced by a copy with older ones.
+ * Applies the cluster-wide settings to this node's server (M14). They are written and reloaded
+ * immediately, and again if the data directory is replaced by a copy that has older settings.
  */
 public final class SharedSettings implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SharedSettings.class);
@@ -57,8 +57,8 @@ public final class SharedSettings implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns the reasons to refuse settings before PostgreSQL validates them, since validation loads
-   * the files that they name.
+   * Returns the reasons to refuse settings without letting PostgreSQL validate them. This check
+   * must come first, because the validation loads the files that the settings name.
    */
   public List<String> refusals(ServerSettings settings) {
     if (signed.filter(one -> !one.isSigned(settings)).isPresent()) {

@@ -47,7 +47,8 @@ public final class SignedSettings {
   private final Layout layout;
 
   /**
-   * Not static, because an unsecured node calls {@link #setAside} at startup and needs no mapper.
+   * The mapper is not static, because an unsecured node calls {@link #setAside} at startup and
+   * needs no mapper.
    */
   private final ObjectMapper mapper = new ObjectMapper();
 
@@ -125,17 +126,16 @@ public final class SignedSettings {
   }
 
   /**
-   * Stores and returns {@code told} if it is signed and newer. Otherwise returns the stored
-   * settings.
+   * Stores and returns the leader's settings, {@code told}, if they are signed and newer than the
+   * stored settings. Otherwise returns the stored settings.
    */
   synchronized Optional<ServerSettings> admit(Optional<ServerSettings> told) throws IOException {
     return newest(told).map(Content::settings);
   }
 
   /**
-   * Returns the settings that apply on this node, given those in the ledger. Until the current
-   * authority has signed any settings, those in the data directory apply, which PostgreSQL also
-   * uses.
+   * Returns the settings that apply on this node, given those in the ledger. Until this node has
+   * received signed settings, those in the data directory apply, which PostgreSQL also uses.
    *
    * @return nothing if none are signed and the node has no copy of the database
    */

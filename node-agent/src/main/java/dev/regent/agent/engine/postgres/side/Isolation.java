@@ -5,19 +5,25 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The settings that keep a second server from disturbing the live one and its surroundings. */
+/**
+ * The settings that keep a second PostgreSQL server on a data node from disturbing the live server,
+ * the WAL archive or other systems. Each constant is one purpose of such a server.
+ */
 public enum Isolation {
   /**
-   * A restored copy in recovery. A hot standby cannot lower {@code max_worker_processes}, so
-   * background workers stay enabled. Job schedulers start only when recovery ends, however, and
-   * this server exits at that point (B1).
+   * A copy that is restored from a backup and is still in recovery. A hot standby cannot lower
+   * {@code max_worker_processes}, so background workers stay enabled. Job schedulers start only
+   * when recovery ends, however, and this server exits at that point (B1).
    */
   INSPECTION,
   /** A restored copy that ends its recovery, to be tested or to become the live database. */
   PROMOTION,
   /** A temporary server of {@code pg_upgrade} or of its rehearsal. */
   REHEARSAL,
-  /** The version that does not serve during an online upgrade. Only its subscriptions run (U6). */
+  /**
+   * The second server of an online upgrade, which runs the major version that clients are not
+   * using. Only its subscriptions run, and no preloaded libraries (U6).
+   */
   ONLINE_COPY;
 
   private static final int FIRST_WITH_ARCHIVE_LIBRARY = 15;
@@ -69,7 +75,7 @@ public enum Isolation {
               "max_wal_senders", "0",
               "max_worker_processes", "0");
       // The archive_command discards this server's WAL, so that it is not archived later, when this
-      // version serves.
+      // server has become the live one.
       case ONLINE_COPY ->
           Map.of(
               "archive_command", "exit 0",

@@ -51,7 +51,7 @@ public final class SideServer {
     }
   }
 
-  /** Starts the server without waiting for it. The isolation overrides the other settings. */
+  /** Starts the server without waiting for it. The isolation's settings override {@code others}. */
   public void start(Isolation isolation, Map<String, String> others) throws IOException {
     Layout layout = server.layout();
     kill(server.files(), layout.data());
@@ -59,7 +59,7 @@ public final class SideServer {
     server.files().deleteUnsynced(layout.socketLock(server.settings().endpoint().port()));
     Map<String, String> settings = new LinkedHashMap<>(others);
     settings.putAll(isolation.settings(Versions.of(layout), layout.run()));
-    // Fix the log's language and level, because lastErrors searches it for errors.
+    // Set the log's language and level, because lastErrors searches the log for errors.
     settings.put("lc_messages", "C");
     settings.put("log_min_messages", "warning");
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig=QUIT"));
@@ -121,7 +121,10 @@ public final class SideServer {
     return hasStopped;
   }
 
-  /** Kills the processes that work in a directory, also those that an earlier daemon started. */
+  /**
+   * Kills the processes that have this working directory, including those that an earlier daemon
+   * started.
+   */
   public static void kill(PostgresFiles files, Path directory) throws IOException {
     List<Long> left =
         files.account().killAll(directory, Killer.Manner.QUIT_THEN_KILL, KILL_LIMIT).left();
@@ -136,7 +139,8 @@ public final class SideServer {
 
   /** Returns what the log says about why the server has exited since its last start. */
   public String lastErrors() throws IOException {
-    // One more byte shows readTail that the first entry is whole.
+    // Read one more byte, the preceding line break, so that readTail sees that the first entry is
+    // complete.
     long written = server.files().size(log()) - logStart + 1;
     return server
         .files()

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>From PostgreSQL 16 on, the running standby creates an anchor. An earlier version can get one
  * only when it starts, so this node asks the coordinator for a restart by raising the warning
- * {@code anchor-restart}. It asks only if a user's slot would gain from that and no client would
- * notice.
+ * {@code anchor-restart}. It asks only if the primary has a user's logical or invalidated slot, and
+ * no client is connected to this standby.
  */
 final class AnchorRepair {
   private static final Logger LOG = LoggerFactory.getLogger(AnchorRepair.class);

@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Decides when and how far the {@link LogicalAnchor}s advance. An anchor that is behind is safe,
- * but retains WAL. Each advance decodes again from the start of the oldest transaction, so advances
- * are spaced to use at most a twentieth of a CPU.
+ * but retains WAL. Each advance decodes again from the start of the oldest transaction, so a
+ * regular advance on this node is followed by a pause that is twenty times as long.
  */
 final class AnchorSchedule {
   private static final int SHARE = 20;
@@ -24,9 +24,9 @@ final class AnchorSchedule {
   private static final Duration STEPS_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * An anchor advances only to the lowest target of this many rounds. A failover sets slots back to
-   * the positions in the new primary's {@link SlotNotes}, and the other nodes must still be able to
-   * serve those positions.
+   * An anchor advances only to the lowest target of this many recent rounds. A failover sets slots
+   * back to the positions in the new primary's {@link SlotNotes}, and the other nodes' anchors must
+   * not be past those positions.
    */
   private static final int ROUNDS_BEHIND = 3;
 
@@ -60,7 +60,10 @@ final class AnchorSchedule {
     before = now;
   }
 
-  /** Advances this standby's anchor and, some time later, its counterpart on the primary. */
+  /**
+   * Advances this standby's anchor and, some time later, the anchor that the primary keeps for this
+   * standby.
+   */
   void asStandby(SqlSession own, SqlSession primary, SlotNotes notes, Lsn now) throws JobFailed {
     List<UserSlot> slots = notes.slots();
     LogicalAnchor.dropUseless(own, self);
@@ -82,10 +85,10 @@ final class AnchorSchedule {
   }
 
   /**
-   * Keeps the anchor within seven eighths of the WAL that a slot may retain, in the versions in
-   * which replacing it would take a restart. This sacrifices a consumer whose slot is about to be
-   * invalidated. Otherwise the anchor would be invalidated with that slot, and all other slots
-   * would lose their protection.
+   * Keeps the anchor within seven eighths of the WAL that a slot may retain, before PostgreSQL 16,
+   * where replacing the anchor takes a restart. The anchor may then pass a user's slot that is
+   * about to be invalidated, which a failover would lose. Otherwise the anchor would be invalidated
+   * with that slot, and a failover would lose all the other logical slots too.
    */
   private void stayWithinLimit(SqlSession standby) throws JobFailed {
     if (AnchorRepair.needsNoRestart(server)) {

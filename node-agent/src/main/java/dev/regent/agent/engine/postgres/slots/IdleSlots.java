@@ -50,7 +50,8 @@ public final class IdleSlots {
    * logical slots are left out, because they only follow other slots, or belong to an upgrade that
    * has its own warning.
    *
-   * @param followed the primary's slots, whose copies on a standby never have a consumer
+   * @param followed the primary's slots. Their copies on a standby never have a consumer, so they
+   *     are returned only if they have an {@code xmin}.
    */
   static List<Slot> of(SqlSession session, List<UserSlot> followed) throws JobFailed {
     return session

@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
  * recreates the users' logical slots.
  *
  * <p>A server in recovery cannot create a logical slot before PostgreSQL 16, but it keeps one that
- * is in its directory when it starts, and can advance it. An anchor is never advanced past a user's
- * slot, so a copy of it misses no changes, for any database and plugin. The primary has an anchor
- * for each data node, which keeps the catalog rows that decoding on that node would need.
+ * is in its directory when it starts, and can advance it. An anchor is not advanced past a user's
+ * slot, unless that slot is about to be invalidated (see {@link AnchorSchedule}). A copy of the
+ * anchor therefore misses no changes, for any database and plugin. The primary has an anchor for
+ * each data node, which keeps the catalog rows that decoding on that node would need.
  */
 public record LogicalAnchor(ServerContext server) {
   static final Duration ADVANCE_LIMIT = Duration.ofSeconds(10);
@@ -209,7 +210,7 @@ public record LogicalAnchor(ServerContext server) {
         server.files().list(server.layout().wal()).stream()
             .map(file -> file.getFileName().toString())
             .collect(Collectors.toSet());
-    // Decoding reads each segment from its newest timeline.
+    // Take each segment from the newest timeline that has it, as decoding does.
     List<Boolean> found =
         upstream
             .rows(
@@ -284,8 +285,9 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /**
-   * Drops the anchors that belong to another database than Regent's present one. Before PostgreSQL
-   * 17, a slot can be advanced only from its own database, so they would retain WAL forever.
+   * Drops the anchors that belong to a database other than the present {@link MaintenanceDatabase}.
+   * Before PostgreSQL 17, a slot can be advanced only from its own database, so they would retain
+   * WAL forever.
    */
   static void dropStranded(SqlSession session) throws JobFailed {
     session.run(

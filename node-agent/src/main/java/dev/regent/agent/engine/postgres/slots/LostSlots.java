@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Completes the list of lost slots from the {@link SlotRegister}, and passes that list on to each
- * new primary. {@link SlotTakeover} can name only the slots in this node's own {@link SlotNotes},
- * which are outdated if the node was down or could not reach the old primary.
+ * Completes the list of the users' slots that a change of primary has lost, and passes that list on
+ * to each new primary. It uses the {@link SlotRegister}, because {@link SlotTakeover} can name only
+ * the slots in this node's own {@link SlotNotes}, which are outdated if the node was down or could
+ * not reach the old primary.
  */
 final class LostSlots {
   private static final Logger LOG = LoggerFactory.getLogger(LostSlots.class);
@@ -87,9 +88,9 @@ final class LostSlots {
   }
 
   /**
-   * Removes from the lost slots those that a returning former primary has handed over, and that
-   * this node had never seen. Such a slot begins before this timeline, unlike one that a client has
-   * created here.
+   * Removes from the lost slots those that this node had never seen, and that a returning former
+   * primary has since recreated here. Such a slot begins before this timeline, unlike one that a
+   * client has created here.
    */
   private void forgetHandedOver(SqlSession own) throws JobFailed, IOException {
     Map<String, String> lost = warnings.lost();

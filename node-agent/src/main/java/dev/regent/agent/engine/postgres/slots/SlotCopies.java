@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
  * Recreates users' slots on a primary.
  *
  * <p>A logical slot begins as a copy of a {@link LogicalAnchor}, and is then advanced to its
- * consumer's position, so that little is delivered twice. Clients do not wait for a long advance:
- * the slot already exists, and its consumer is told that it is active.
+ * consumer's position, so that little is delivered twice. A long advance continues in the
+ * background, and does not delay the clients. The slot already exists by then, and a consumer that
+ * connects gets the error that the slot is active.
  */
 final class SlotCopies {
   /** The SQLSTATE of an attempt to create a slot that exists. */

@@ -25,9 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the users' replication slots follow the primary.
  *
- * <p>A standby keeps notes on the primary's slots, a copy of each physical slot, and the {@link
- * LogicalAnchor} for the logical ones. {@link SlotTakeover} uses these at a promotion. A demoted
- * primary hands over the slots that its successor never saw, and drops its own logical slots.
+ * <p>A standby keeps {@link SlotNotes} on the primary's slots, a copy of each physical slot, and
+ * the {@link LogicalAnchor} for the logical ones. {@link SlotTakeover} uses these at a promotion. A
+ * demoted primary hands over the slots that its successor never saw, and drops its own logical
+ * slots.
  *
  * <p>The work runs on its own thread with its own sessions, so no probe or job waits for it.
  */
@@ -87,7 +88,7 @@ public final class SlotFailover {
     this.toPrimary = new HeldSession(server.sessions());
   }
 
-  /** Called after each probe. */
+  /** Starts a round if one is due. Called after each probe. */
   void runIfDue(boolean inRecovery) {
     Duration interval = hasLogical ? INTERVAL_WITH_LOGICAL : INTERVAL;
     boolean due =
@@ -101,7 +102,9 @@ public final class SlotFailover {
     }
   }
 
-  /** Lets a running round end, so that it writes no notes after the engine has been closed. */
+  /**
+   * Waits briefly for a running round, so that it writes no notes after the engine has been closed.
+   */
   void close() {
     try {
       if (!server.waits().until(() -> !busy.get(), SlotCopies.RETRY_PAUSE, CLOSE_LIMIT)) {

@@ -23,8 +23,8 @@ final class SlotForecast {
   private SlotForecast() {}
 
   /**
-   * Finds the risks that follow from the position of this node's anchor alone, which needs no
-   * running server.
+   * Finds the risks that follow from the position of this node's {@link LogicalAnchor} alone. This
+   * needs no running server.
    */
   static Map<String, String> byPosition(SlotNotes notes, Optional<Lsn> anchor) {
     Map<String, String> risks = new TreeMap<>();
@@ -85,7 +85,7 @@ final class SlotForecast {
         slot.database())) {
       return Optional.of("the database does not allow connections");
     }
-    // Only recent minor releases have this setting.
+    // Only recent minor releases have the setting output_plugin_libraries.
     if (own.isTrue(
         "SELECT coalesce(bool_and(btrim(name, ' \"') <> ?), false) FROM regexp_split_to_table("
             + "current_setting('output_plugin_libraries', true), ',') name",

@@ -23,11 +23,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The users' slots on the primary, as this node last saw them. The notes are kept beside the data
- * directory. They tell a new primary which slots to recreate, and a standby which it may drop.
+ * directory. They tell a new primary which slots to recreate, and a standby which slots it may
+ * drop.
  *
- * @param invalidated the names of the slots that PostgreSQL has invalidated, or that a takeover has
- *     just recorded as lost
- * @param inDoubt the slots that a failover has just recreated, whose consumers may be ahead
+ * @param invalidated the names of the slots that PostgreSQL has invalidated, or that a {@link
+ *     SlotTakeover} has just recorded as lost
+ * @param inDoubt the slots that a failover has just recreated, whose consumers may have received
+ *     changes that the new primary lacks
  */
 public record SlotNotes(
     Seen as, List<UserSlot> slots, List<String> invalidated, List<String> inDoubt) {
@@ -36,8 +38,8 @@ public record SlotNotes(
     PRIMARY,
     STANDBY,
     /**
-     * A standby for whose anchor the primary may not have kept the catalog rows that decoding
-     * needs.
+     * A standby that is not ready to take over logical slots, because the primary may not have kept
+     * the catalog rows that decoding from its {@link LogicalAnchor} needs.
      */
     UNREADY
   }

@@ -16,8 +16,9 @@ import java.util.TreeMap;
  * Gives a new primary the users' slots before it admits clients. A consumer that found its slot
  * missing might create it, and would then skip all changes that it had not read.
  *
- * <p>A slot that cannot be recreated does not stop the promotion; it is recorded as lost. The notes
- * change last, so an interrupted takeover is repeated.
+ * <p>A slot that cannot be recreated does not stop the promotion; it is recorded as lost. The
+ * {@link SlotNotes}, which list the slots, are rewritten last, so an interrupted takeover is
+ * repeated.
  */
 public final class SlotTakeover {
   private final ServerContext server;
@@ -77,7 +78,8 @@ public final class SlotTakeover {
    * Recreates the slots.
    *
    * @param own a session on this server that accepts replication commands
-   * @param endOfRecovery no slot may be past this, or it would skip changes of the new timeline
+   * @param endOfRecovery the position at which the new timeline begins. No slot may be past it, or
+   *     the slot would skip changes of the new timeline.
    */
   public void run(SqlSession own, Lsn endOfRecovery) throws JobFailed, IOException {
     if (isNeeded()) {

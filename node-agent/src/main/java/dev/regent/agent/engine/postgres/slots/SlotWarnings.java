@@ -52,7 +52,10 @@ record SlotWarnings(ServerContext server) {
         "Create them there and resynchronize their consumers.");
   }
 
-  /** Names the failover slots of a primary that does not use Regent's list of standby slots. */
+  /**
+   * Warns about the failover slots of a primary that does not use Regent's value of {@code
+   * synchronized_standby_slots}.
+   */
   void unsynchronized(SqlSession own, List<UserSlot> slots) throws JobFailed {
     Map<String, String> found = new TreeMap<>();
     if (slots.stream().anyMatch(UserSlot::failover)) {
@@ -120,7 +123,10 @@ record SlotWarnings(ServerContext server) {
     return Layout.beside(server.layout().data(), "slots_lost");
   }
 
-  /** Slots with the same reason are listed together, so that many names fit into a report. */
+  /**
+   * Sets or clears a warning. Slots with the same reason are listed together, so that many names
+   * fit into a report.
+   */
   private void set(WarningCode code, String finding, Map<String, String> slots, String advice) {
     Map<String, String> byReason = new LinkedHashMap<>();
     slots.forEach((name, why) -> byReason.merge(why, name, (names, next) -> names + ", " + next));

@@ -19,12 +19,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A standby periodically advances its slots to its own replay position, so that they retain WAL
  * for a failover, but not forever. On a primary, the WAL senders advance them. A slot that has lost
- * its WAL is recreated, and its peer must be reinitialized.
+ * its WAL is recreated, and its peer may then have to be reinitialized.
  */
 public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
 
-  /** The column {@code wal_status}, which PostgreSQL 12 lacks, or an empty text. */
+  /**
+   * An SQL expression for the column {@code wal_status}. It gives an empty text on PostgreSQL 12,
+   * which lacks that column.
+   */
   static final String WAL_STATUS = "coalesce(to_json(pg_replication_slots) ->> 'wal_status', '')";
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -45,14 +45,17 @@ public final class SwitchoverSlots implements AutoCloseable {
     return session.isPresent();
   }
 
-  /** Sends the list. No client may be connected any more. */
+  /**
+   * Sends the list. The caller must have disconnected all clients, so that the slots cannot change
+   * any more.
+   */
   public void send() {
     try {
       if (session.isPresent()) {
         String notes = SlotNotes.of(SlotNotes.Seen.STANDBY, server.sql()).text();
         String file = session.get().value("SHOW data_directory") + "/" + FILE;
         session.get().run("COPY (SELECT ?) TO ?", URLEncoder.encode(notes, UTF_8), file);
-        // Update the register too, so that the target does not report a slot that has just been
+        // Update the SlotRegister too, so that the target does not report a slot that has just been
         // dropped as lost.
         LostSlots.updateRegister(server, server.sql());
       }

@@ -9,10 +9,10 @@ import java.util.Set;
 /**
  * The databases in which Regent does its own work, in the order of preference.
  *
- * <p>That is normally {@code postgres}, but an operator may drop, rename or close it. The primary
- * then creates a substitute. Regent uses {@code template1} only until that exists, because a
- * session there blocks CREATE DATABASE. It never settles in a user's database, where it would block
- * DROP DATABASE.
+ * <p>That is normally {@code postgres}, but an operator may drop or rename it, or disallow
+ * connections to it. The primary then creates a substitute. Regent uses {@code template1} only
+ * until the substitute exists, because a session there blocks CREATE DATABASE. It never keeps a
+ * session open in a user's database, where the session would block DROP DATABASE.
  */
 public final class MaintenanceDatabase {
   public static final String USUAL = "postgres";

@@ -10,9 +10,9 @@ import dev.regent.agent.engine.sql.Sql;
 public final class NodeSenders {
   /**
    * The condition under which a row of {@code pg_stat_replication} belongs to the node that it
-   * names. A standby's WAL receiver holds the node's replication slot, and reports a replay
-   * position, unlike the base backup of release 0.4.0. The relay to the witness uses Regent's own
-   * role.
+   * names. A standby's WAL receiver holds the node's replication slot and reports a replay
+   * position. A base backup of release 0.4.0 also has the node's name, but reports no such
+   * position. The relay, which sends WAL to the witness, is recognized by Regent's own role.
    */
   public static final Sql IS_NODE =
       Sql.of(

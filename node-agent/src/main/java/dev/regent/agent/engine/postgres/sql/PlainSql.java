@@ -18,8 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Queries a server that Regent does not manage, with psql over the Unix socket, as the operating
- * system user that runs the server.
+ * Queries a server on which Regent's roles or passwords may not work, such as one that Regent does
+ * not manage. It runs psql over the Unix socket, as the operating system user that runs the server.
  *
  * @param programs the directory with the psql of the server's version
  * @param prefix the command prefix that switches to the user that runs PostgreSQL
@@ -28,7 +28,8 @@ import java.util.concurrent.FutureTask;
  */
 public record PlainSql(Path programs, List<String> prefix, String socket, int port, String role) {
   /**
-   * Only the login has a limit. A statement may wait for a checkpoint, and an interrupt ends it.
+   * The time limit of the login. A statement has no limit, because it may wait for a checkpoint; an
+   * interrupt ends it.
    */
   private static final long LOGIN_SECONDS = 30;
 

@@ -36,7 +36,10 @@ public record Roles(RolePasswords secrets) {
       return Sql.of("ALTER ROLE ?", definition());
     }
 
-    /** The server gets a SCRAM verifier, so that no statement contains the password. */
+    /**
+     * Returns the role's name and options. They contain a SCRAM verifier, so that no statement
+     * contains the password.
+     */
     private Sql definition() {
       return Sql.of(
           "? ? LOGIN CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD ?",

@@ -34,7 +34,10 @@ import org.postgresql.util.PSQLState;
  * every further call throws. {@link Sessions} then opens a new one.
  */
 public final class SqlSession implements AutoCloseable {
-  /** The deadline of an ordinary answer; a server that misses it is unresponsive. */
+  /**
+   * The time limit for the answer to an ordinary statement. A server that misses it is
+   * unresponsive.
+   */
   public static final Duration ANSWER = Duration.ofMillis(900);
 
   /** Stands for bytes that are not valid UTF-8. */
@@ -42,8 +45,8 @@ public final class SqlSession implements AutoCloseable {
 
   /**
    * The size limit of a result. The driver holds a whole result in the heap, and a daemon whose
-   * heap is full exits. The largest expected results are a 1.4 MB chunk of an upgrade's bundle, and
-   * the list of files in pg_wal.
+   * heap is full exits. The largest expected results are a 1.4 MB chunk of the files that a standby
+   * fetches in an upgrade, and the list of files in pg_wal.
    */
   private static final int MAX_RESULT_MIB = 4;
 

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy that the operator's {@code copy-program} restores from a backup, so that the primary need
- * not send the whole database. Any problem with it raises a warning, and the copy is then taken
- * from the primary.
+ * A new data directory for a standby, which the operator's {@code copy-program} restores from a
+ * backup, so that the primary need not send the whole database. If the result is unusable, Regent
+ * raises a warning and takes a base backup from the primary instead.
  */
 record BackupCopy(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCopy.class);

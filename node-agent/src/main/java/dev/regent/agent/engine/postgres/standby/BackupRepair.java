@@ -19,14 +19,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Repairs a standby in place from the managed backups, if that is faster than a copy of the primary
- * or if no copy fits beside the data directory (D1). A node without data is repaired from an empty
- * directory. The result is a restored backup, which replays the archive and then streams, as after
- * {@link BackupCopy}.
+ * Repairs a standby in place from the managed backups, if that is faster than a base backup of the
+ * primary or if no base backup fits beside the data directory (D1). A node without data is repaired
+ * from an empty directory. The result is a restored backup, which replays the archive and then
+ * streams, as after {@link BackupCopy}.
  *
  * <p><b>Failure modes.</b> An interrupted repair is continued. After three failures it is given up,
- * and the primary is copied in place. A lack of disk space is reported, and does not count as a
- * failure. Throughout the repair, the directory is handled by {@link Overwrite}.
+ * and a base backup of the primary overwrites the directory. A lack of disk space is reported, and
+ * does not count as a failure. Throughout the repair, the directory is handled by {@link
+ * Overwrite}.
  */
 record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
@@ -47,16 +48,17 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   private static final Duration KEYS_STEP = Duration.ofMillis(50);
 
   /**
-   * Tests whether the other node has a backup repository. The repository's file is in that node's
-   * run directory, which is found through the path of its pg_hba.conf.
+   * Tests whether the upstream has a backup repository. The repository's file is in that node's run
+   * directory, which is found through the path of its pg_hba.conf.
    */
   private static final String HAS_REPOSITORY =
       "SELECT size IS NOT NULL"
           + " FROM pg_stat_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?), true)";
 
   /**
-   * Returns the backup to begin a repair with, if one is permitted, and is needed or faster. The
-   * caller must know that the primary's history contains all of this node's WAL.
+   * Returns the backup to begin a repair with, if the job permits a repair, and the repair is
+   * either faster than a base backup or needed for lack of space. The caller must know that the
+   * primary's history contains all of this node's WAL.
    */
   Optional<DeltaRestore> find() throws JobFailed, IOException {
     if (isUnderWay() || !copy.job().remedy().allowsRewind() || !knowsRepository() || !maySearch()) {

@@ -30,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a new copy of the upstream into a side directory, and swaps it in once it is complete (D1).
- * The old directory is untouched until then. After an {@link Overwrite}, the old one is not kept.
+ * Takes a new copy of the upstream, normally with pg_basebackup, into a temporary directory, and
+ * swaps it in once it is complete (D1). The old data directory is untouched until then. After an
+ * {@link Overwrite}, the old directory is not kept.
  *
  * <p>The directories beside the data directory are {@code new} during the copy, {@code ready} once
  * it is complete, and {@code kept} for the replaced one. A mount point can only be overwritten, and
  * its copy is made inside it.
  *
- * <p><b>Failure modes.</b> After an interruption during the copy, the side directory and its
+ * <p><b>Failure modes.</b> After an interruption during the copy, the temporary directory and its
  * external tablespaces are removed, and the copy is taken again. After an interruption between the
  * two renames, the data directory is missing and {@code ready} exists, so it is renamed into place.
  */
@@ -188,8 +189,8 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
 
   /**
    * Returns whether the present data directory is to be kept when it is replaced. A restored backup
-   * that has never streamed is not kept, because it would displace the more valuable directory that
-   * it replaced.
+   * that has never streamed is not kept, because it would displace the node's earlier data
+   * directory, which is more valuable.
    */
   private boolean keepsOld() throws IOException {
     return !directory.isAbsent() && !isUnprovenBackup() && !overwrite().isUnderWay();

@@ -143,6 +143,7 @@ public final class Cascading {
 
   /**
    * Returns whether a standby streams on the primary's timeline and has the next WAL needed here.
+   * If so, this method also makes sure that the standby has this node's replication slot.
    */
   private boolean isOfUse(Upstream standby, SqlSession own) throws JobFailed {
     String received = own.value("SELECT pg_last_wal_receive_lsn()");

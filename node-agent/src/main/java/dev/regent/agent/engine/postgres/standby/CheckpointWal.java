@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
  * Keeps the WAL from the start of the last common checkpoint through a rewind.
  *
  * <p>A rewound server recovers from there. The new primary may have removed that WAL long ago, and
- * pg_rewind deletes the segments that its source lacks. The segment with the fork is not kept,
- * because recovery must read it from the new timeline.
+ * pg_rewind deletes the segments that its source lacks. The segment with the fork, the position at
+ * which the two timelines diverge, is not kept, because recovery must read it from the new
+ * timeline.
  *
  * <p>The kept files are hard links where possible. A segment that the source has is copied instead,
  * because pg_rewind empties it in place, and cannot fill it if the source removes it meanwhile.
@@ -125,7 +126,10 @@ record CheckpointWal(ServerContext server) {
     }
   }
 
-  /** Copies only while a quarter of the volume stays free, because pg_rewind needs room too. */
+  /**
+   * Copies a segment and returns true, unless that would leave less than a quarter of the volume
+   * free. pg_rewind needs room too.
+   */
   private boolean copy(Path segment, Path kept) throws IOException {
     if (Volumes.room(kept, Volumes.of(kept).getTotalSpace() / 4) < files().size(segment)) {
       return false;

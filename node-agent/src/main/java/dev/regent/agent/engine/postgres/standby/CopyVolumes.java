@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the parts of a new copy go on this node, and whether their volumes have room for them (F9).
- * Each tablespace, and a pg_wal that is a link, needs its room on its own volume.
+ * Where the parts of a new copy of the upstream ({@link BaseBackup}) go on this node, and whether
+ * their volumes have room for them (F9). Each tablespace, and a pg_wal that is a link, needs its
+ * room on its own volume.
  */
 record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer.Sizes sizes) {
   private static final Logger LOG = LoggerFactory.getLogger(CopyVolumes.class);
@@ -85,7 +86,10 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
     return lacking(keepsOld, List.of()).isEmpty();
   }
 
-  /** Returns whether the copy would fit without the data directory and the kept ones. */
+  /**
+   * Returns whether the copy would fit after deleting the data directory and the replaced data
+   * directories that are still kept.
+   */
   boolean fitsInPlace() throws IOException {
     return lackingInPlace().isEmpty();
   }
@@ -186,10 +190,10 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the error for a volume that cannot hold both directories. A synchronous standby may be
-   * copied only in protection mode, where commits would wait for it during a copy in place. For
-   * such a node, the message first names the change after which the coordinator accepts the command
-   * (I14).
+   * Returns the error for a volume that cannot hold both directories. In protection mode, a standby
+   * may be unable to leave the synchronous set, and commits would wait for it during a copy in
+   * place. For such a node, the message first names the change after which the coordinator accepts
+   * the command (I14).
    */
   private JobFailed noRoomForTwo(Volumes.Need need, Job.Follow job) {
     String before =

@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Saves what a rewind would destroy (D1): the WAL past the fork, and a list of the transactions in
- * it. The three newest backups are kept.
+ * Saves what a rewind would destroy (D1): the WAL past the fork, where this node's timeline
+ * diverges from the primary's, and a list of the transactions in that WAL. The three newest backups
+ * are kept.
  */
 record DivergedWalBackup(ServerContext server) {
   private static final int KEPT_MAX = 3;
@@ -60,7 +61,8 @@ record DivergedWalBackup(ServerContext server) {
     String heading =
         "WAL from %s to %s was destroyed here by a rewind.\nSegments: %s\n\n"
             .formatted(fork, end, names);
-    // In pg_wal, pg_waldump may fail to read the segment size from a segment that is still empty.
+    // Run pg_waldump on the copies, because in pg_wal it may fail to read the segment size from a
+    // segment that is still empty.
     WalFiles copies = new WalFiles(kept, wal.segmentBytes());
     server.files().write(list, heading + dumpTransactions(copies, fork, end));
     moveDumpInto(list);

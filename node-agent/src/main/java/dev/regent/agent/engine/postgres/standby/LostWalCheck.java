@@ -12,8 +12,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Keeps a standby as it is while it has WAL that the primary has lost (D4). The check is repeated
- * at each attempt to follow, so it needs no state and outlasts restarts.
+ * Prevents the rewind or replacement of a standby that has WAL which the primary has lost (D4). The
+ * check is repeated at each attempt to follow the primary, so it needs no state and outlasts
+ * restarts.
  */
 record LostWalCheck(ServerContext server, UpstreamServer upstream) {
   /**

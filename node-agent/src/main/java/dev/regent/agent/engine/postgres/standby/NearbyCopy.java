@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a new copy from a standby in this node's zone, so that the data need not cross the link
+ * Takes a base backup from a standby in this node's zone, so that the data need not cross the link
  * between two zones (Z5). If no such standby can be copied, the caller copies the primary.
  *
- * @param primary retains the WAL that is written after the copy, through this node's replication
- *     slot
+ * @param primary retains the WAL that is written after the base backup, through this node's
+ *     replication slot
  */
 record NearbyCopy(BaseBackup copy, UpstreamServer primary) {
   private static final Logger LOG = LoggerFactory.getLogger(NearbyCopy.class);
