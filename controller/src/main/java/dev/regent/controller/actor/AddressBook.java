@@ -15,10 +15,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The addresses at which the nodes' daemons listen for each other. They come from this node's file,
- * and from the ledgers once those name their members (M8). A node that has moved uses its file
- * until the ledger has the new addresses (M19). A removed node keeps its entry, so that it can be
- * told of its removal (M10). This class is thread-safe.
+ * The addresses at which the nodes' daemons listen for each other. They come from this node's
+ * configuration file, and from the ledgers once those name their members (M8). After the machines
+ * have moved to new addresses, the file's addresses apply until the ledger has the new ones (M19).
+ * A removed node keeps its entry, so that it can be told of its removal (M10). This class is
+ * thread-safe.
  */
 final class AddressBook {
   private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
@@ -36,8 +37,8 @@ final class AddressBook {
   }
 
   /**
-   * Returns a node's address, if it is known. An excluded node gets none, because each message to
-   * it would cost a failed TLS handshake (K3).
+   * Returns a node's address, if it is known. No address is returned for an excluded node, whose
+   * keys are revoked, because each message to it would cost a failed TLS handshake (K3).
    */
   Optional<Endpoint> of(NodeId node) {
     return latest.get().isExcluded(node) ? Optional.empty() : Optional.ofNullable(known.get(node));
@@ -45,8 +46,9 @@ final class AddressBook {
 
   /**
    * Returns the node whose key the peer at this address must present. An address that only a ledger
-   * names stays assigned to its first owner, so that a sender proof meant for another node is never
-   * sent on an open connection (W4).
+   * names stays assigned to its first owner, so that a connection that is already open never
+   * carries a sender proof (this node's signature for one receiver) that is meant for another node
+   * (W4).
    */
   Optional<NodeId> owner(ClusterSettings cluster, Endpoint address) {
     return listed(cluster, node -> node.clusterEndpoint().equals(address))

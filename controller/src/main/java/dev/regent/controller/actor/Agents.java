@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The agents of this node, which outlive any actor system. */
+/** Delivers messages to this node's agents. The registered inboxes outlive any actor system. */
 final class Agents {
   private final Map<DatabaseName, Consumer<Envelope>> inboxes = new ConcurrentHashMap<>();
   private final Map<DatabaseName, Optional<FormationId>> formations = new ConcurrentHashMap<>();
@@ -31,7 +31,10 @@ final class Agents {
     inboxes.put(database, inbox);
   }
 
-  /** Records the formation of this node's voter. It stays known while the voter restarts. */
+  /**
+   * Records the {@linkplain FormationId formation} of this node's voter, which identifies its
+   * ledger. It stays known while the voter restarts.
+   */
   void observe(DatabaseName database, VoterView.Snapshot snapshot) {
     switch (snapshot) {
       case VoterView.Snapshot.Up(var voter) ->
@@ -40,7 +43,10 @@ final class Agents {
     }
   }
 
-  /** Delivers an envelope to its agent. Without one, the envelope is lost, as on a network. */
+  /**
+   * Delivers an envelope to its agent. If no agent is registered, the envelope is lost, as on a
+   * network.
+   */
   void deliver(Envelope envelope) {
     Consumer<Envelope> inbox = inboxes.get(envelope.database());
     if (inbox != null && !mayBeSuperseded(envelope)) {

@@ -27,12 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends envelopes through Artery to the addresses in the configuration and the ledgers. It ignores
- * Akka Cluster's view of who is down, and never sends an {@code ActorRef}.
+ * Sends envelopes through Artery, Akka's remote transport, to the addresses in the configuration
+ * and the ledgers. It ignores Akka Cluster's view of who is down, and never sends an {@code
+ * ActorRef}.
  *
- * <p>It uses actor selections instead of resolved references. A peer that has shut down cleanly
- * leaves its address quarantined, and only a selection gets past that, which reaches the restarted
- * peer 2 s sooner.
+ * <p>It uses actor selections instead of resolved references. Akka quarantines the address of a
+ * peer that has shut down cleanly, and only a selection gets past the quarantine. Messages
+ * therefore reach the restarted peer 2 s sooner.
  *
  * <p>With {@link #MANY} databases or more, envelopes to one node are batched for {@link #HOLD}.
  */

@@ -32,15 +32,18 @@ final class ClusterHealth {
   private static final Duration SETTLING = Duration.ofMillis(30);
 
   /**
-   * The checks before this node forms an Akka cluster. They take longer than a running cluster
-   * needs to readmit a member, because Akka never merges two clusters.
+   * The number of checks, one per second, before this node forms an Akka cluster. They take longer
+   * than a running cluster needs to readmit a member, because Akka never merges two clusters.
    */
   private static final int LOOKS_BEFORE_BEGINNING = 8;
 
   private static final int LOOKS_BEFORE_GIVING_UP = 20;
   private static final int LOOKS_BEFORE_A_BEGINNER_GIVES_UP = 40;
 
-  /** An unchanged view is repeated for voters that have restarted and forgotten it. */
+  /**
+   * The number of checks after which an unchanged view is reported again, for voters that have
+   * restarted and forgotten it.
+   */
   private static final int LOOKS_BEFORE_REPEATING = 30;
 
   private final Cluster cluster;
@@ -89,7 +92,8 @@ final class ClusterHealth {
       switch (message) {
         case Told.Changed(var event) -> {
           noteDowning(event);
-          // The state that can be read lags behind the event that announces it.
+          // Read the cluster's state a little later, because it lags behind the event that
+          // announces a change.
           timers.startSingleTimer(new Told.Look(), SETTLING);
         }
         case Told.Look() -> look();

@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
  *
  * @param self this node's name
  * @param journal an open journal, which the caller closes after the cluster system has stopped
- * @param state this node's state directory. Each voter keeps its high-water mark in the
- *     subdirectory of its database.
+ * @param state this node's state directory. In the subdirectory of its database, each voter keeps
+ *     its high-water mark, which reveals a journal that has been rolled back (L6).
  * @param machine identifies this machine (L6)
  * @param clock CLOCK_BOOTTIME, which all timeouts and leases use
  * @param wall the wall clock, for display and for scheduled commands

@@ -122,14 +122,17 @@ public final class ClusterSystem implements AutoCloseable {
     parts.agents().register(database, inbox);
   }
 
-  /** Sends a part of a list of clients (E2). It never blocks, and the message may be lost. */
+  /**
+   * Sends a part of the list of clients that are connected to a virtual address on this node (E2).
+   * It never blocks, and the message may be lost.
+   */
   public void sendClientList(NodeId node, byte[] message) {
     router.sendClientList(parts.self(), node, message);
   }
 
   /**
-   * Returns whether a node runs a release that sends sender proofs, as its latest TLS handshake has
-   * shown.
+   * Returns whether a node runs a release that sends {@linkplain SenderProofs sender proofs}, as
+   * its latest TLS handshake has shown.
    */
   public SenderProofs.Release release(NodeId node) {
     return parts.proofs().map(proofs -> proofs.release(node)).orElse(SenderProofs.Release.UNKNOWN);
@@ -266,7 +269,8 @@ public final class ClusterSystem implements AutoCloseable {
   }
 
   /**
-   * Returns the filter of a secured cluster, whose configuration lists every node that may connect.
+   * Returns the filter that admits only the addresses of the configured nodes, or nothing in an
+   * open cluster. The configuration of a secured cluster lists every node that may connect.
    */
   private static Optional<AddressFilter> filter(SharedParts parts) {
     return parts

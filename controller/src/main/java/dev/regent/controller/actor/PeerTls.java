@@ -18,8 +18,8 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * TLS for Artery. Akka's own providers cannot be used, because they check expiry dates and identify
- * a peer by a certificate authority.
+ * TLS for Artery, Akka's remote transport. Akka's own providers cannot be used, because they check
+ * expiry dates and identify a peer by a certificate authority.
  *
  * <p>A server must have the key of the node at its address. A client must have the key of any node
  * of the cluster.

@@ -24,9 +24,9 @@ final class Views {
   /**
    * Returns whether this node may form a new Akka cluster when it finds none.
    *
-   * <p>Only a ledger's leader may, or the first voter before any ledger is formed. If other nodes
-   * could, one that restarted during a partition would form a second cluster, and Akka never merges
-   * two clusters.
+   * <p>Only a ledger's leader may, or the first voter in the election order while its ledger is not
+   * formed yet. If other nodes could, one that restarted during a partition would form a second
+   * cluster, and Akka never merges two clusters.
    */
   boolean mayBeginCluster() {
     return views.values().stream()

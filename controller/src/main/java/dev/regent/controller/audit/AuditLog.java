@@ -24,12 +24,12 @@ public final class AuditLog {
 
   /** The number of records that are written in a minute, in all and from one source. */
   public record Limit(int all, int ofOneSource) {
-    /** For callers that can change nothing. */
+    /** The limit for readers and unauthenticated callers, which can change nothing. */
     public static final Limit LOW = new Limit(120, 20);
 
     /**
-     * The higher limit, which stays far below the rate at which journald begins to drop a service's
-     * lines.
+     * The limit for operators and admins. It stays far below the rate at which journald begins to
+     * drop a service's lines.
      */
     public static final Limit HIGH = new Limit(1200, 600);
   }

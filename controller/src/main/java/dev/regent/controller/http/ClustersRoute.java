@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code GET /api/v1/cells}, the overview of the other clusters. It fetches the metrics of
- * all their nodes in parallel, and reuses the result for all requests within {@link #KEPT}.
+ * Serves {@code GET /api/v1/cells}, the overview of this cluster and the configured other clusters.
+ * It fetches the metrics of all their nodes in parallel, and reuses the result for all requests
+ * within {@link #KEPT}.
  */
 final class ClustersRoute {
   static final List<String> PATH = List.of("api", "v1", "cells");
@@ -79,7 +80,8 @@ final class ClustersRoute {
   }
 
   /**
-   * Avoids virtual threads, because a hanging name server would block the agent's carrier threads.
+   * Runs a request on a platform thread. On a virtual thread, a hanging name server would block the
+   * carrier threads that the agent needs.
    */
   private static void start(Runnable question) {
     Thread.ofPlatform().daemon().name("other-cell").start(question);

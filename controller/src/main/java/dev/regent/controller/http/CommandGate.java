@@ -33,7 +33,10 @@ final class CommandGate {
   enum Limit {
     COMMAND(16 * 1024, "the body of a command has at most 16384 bytes"),
 
-    /** Leaves room for JSON's escapes, which can triple the size of the rules. */
+    /**
+     * For PostgreSQL's settings and {@code pg_hba.conf} rules. The limit leaves room for JSON's
+     * escapes, which can triple the size of the rules.
+     */
     SETTINGS(
         2 * 1024 * 1024,
         "the request is larger than 2 MiB; the limit is %d KiB of pg_hba.conf rules and %d KiB of"

@@ -141,8 +141,9 @@ final class CommandRoute {
   }
 
   /**
-   * A web page can make a browser post forms and plain text to any address, but not JSON without a
-   * preflight request. Requiring JSON keeps a page that an operator visits from giving commands.
+   * Returns whether the request's content type is JSON. A web page can make a browser post forms
+   * and plain text to any address, but not JSON without a preflight request. Requiring JSON keeps a
+   * page that an operator visits from giving commands.
    */
   private static boolean isJson(HttpRequest request) {
     var type = request.entity().getContentType().mediaType();

@@ -45,6 +45,7 @@ public sealed interface HttpAuthenticator {
    *
    * @param cluster supplies the current settings with the tokens and keys. A data node's key may do
    *     everything, and a witness's key may only read.
+   * @param links the browser sessions of {@code regent ui}, whose tokens are accepted too
    */
   record Keyed(MemberTls tls, Supplier<ClusterSettings> cluster, LoginLinks links)
       implements HttpAuthenticator {
@@ -58,7 +59,10 @@ public sealed interface HttpAuthenticator {
       return bearer(request).flatMap(links::caller).orElseGet(() -> listed(request));
     }
 
-    /** Returns the caller with the highest role among the listed credentials in the request. */
+    /**
+     * Returns the caller with the highest role among those credentials in the request that the
+     * cluster's settings list. Browser sessions do not count.
+     */
     Caller listed(HttpRequest request) {
       return Stream.of(byKey(request), byCertificate(request), byToken(request))
           .flatMap(Optional::stream)

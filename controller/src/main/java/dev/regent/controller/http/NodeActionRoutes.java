@@ -23,7 +23,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** Answers the requests of {@link NodeAction}. Those that may block get a thread of their own. */
+/**
+ * Answers the requests of {@link NodeAction}. Each runs on a thread of its own, because it may
+ * block.
+ */
 final class NodeActionRoutes {
   private static final int MOST_AT_ONCE = 16;
 

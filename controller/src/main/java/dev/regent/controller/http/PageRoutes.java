@@ -35,7 +35,10 @@ final class PageRoutes {
     this.options = options;
   }
 
-  /** Only browsers ask for HTML. Load balancers and scripts request {@code /} as a health check. */
+  /**
+   * Returns whether the request asks for HTML, which only browsers do. Load balancers and scripts
+   * request {@code /} as a health check.
+   */
   private static boolean isBrowser(HttpRequest request) {
     return request
         .getHeader("Accept")

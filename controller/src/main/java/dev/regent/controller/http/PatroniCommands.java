@@ -244,7 +244,8 @@ final class PatroniCommands {
   }
 
   /**
-   * Polls this node's replica until it has {@code revision} and {@code outcome} gives a response.
+   * Polls this node's copy of the ledger until it has {@code revision} and {@code outcome} gives a
+   * response. After {@link #PATIENCE}, the response is a 503.
    */
   private CompletionStage<HttpResponse> until(
       DatabaseName database,

@@ -21,7 +21,8 @@ import java.util.Optional;
  *   <li>Health checks and metrics need no role, because load balancers and monitoring systems have
  *       no key. Neither do the files of the live page, which say nothing about the cluster.
  *   <li>Settings, {@code pg_hba.conf} rules and backup repositories may hold secrets, so they need
- *       {@link AccessRole#ADMIN}.
+ *       {@link AccessRole#ADMIN}. The upgrade check, the list of retained files and test
+ *       notifications need that role too.
  *   <li>A {@link NodeAction} names its own role.
  *   <li>A command needs {@link AccessRole#OPERATOR} before its body is read, and then the role that
  *       this class gives for that command.

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers a request to a witness whose commands need a data node's signature (W3). */
+/**
+ * Answers a request that a witness has received, if the request's commands need a data node's
+ * signature (W3).
+ */
 final class WitnessOrderRoute {
   private final HttpAuthenticator door;
   private final HttpRequest request;

@@ -13,7 +13,10 @@ import java.util.List;
  * times. They are kept only in memory. This class is thread-safe.
  */
 public final class Milestones {
-  /** Enough for about 40 failovers on a node that is both the leader and the new primary. */
+  /**
+   * The number of milestones that are kept. It is enough for about 40 failovers on a node that is
+   * both the leader and the new primary.
+   */
   private static final int KEPT = 400;
 
   private final InstantSource wall;

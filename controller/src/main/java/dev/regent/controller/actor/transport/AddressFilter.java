@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * could request thousands. The filter keeps other hosts from getting that far. It does not
  * authenticate a peer; TLS does that.
  *
- * <p>Until every node's name has been resolved once, all hosts are admitted to the handshake. A
- * name server that is down therefore cannot split the cluster.
+ * <p>No filter is attached until every node's name has been resolved once, so all hosts are
+ * admitted to the handshake until then. A name server that is down therefore cannot split the
+ * cluster.
  *
  * <p>See SO_ATTACH_FILTER in socket(7), and Linux's Documentation/networking/filter.rst.
  */
@@ -101,7 +102,10 @@ public final class AddressFilter {
         });
   }
 
-  /** Resolves the names. Earlier addresses of a name stay admitted, because it may be changing. */
+  /**
+   * Resolves the names. Earlier addresses of a name stay admitted, because the node may be in the
+   * middle of moving to a new address.
+   */
   synchronized void resolve() {
     List<String> now = hosts.get();
     found.keySet().retainAll(now);
@@ -118,7 +122,10 @@ public final class AddressFilter {
     admitted = isWhole ? all : List.of();
   }
 
-  /** Returns the admitted addresses, or an empty list while all hosts are admitted. */
+  /**
+   * Returns the admitted addresses, or an empty list while a name has never been resolved or there
+   * are more than {@link #MOST} addresses.
+   */
   List<InetAddress> admitted() {
     return admitted;
   }

@@ -16,9 +16,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Receives the lists of clients that the holder of a virtual address sends to the other data nodes
- * (E2). They never reach a voter, and never share a bundle with its messages. A release that does
- * not have this inbox drops them unread.
+ * Receives the lists of connected clients that the holder of a virtual address sends to the other
+ * data nodes (E2). The lists never reach a voter, and are sent separately from the voters'
+ * messages. A release that does not have this inbox drops them unread.
  */
 public final class ClientListInbox {
   public static final String NAME = "clients";

@@ -27,7 +27,10 @@ public interface EnvelopeSender {
 
   void send(Envelope envelope);
 
-  /** Returns a sender that batches only what is sent until the transport's thread is free. */
+  /**
+   * Returns a sender without a delay of its own. It batches only the envelopes that arrive while it
+   * waits for the transport's thread.
+   */
   static EnvelopeSender prompt(Executor transport, Consumer<Bundle> road) {
     return new Gathering(road, transport::execute);
   }

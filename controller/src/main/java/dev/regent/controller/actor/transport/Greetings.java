@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The peers from which a new actor system has not yet received a message. Artery drops a peer's
- * messages until there has been a handshake, and a peer that knew the previous system does not
- * start one. Sending any message to that peer, a greeting, starts the handshake. This class is
- * thread-safe.
+ * The peers from which a new actor system has not yet received a message. Artery, Akka's remote
+ * transport, drops a peer's messages until there has been a handshake, and a peer that knew the
+ * previous system does not start one. Sending any message to that peer, a greeting, starts the
+ * handshake. This class is thread-safe.
  */
 public final class Greetings {
   public static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -32,7 +32,8 @@ public final class NodeInbox {
   /**
    * Creates the inbox.
    *
-   * @param admits judges an envelope by the proof of its bundle
+   * @param admits decides whether an envelope is accepted, given the {@link SenderProof} of its
+   *     bundle
    * @param inside receives each admitted envelope, and must not block
    */
   public static Behavior<Bundle> create(

@@ -59,7 +59,10 @@ public final class PeerSockets {
   private static final int TCP_USER_TIMEOUT = 18;
   private static final int GIVE_UP_MILLIS = 1000;
 
-  /** With its headers, such a segment fits into 1280 bytes, which tunnels are built to carry. */
+  /**
+   * The maximum TCP segment size. With its headers, such a segment fits into 1280 bytes, which
+   * tunnels are built to carry.
+   */
   private static final int SEGMENT_BYTES = 1200;
 
   private static final int ADDRESS_BYTES = 128;

@@ -50,7 +50,10 @@ public final class SenderFilter {
     return refusal.isEmpty();
   }
 
-  /** Only a data node holds a virtual address, so only a data node lists its clients (E2). */
+  /**
+   * Returns whether a list of clients is accepted from this sender. Only a data node holds a
+   * virtual address, so only a data node may list the clients that are connected to it (E2).
+   */
   public boolean admitsClientList(NodeId sender, Optional<SenderProof> proof) {
     if (!proofs.isFrom(sender, proof)) {
       log(sender, UNPROVEN);

@@ -29,8 +29,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The actor that runs one voter. It reads the clock, lets the core decide, persists the resulting
- * events, and only then performs the effects. It makes no decisions itself.
+ * The actor that runs one voter. It reads the clock, lets the core ({@link VoterLogic}) decide,
+ * persists the resulting events, and only then performs the effects. It makes no decisions itself.
  *
  * <p>It keeps these invariants:
  *
@@ -40,7 +40,8 @@ import java.util.Optional;
  *   <li>Nothing else is decided while a write is in progress.
  *   <li>Each start of the voter begins with {@link VoterInput.Recovered}, and keeps no volatile
  *       state from before (V3).
- *   <li>The high-water mark is written after the journal, and before the other effects (L6).
+ *   <li>The high-water mark, which reveals a journal that has been rolled back, is written after
+ *       the journal and before the other effects (L6).
  * </ol>
  *
  * <p>After a failed write, an unreadable journal or an unexpected exception, the voter pauses and

@@ -64,7 +64,10 @@ final class VoterShell {
     return all;
   }
 
-  /** Combines two steps. The second one's early effects wait if the first one persists events. */
+  /**
+   * Combines two steps. If the first one persists events, the second one's {@linkplain
+   * VoterStep#early early effects} also wait for that write.
+   */
   private static VoterStep join(VoterStep first, VoterStep second) {
     boolean waits = !first.persist().isEmpty();
     List<JournalEvent> persist = concat(first.persist(), second.persist());

@@ -25,8 +25,8 @@ final class VoterTimer {
    * Sets the timer, replacing its previous time. Most steps ask for the same time again, and the
    * running timer is then left alone.
    *
-   * <p>A timer that is no longer active is set again even for the same time, because a full stash
-   * may have dropped its message.
+   * <p>A timer that is no longer active is set again even for the same time. Akka stashes messages
+   * during a journal write, and may have dropped the timer's message because the stash was full.
    */
   void set(MonotonicTime when) {
     if (armed.equals(Optional.of(when)) && timers.isTimerActive(RINGING)) {

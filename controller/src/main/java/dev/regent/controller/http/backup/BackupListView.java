@@ -8,8 +8,9 @@ import java.util.Optional;
  *
  * @param reading whether the node is reading the repository, so that a newer answer will follow
  * @param error why the repository could not be read the last time
- * @param progress of the backup that runs on this node
- * @param backups the newest thousand, oldest first, including those from before a major upgrade
+ * @param progress the progress of the backup that is running on this node
+ * @param backups the newest thousand backups, oldest first, including those from before a major
+ *     upgrade
  */
 public record BackupListView(
     String answeredBy,

@@ -15,10 +15,14 @@ import java.util.stream.Stream;
 
 /**
  * The queries that the routes run on one database's history. Each follows the entries' {@code
- * previous} links, so entries that were accepted but never committed are left out (L2).
+ * previous} links, so entries that were accepted but then discarded by a later leader are left out
+ * (L2). The newest entry may not be committed yet.
  */
 public final class HistoryQueries {
-  /** How far back the event stream, an operation and Patroni's history look. */
+  /**
+   * The maximum number of past entries that are read for the event stream, for the state of an
+   * operation, and for Patroni's history.
+   */
   public static final int MAX_ENTRIES = 1000;
 
   /** A page ends with the entry that reaches this size, so a slow client holds little memory. */
@@ -62,7 +66,7 @@ public final class HistoryQueries {
   /**
    * One page of the entries that follow {@code known}, oldest first.
    *
-   * @param limit how many entries before {@code newest}, inclusive, are considered
+   * @param limit the maximum number of entries to consider, counted backward from {@code newest}
    */
   public List<EntrySummary> after(Revision known, Revision newest, int limit) {
     Deque<EntrySummary> page = new ArrayDeque<>();

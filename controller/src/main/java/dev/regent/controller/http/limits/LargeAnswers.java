@@ -12,7 +12,10 @@ public final class LargeAnswers {
   static final int SMALL_BYTES = 4096;
   static final int MAX_BYTES = 1 << 20;
 
-  /** This many monitoring systems are served at once, however large the answer is. */
+  /**
+   * The number of connections that stay open however large their responses are, so that this many
+   * monitoring systems can be served at once.
+   */
   static final int MIN_CONNECTIONS = 4;
 
   private final SequencedMap<Runnable, Long> largest = new LinkedHashMap<>();
