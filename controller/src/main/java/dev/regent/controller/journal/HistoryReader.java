@@ -39,7 +39,10 @@ public final class HistoryReader implements History {
   }
 
   private record Position(long sequence, Revision revision) {
-    /** Where {@code wanted} is stored if the journal has nothing but entries in between. */
+    /**
+     * Returns the sequence number that {@code wanted} would have if the journal held only ledger
+     * entries between it and this position.
+     */
     long estimate(Revision wanted) {
       return sequence + wanted.index() - revision.index();
     }

@@ -30,7 +30,10 @@ public sealed interface Journal extends AutoCloseable permits SqliteJournal, Pos
   /** Returns a source of connections for reading, separate from the one that writes. */
   ConnectionSource reading();
 
-  /** A connection whose commits are durable, for use while no ActorSystem writes. */
+  /**
+   * Returns a source of connections whose commits are durable, for use while no actor system
+   * writes.
+   */
   ConnectionSource writing();
 
   /** Describes the journal and its condition, for the log line about a failed write. */

@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the high-water mark in a file, as one line of fixed length that is overwritten in place.
+ * Stores the high-water mark (see {@link HighWaterMarkStore}) in a file, as one line of fixed
+ * length that is overwritten in place.
  *
  * <p>The file is never synced, because that would cost a failover another fsync for each entry. A
  * power failure loses what the kernel has not written yet, about half a minute at most. The mark is
- * then older, and detects fewer rollbacks.
+ * then older, and detects fewer rollbacks of the journal.
  *
  * <p>A failure to write or read the file is logged, and an unreadable mark counts as absent.
  */

@@ -29,7 +29,10 @@ public final class PrivateFiles {
     return file;
   }
 
-  /** Takes away the access of other users, which an older release gave them, if the file exists. */
+  /**
+   * Removes all access by other users from the file, if it exists. An older release may have
+   * created it with wider permissions.
+   */
   public static void restrict(Path file) throws IOException {
     try {
       Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);

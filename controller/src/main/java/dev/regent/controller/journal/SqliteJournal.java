@@ -100,7 +100,10 @@ final class SqliteJournal implements Journal {
     return readOnly(file.path());
   }
 
-  /** Reads a journal that another process may hold. Empty if the file does not exist. */
+  /**
+   * Returns read-only connections to a journal that another process may have locked, or nothing if
+   * the file does not exist.
+   */
   static Optional<ConnectionSource> readingBeside(Path file) {
     if (Files.notExists(file)) {
       return Optional.empty();

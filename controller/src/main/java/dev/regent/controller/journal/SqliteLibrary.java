@@ -23,8 +23,8 @@ final class SqliteLibrary {
   private SqliteLibrary() {}
 
   /**
-   * Must be called before the driver's first use. If this directory is unusable too, the driver
-   * falls back to the temporary one.
+   * Unpacks the library into {@code directory}. This must happen before the driver's first use. If
+   * the library cannot be written there, the driver falls back to the temporary directory.
    */
   static synchronized void unpack(Path directory) {
     if (System.getProperty(DIRECTORY) != null) {
@@ -45,7 +45,7 @@ final class SqliteLibrary {
 
   /**
    * Replaces the file instead of changing it, because a process may have it mapped. Every start
-   * compares the content, so it need not be durable.
+   * compares the content, so the write need not be durable.
    */
   private static void place(byte[] library, Path file) throws IOException {
     if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), library)) {

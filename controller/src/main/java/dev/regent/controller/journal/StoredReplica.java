@@ -19,7 +19,8 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * One voter's replica as its journal holds it, for a command that runs without the daemon's actors.
+ * Reads and appends to one voter's copy of the ledger ({@link Replica}) directly in its journal,
+ * for a command that runs without the daemon's actors.
  *
  * <p><b>Failure modes.</b> Both operations throw {@link JournalRefused}.
  */

@@ -22,8 +22,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs a voter's steps in coordination with its keeper, which may extend the voter's lease grant at
- * any time while the voter's permit is open (G2).
+ * Runs a voter's steps in coordination with its keeper. A {@link Permit} lets the primary's guard
+ * renew the voter's lease grant through the keeper, so the grant may be extended at any time while
+ * a permit is open (G2).
  */
 public sealed interface KeeperLink {
   /** The link of a voter that has no keeper, and so issues no permit. */
@@ -46,7 +47,7 @@ public sealed interface KeeperLink {
   }
 
   /**
-   * A keeper that shares {@code store} with the voter.
+   * The link to a keeper that shares {@code store}, which holds the open permit, with the voter.
    *
    * @param random generates the permits' keys, so it must be cryptographically strong outside the
    *     simulator

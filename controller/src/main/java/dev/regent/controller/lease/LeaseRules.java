@@ -30,7 +30,10 @@ public final class LeaseRules {
     NOT_GRANTED,
     /** Another token, or an unknown one, holds the slot (V1). */
     SLOT_TAKEN,
-    /** The voter has not accepted the profile under which the holder asks (V8). */
+    /**
+     * The voter has not accepted the timing profile that the request names, or the requested TTL is
+     * above the voter's maximum (V8).
+     */
     PROFILE_UNKNOWN
   }
 
@@ -64,8 +67,8 @@ public final class LeaseRules {
    * Returns whether this voter would wait for the requested TTL after any restart (V3, V8). It is
    * not enough that its maximum TTL allows the TTL now, because that maximum may come from a
    * proposal that was never committed, which a later entry takes back. The voter must therefore
-   * have the profile at the revision that the request names, and a holder names only committed
-   * revisions.
+   * have the timing profile of the revision that the request names, or a later one. A holder names
+   * only committed revisions.
    */
   private static boolean allows(DatabaseState state, Message.LeaseTerms terms, Clock clock) {
     return state.profile().filter(known -> !terms.since().isAbove(known.since())).isPresent()
@@ -84,9 +87,9 @@ public final class LeaseRules {
   }
 
   /**
-   * Returns whether the token in the slot is recorded as fenced. Another token may then take the
-   * slot before it expires, which is the exception in V1. The state keeps the fenced token from the
-   * next grant until the promotion.
+   * Returns whether the token in the slot is recorded as fenced, which means that its machine is
+   * confirmed to be off. Another token may then take the slot before it expires, which is the
+   * exception in V1. The state keeps the fenced token from the next grant until the promotion.
    */
   private static boolean isFenced(LeaseSlot slot, Phase phase) {
     return phase instanceof Phase.Granted granted

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides how a voter answers a candidate or a leader (L1, L2, and L6 for learners).
+ * Decides how a voter answers a candidate or a leader (L1, L2). It also decides for a learner,
+ * which stores entries but does not vote yet (L6).
  *
  * <p>This is the acceptor of Lamport's "Paxos Made Simple", section 2.2, with the whole state as
  * the value.
@@ -62,7 +63,10 @@ public final class Acceptor {
 
   /** A voter's answer to an Accept. */
   public sealed interface AcceptVerdict {
-    /** The replica persists these events, and then acknowledges if it is a voter by then. */
+    /**
+     * The replica persists these events, and then acknowledges the entry unless it is still a
+     * learner.
+     */
     record Store(List<JournalEvent> persist) implements AcceptVerdict {}
 
     /** The entry was accepted earlier, so the voter acknowledges it again. */
@@ -95,7 +99,10 @@ public final class Acceptor {
     return new AcceptVerdict.Store(List.copyOf(persist));
   }
 
-  /** Returns whether the genesis names this replica, which then votes from the start (L6). */
+  /**
+   * Returns whether the first ledger entry names this replica as a voter. Such a replica votes from
+   * the start (L6).
+   */
   private static boolean isFounder(Replica replica, VoterSet voters) {
     return replica.incarnation().isPresent()
         && voters.since().term().equals(Term.ZERO)
@@ -104,7 +111,7 @@ public final class Acceptor {
 
   /**
    * Returns whether the leader's commit position admits this learner as a voter (L6). The learner's
-   * latest entry must name it, and the same leader must have committed that entry.
+   * latest entry must name it as a voter, and must have been committed in the leader's own term.
    */
   public static boolean isAdmittedBy(Replica replica, Revision committed) {
     return !replica.admitted() && replica.isNamed() && isCommitted(replica, committed);

@@ -31,7 +31,7 @@ public final class Ballot {
 
   /**
    * Counts promises in the voter set of the highest entry among them (L3). A promise counts only if
-   * that set names the incarnation that made it.
+   * that set names the journal from which it came, identified by its incarnation number.
    */
   public static Count count(List<Message.Promise> promises) {
     Optional<Entry> highest =
@@ -61,8 +61,8 @@ public final class Ballot {
   }
 
   /**
-   * Adds the entry from which a new term continues to the list of such revisions. Only the last few
-   * are kept, which is enough for a voter that was away.
+   * Adds the revision from which a new term continues to the list of such revisions (see {@link
+   * Entry#turns}). Only the last few are kept, which is enough for a voter that was away.
    */
   private static Optional<List<Revision>> turning(Entry before) {
     List<Revision> turns = new ArrayList<>(before.turns().orElse(List.of()));

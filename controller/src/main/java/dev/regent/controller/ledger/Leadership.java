@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica's role in the leader election. It is not persisted, because a leader that restarts
- * never continues its term (L1).
+ * The role of a voter's {@link Replica} in the leader election. It is not persisted, because a
+ * leader that restarts never continues its term (L1).
  */
 public sealed interface Leadership {
   /**

@@ -184,14 +184,16 @@ public record Replica(
     return incarnation.isPresent() && entry.state().voters().names(signature());
   }
 
-  /** Returns whether the mark belongs to this incarnation. Any other mark is irrelevant. */
+  /**
+   * Returns whether the high-water mark belongs to this incarnation. Any other mark is irrelevant.
+   */
   public boolean isOfLife(HighWaterMark mark) {
     return incarnation.filter(mark.incarnation()::equals).isPresent();
   }
 
   /**
-   * Returns whether the journal is behind its mark, because an older copy was restored or its end
-   * was lost (L6).
+   * Returns whether the journal is behind its high-water mark, because an older copy of the journal
+   * was restored or its end was lost (L6).
    */
   public boolean hasForgotten(HighWaterMark mark) {
     return mark.promised().isAbove(promised) || mark.accepted().isAbove(acceptedRevision());

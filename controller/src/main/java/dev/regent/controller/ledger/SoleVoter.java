@@ -24,7 +24,10 @@ public final class SoleVoter {
 
   private SoleVoter() {}
 
-  /** Returns the events that make this formed replica the only voter of a new formation. */
+  /**
+   * Returns the events that make this replica the only voter, under a new formation ID. The replica
+   * must already have a ledger.
+   */
   public static List<JournalEvent> of(
       Replica replica, LedgerEvent.ClusterRecovered event, Instant wall) {
     Entry before = replica.accepted().orElseThrow();
@@ -42,7 +45,10 @@ public final class SoleVoter {
     return List.of(new JournalEvent.EntryAccepted(entry), new JournalEvent.Admitted());
   }
 
-  /** Returns a new journal that has the genesis of one voter, followed by {@code events}. */
+  /**
+   * Returns the events of a new journal: the first ledger entry of a cluster with one voter,
+   * followed by an entry for each of {@code events}.
+   */
   public static List<JournalEvent> founding(Entry genesis, List<LedgerEvent> events, Instant wall) {
     List<JournalEvent> journal = new ArrayList<>();
     journal.add(

@@ -93,8 +93,9 @@ public final class FailoverDecision {
   /**
    * Returns why the holder can no longer serve under this token, regardless of PostgreSQL's state.
    *
-   * <p>Only silence at a majority of the voters, or the holder's own report, counts (R1, G6). It is
-   * not enough that the leader cannot reach the holder.
+   * <p>Three things count: silence at a majority of the voters, a report from the holder's own
+   * node, and a long absence of its daemon (R1, G6). It is not enough that the leader cannot reach
+   * the holder.
    */
   static Optional<RevokeReason> lostHolder(RoleView view, Token token, Session holder) {
     Optional<NodeReport> report = view.fresh(holder.node());
@@ -146,8 +147,9 @@ public final class FailoverDecision {
   /**
    * Chooses between a failover and a restart in place (R5). The leader fails over immediately if a
    * standby can take over. It restarts a stopped server instead if an operator has ordered that, if
-   * a setting prefers it, or if every eligible standby is full or damaged, or would need longer for
-   * its replay than a restart may take.
+   * a setting prefers it, if every eligible standby has a full disk or damaged data and the primary
+   * does not, or if every eligible standby would need longer for its replay than a restart may
+   * take.
    *
    * <p>If no standby can take over, the server is restarted immediately, unless its disk has
    * stalled. A restart would wait for the same disk, and would end the server's sessions.

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Leads from a revocation to the next grant. It waits for the old holder, asks the candidates for
- * reports, and chooses one of them (S2).
+ * Decides the steps from a revocation to the next grant. The leader waits until the old holder's
+ * lease has ended, asks the standbys for reports, and chooses one of the candidates (S2).
  */
 final class GrantDecision {
   private GrantDecision() {}
@@ -50,8 +50,8 @@ final class GrantDecision {
   }
 
   /**
-   * Returns the reports that answer this round. Only such a report promises that the node has
-   * disconnected its WAL receiver (S2).
+   * Returns the reports that answer this round of requests. Only such a report promises that the
+   * node has disconnected its WAL receiver (S2).
    */
   private static List<NodeReport> answers(RoleView view, LeaderMemory.ReportRound round) {
     return Succession.running(view).stream()
@@ -140,7 +140,10 @@ final class GrantDecision {
         : Succession.candidates(view, revoked.holder().node(), answers);
   }
 
-  /** Returns the requested target if no candidate is ahead of it, and otherwise the best one. */
+  /**
+   * Returns the requested target if it is a candidate and is not behind the best candidate, or if
+   * data loss is accepted. Otherwise it returns the best candidate.
+   */
   private static Optional<NodeReport> preferred(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> candidates = candidates(view, revoked, answers);

@@ -87,7 +87,7 @@ public final class Instructions {
   /**
    * Returns whether the node is almost certain to be granted the primary role within moments. That
    * holds only if the old primary's daemon is running, because that daemon releases the lease, and
-   * its server takes over again if this node cannot.
+   * the old primary takes over again if this node cannot.
    */
   private static boolean isSuccessor(DatabaseState state, Phase.Revoked revoked, NodeId node) {
     return revoked.reason() == RevokeReason.SWITCHOVER
@@ -120,7 +120,7 @@ public final class Instructions {
   /**
    * Returns the one-time task that the node should run now. A standby's server is stopped only when
    * no commit waits for it. The exception is a restart in protection mode when too few other
-   * standbys remain, in which case commits wait.
+   * standbys remain, in which case commits wait during the restart.
    */
   public static Optional<NodeTask> task(DatabaseState state, NodeId node) {
     return RestoreDecision.task(state, node).or(() -> operatorsTask(state, node));
@@ -147,8 +147,8 @@ public final class Instructions {
   }
 
   /**
-   * Returns the synchronous rule during a promotion, which must not acknowledge writes that S does
-   * not cover (S4).
+   * Returns the synchronous rule for the time of a promotion. In the synchronous modes it blocks
+   * all commits, because the new primary must not acknowledge writes that S does not cover (S4).
    */
   private static SyncRule initial(DatabaseState state) {
     return state.mode() == ProtectionMode.PERFORMANCE ? SyncRule.NONE : SyncRule.BLOCK;
@@ -209,10 +209,11 @@ public final class Instructions {
    * Returns how a diverged standby may be repaired. A member of S keeps its data directory, and
    * must leave S before it is rewound (S2).
    *
-   * <p>In {@code protection} mode a lost member stays in S, so a diverged member is allowed a new
-   * copy. Otherwise it would never confirm again. Suppose that S = {b} and k = 1, and b is promoted
-   * but loses its lease before {@code Promoted} is committed. Node a is then granted as the last
-   * promoted node, and waits (R6) for b, which is ahead on a timeline of its own.
+   * <p>In {@code protection} mode a lost member stays in S, so a diverged member may be
+   * reinitialized. Otherwise it would never confirm commits again. Suppose that S = {b} and k = 1,
+   * and b is promoted but loses its lease before {@code Promoted} is committed. Node a is then
+   * granted as the last promoted node, and waits (R6) for b, which is ahead on a timeline of its
+   * own.
    */
   private static Remedy remedy(DatabaseState state, NodeId node) {
     if (!state.sync().contains(node)) {

@@ -28,7 +28,8 @@ public final class LeaderPlacement {
    */
   public static Optional<RoleDecision> decide(RoleView view, List<NodeId> order) {
     // Change nothing while the primary's daemon is away. A change of the voters would end the
-    // permits with which its guard renews the lease, and only the daemon can obtain new ones (G7).
+    // voters' permits, with which the primary's guard renews the lease, and only the daemon can
+    // obtain new ones (G7).
     if (UnattendedPrimary.isUnattended(view)) {
       return Optional.empty();
     }
@@ -57,8 +58,8 @@ public final class LeaderPlacement {
 
   /**
    * Transfers the leadership if the leader has had no two-way contact with the primary's agent for
-   * the suspect time, although a majority does not suspect the primary (R1). The successor is a
-   * voter that has such contact (R7).
+   * the lease's {@code patience()}, although a majority does not suspect the primary (R1). The
+   * successor is a voter that has such contact (R7).
    */
   private static Optional<RoleDecision> outOfTouch(RoleView view) {
     Optional<NodeId> primary = holder(view);
@@ -82,10 +83,10 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Returns whether a voter is receiving the renewals of the primary's daemon. The opposite
-   * direction is checked separately. One renewal may be missing. If more are missing, the primary
-   * may be dead and about to be suspected (R1), and a transfer now would delay that failover by an
-   * election.
+   * Returns whether a voter is receiving the lease renewals of the primary's daemon. {@link
+   * #isUnheard} checks the opposite direction. One renewal may be missing. If more are missing, the
+   * primary may be dead and about to be suspected (R1), and a transfer now would delay that
+   * failover by an election.
    */
   private static boolean renewsAt(RoleView view, NodeId voter) {
     return view.observations()
@@ -153,7 +154,7 @@ public final class LeaderPlacement {
   /**
    * Transfers the leadership to a witness, so that losing the primary's machine does not also lose
    * the leader. A witness that has given up the leadership avoids leading for three election
-   * timeouts on its own clock (R7), so this leader waits for four.
+   * timeouts on its own clock (R7), so this leader waits for four after the last committed entry.
    */
   private static Optional<RoleDecision> preferWitness(RoleView view, List<NodeId> order) {
     NodeId first = order.getFirst();

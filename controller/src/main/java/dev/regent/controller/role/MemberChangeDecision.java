@@ -63,8 +63,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Completes the addition of a voter once the new voter is voting and its lease slot is no longer
-   * unknown. The former voter set is then no longer needed (M2).
+   * Completes the addition of a voter once the new voter is voting and has waited long enough to
+   * know the state of its lease slot (V3). The former voter set is then no longer needed (M2).
    */
   private static Optional<LedgerEvent> settle(RoleView view) {
     List<Voter> former = view.state().voters().former().orElse(List.of());
@@ -95,7 +95,10 @@ final class MemberChangeDecision {
         .filter(_ -> !PlannedChanges.delaysVoterChange(view));
   }
 
-  /** Adds a voter whose announced incarnation has stored the newest entry (M3). */
+  /**
+   * Adds a node that should vote as a voter, once the journal that it has announced has stored the
+   * newest entry (M3).
+   */
   private static Optional<LedgerEvent> addVoter(RoleView view, List<Member> members) {
     if (!LastChange.mayChangeVoters(view)) {
       return Optional.empty();
@@ -114,7 +117,10 @@ final class MemberChangeDecision {
         .map((Message.Hello said) -> new Voter(node, said.incarnation(), said.machine()));
   }
 
-  /** Returns this incarnation's recent slot report, if it has stored the newest entry. */
+  /**
+   * Returns the voter's recent report of its lease slot, if that report comes from the same journal
+   * and shows that the newest entry is stored.
+   */
   private static Optional<Observations.ToldSlot> told(RoleView view, Voter voter) {
     return view.observations()
         .slot(voter.node())

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Leads from a grant to the {@code Promoted} event (S4, S5). */
+/** Decides the steps from a grant to the {@code Promoted} event (S4, S5). */
 final class PromotionDecision {
   private PromotionDecision() {}
 
@@ -61,8 +61,8 @@ final class PromotionDecision {
   /**
    * Returns whether the last promoted node would serve sooner than the granted one. It must be back
    * with all its WAL and little to replay, while the granted node's replay takes longer than
-   * another grant would. A replaying server is not writable, so its grant ends immediately and it
-   * keeps replaying.
+   * another grant would. A replaying server is not writable, so its grant can be revoked at once,
+   * and it keeps replaying.
    */
   private static boolean isOvertaken(RoleView view, Phase.Granted granted) {
     Duration another = view.lease().patience().multipliedBy(2);
@@ -119,7 +119,7 @@ final class PromotionDecision {
   /**
    * Returns the synchronous set after a promotion (S4). It is the old S without the new primary and
    * with k - 1, or unchanged if the new primary was not in S. If too few members are available and
-   * the mode lets the primary continue alone, k is 0.
+   * the mode lets the primary continue alone, k is 0. It is also 0 in the two cases below.
    */
   static SyncSet syncAfter(RoleView view, NodeId primary) {
     if (view.state().isSwitchingToRestore()) {

@@ -22,7 +22,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Leads an accepted restore to its promotion, or back to the old history (B3, B4). */
+/**
+ * Decides the steps from an accepted restore to the promotion of its copy, or back to the old
+ * history (B3, B4). The copy is the data directory that the restoring node has recovered from a
+ * backup, beside its own.
+ */
 final class RestoreDecision {
   private RestoreDecision() {}
 
@@ -80,7 +84,10 @@ final class RestoreDecision {
     return report.taskDone().equals(Optional.of(restore.since()));
   }
 
-  /** Grants to the restoring node, once it has answered with the copy in place (B3). */
+  /**
+   * Grants the primary role to the restoring node, once it reports that the copy has replaced its
+   * data directory (B3).
+   */
   static RoleDecision grant(RoleView view, List<NodeReport> answers) {
     Restore restore = view.state().restore().orElseThrow();
     List<NodeReport> copy =

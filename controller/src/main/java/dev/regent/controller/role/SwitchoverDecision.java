@@ -16,7 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Leads from {@code SwitchoverStarted} to the revocation of the old primary or to an abort (R3).
+ * Decides the steps from {@code SwitchoverStarted} to the revocation of the old primary or to an
+ * abort (R3).
  */
 final class SwitchoverDecision {
 

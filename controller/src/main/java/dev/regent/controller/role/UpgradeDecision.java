@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Leads an upgrade of PostgreSQL to the new version's grant, or back to the old one (U2 to U5, U8).
+ * Decides the steps of an upgrade of PostgreSQL, until a node with the new version is granted the
+ * primary role or the old version serves again (U2 to U5, U8).
  */
 final class UpgradeDecision {
   private UpgradeDecision() {}
 
-  /** Decides for an upgrade that has not been committed. No failover happens until it has ended. */
+  /**
+   * Decides for an upgrade that is neither committed nor aborted yet. No automatic failover happens
+   * during that time.
+   */
   static RoleDecision decide(RoleView view, Upgrade upgrade) {
     return switch (view.state().phase()) {
       case Phase.SwitchingOver stopping -> whileStopping(view, upgrade, stopping);
@@ -47,7 +51,8 @@ final class UpgradeDecision {
             .flatMap(NodeReport::stopped)
             .filter(stop -> stop.token().equals(stopping.token()))
             .map(stop -> new WalPosition(stopping.timeline(), stop.shutdownCheckpointEnd()));
-    // The source reports the stop of an online upgrade only when every copy has all changes (U8).
+    // In an online upgrade, the primary reports its stop only when every server of the other
+    // version has all changes (U8).
     if (end.isPresent() && upgrade.online().isPresent()) {
       return new RoleDecision.Propose(new UpgradeEvent.Committed());
     }
@@ -125,8 +130,8 @@ final class UpgradeDecision {
   }
 
   /**
-   * Grants to a node that runs the chosen version. Each of them has every write, because none is
-   * acknowledged before the first promotion is committed (U5).
+   * Grants the primary role to a node that runs the chosen version. Every such node has every
+   * write, because no write is acknowledged before the first promotion is committed (U5).
    */
   static RoleDecision grant(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> eligible =
@@ -161,8 +166,9 @@ final class UpgradeDecision {
   }
 
   /**
-   * Returns whether the grant waits for the upgrade's source. After a canceled switch, the source
-   * gets time to start again, because any other primary would end the upgrade (U7).
+   * Returns whether the grant waits for the online upgrade's source, the primary from which the
+   * other version replicates. After a canceled switch, the source gets time to start again, because
+   * any other primary would end the upgrade (U7).
    */
   static boolean waitsForSource(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());

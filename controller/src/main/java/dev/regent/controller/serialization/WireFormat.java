@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * Converts the values of each {@link Shape} to bytes and back.
  *
- * <p>{@link Unreadable} says what was found and what this release understands. It distinguishes a
+ * <p>Bytes that cannot be read cause an {@link Unreadable} exception. Its message distinguishes a
  * newer version from damaged bytes.
  */
 public final class WireFormat {

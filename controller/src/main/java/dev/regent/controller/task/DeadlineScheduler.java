@@ -19,8 +19,8 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * An Akka scheduler that sleeps until its next deadline. Akka's own wakes up at every tick, whether
- * or not a timer is due.
+ * An Akka scheduler that sleeps until its next deadline. Akka's own scheduler wakes up at every
+ * tick, whether or not a timer is due.
  *
  * <p>Deadlines are still rounded up to a tick, so that timers which are close share one wake-up.
  */

@@ -11,9 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Repeats a background task until its thread is interrupted.
  *
- * <p>No failure of one run ends the repetition, not even an {@link Error}. A watcher that died
- * would go unnoticed, and the node would keep trusting what it saw last. A failure that repeats is
- * logged only once, and {@link #failingFor} names its task.
+ * <p>No failure of one run ends the repetition, not even an {@link Error}. A monitoring task that
+ * died would go unnoticed, and the node would keep trusting that task's last result. A failure that
+ * repeats is logged only once, and {@link #failingFor} names its task.
  */
 public final class Periodic {
   private static final Logger LOG = LoggerFactory.getLogger(Periodic.class);

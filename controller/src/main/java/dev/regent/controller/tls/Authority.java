@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The cluster's certificate authority. All data nodes have its key, and no witness does. It signs
- * the data nodes' certificates and PostgreSQL's settings.
+ * the data nodes' certificates, and also the PostgreSQL settings that the ledger stores.
  */
 public record Authority(MemberKey key) {
   /** The file's name in a data node's directory of secrets. */

@@ -32,7 +32,10 @@ record Keytool(Path directory) implements AutoCloseable {
   static final List<String> FOR_EVER =
       List.of("-startdate", "1970/01/01 00:00:00", "-validity", "2932895");
 
-  /** The key store requires a password, but only the directory's mode protects the keys. */
+  /**
+   * The key store requires a password, but this one is no secret. Only the directory's mode
+   * protects the keys.
+   */
   private static final String PASSWORD = "for a moment";
 
   /**
@@ -152,8 +155,8 @@ record Keytool(Path directory) implements AutoCloseable {
   }
 
   /**
-   * Writes a key file durably. Only the owner of its directory can read it, because the daemon may
-   * run as another user than the command that makes the key.
+   * Writes a key file durably, readable only by its owner. The file gets the owner of its
+   * directory, because the daemon may run as another user than the command that makes the key.
    */
   static void keep(Path file, String text) throws IOException {
     AtomicFile.secret(file)

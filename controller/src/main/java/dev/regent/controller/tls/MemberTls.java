@@ -108,15 +108,18 @@ public final class MemberTls {
   }
 
   /**
-   * Has {@link #closeRevoked} end an HTTPS connection when the node whose key it has presented is
-   * excluded (K6). The connection of a node that is only removed stays open, because that node may
-   * still be waiting for the answer to the remove-node command.
+   * Registers an HTTPS connection, so that {@link #closeRevoked} ends it when the node whose key it
+   * has presented is excluded (K6). The connection of a node that is only removed stays open,
+   * because that node may still be waiting for the answer to the remove-node command.
    */
   public void watchCaller(Closeable connection, SSLSession session) {
     caller(session).ifPresent(node -> callers.put(connection, node));
   }
 
-  /** Has {@link #closeRevoked} end this connection when its peer is excluded or removed. */
+  /**
+   * Registers a connection, so that {@link #closeRevoked} ends it when its peer is excluded or
+   * removed.
+   */
   public void watch(Closeable connection, NodeId peer) {
     sockets.put(connection, peer);
   }
@@ -177,12 +180,18 @@ public final class MemberTls {
         new KnownKeys(key -> known.get().contains(key), key -> refusals.refused(who, key)));
   }
 
-  /** Returns sockets for a client that has no key and trusts only this one. */
+  /**
+   * Returns sockets for a client that has no key of its own, and trusts only the server key {@code
+   * node}.
+   */
   public static SSLSocketFactory visiting(KeyDigest node) {
     return visiting(node::equals);
   }
 
-  /** Returns sockets for a client that has no key. */
+  /**
+   * Returns sockets for a client that has no key of its own, and trusts the server keys that {@code
+   * isTrusted} accepts.
+   */
   public static SSLSocketFactory visiting(Predicate<KeyDigest> isTrusted) {
     return context(new KeyManager[0], new KnownKeys(isTrusted, key -> {})).getSocketFactory();
   }

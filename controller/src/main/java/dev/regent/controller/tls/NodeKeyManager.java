@@ -82,7 +82,10 @@ final class NodeKeyManager extends X509ExtendedKeyManager {
         type);
   }
 
-  /** TLS asks a server for a key of each type in turn, so only a matching one is returned. */
+  /**
+   * Returns the alias only if its key has the given type, because TLS asks a server for a key of
+   * each type in turn.
+   */
   private @Nullable String ofType(String alias, String type) {
     return type.startsWith(getPrivateKey(alias).getAlgorithm()) ? alias : null;
   }

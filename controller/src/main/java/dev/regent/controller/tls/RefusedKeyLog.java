@@ -9,13 +9,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs refused keys. The advice appears once for each key, because a node with the wrong key tries
- * again several times a second. The audit log has the attempts, at a bounded rate.
+ * Logs the keys that were refused in TLS handshakes. The warning appears once for each key, because
+ * a node with the wrong key tries again several times a second. The audit log has the attempts, at
+ * a bounded rate.
  */
 public final class RefusedKeyLog implements MemberTls.Refusals {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedKeyLog.class);
 
-  /** This limit keeps a peer that uses a new key for each attempt from filling the log. */
+  /**
+   * The most warnings to log. The limit keeps a peer that uses a new key for each attempt from
+   * filling the log.
+   */
   private static final int MOST = 100;
 
   private final Set<String> said = ConcurrentHashMap.newKeySet();

@@ -176,8 +176,8 @@ final class Elections {
 
   /**
    * Starts a candidacy at the leader's request (R7). A voter that recently transferred the
-   * leadership declines, because two voters that both lack contact with the primary would pass it
-   * back and forth (trace T27).
+   * leadership declines, because two voters that both lack contact with the primary would pass the
+   * leadership back and forth (trace T27).
    */
   static void handOver(Turn turn, Message.HandOver handOver) {
     boolean fromItsLeader =

@@ -100,8 +100,9 @@ final class Follower {
   }
 
   /**
-   * Turns a learner into a voter. The voter does not know what its previous incarnation granted, so
-   * it treats its lease slot as taken for one maximum TTL (V3).
+   * Turns a learner, which only stores entries, into a voter. The voter does not know what it
+   * granted under its previous journal, so it treats its lease slot as taken for one maximum TTL
+   * (V3).
    */
   private static void admit(Turn turn) {
     turn.persist(new JournalEvent.Admitted());

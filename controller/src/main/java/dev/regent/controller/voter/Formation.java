@@ -21,9 +21,11 @@ import java.util.function.BiPredicate;
 /**
  * Forms a new ledger, and announces a voter that has a new journal (L6).
  *
- * <p>The first voter in the election order collects the incarnations of all voters. It asks each
- * voter to durably confirm that vector in one numbered exchange, and only then sends the genesis.
- * Hellos are only hints; only the confirmations of the current exchange count.
+ * <p>A node that does not vote yet sends hellos with its incarnation, the random number that
+ * identifies its journal. The first voter in the election order collects the incarnations of all
+ * voters into a list, the vector. It asks each voter to durably confirm that vector in one numbered
+ * exchange, and only then sends the genesis, which is the first ledger entry. Hellos are only
+ * hints; only the confirmations of the current exchange count.
  */
 final class Formation {
   private Formation() {}
@@ -46,8 +48,8 @@ final class Formation {
   }
 
   /**
-   * Sends a hello to a node of a superseded formation. The envelope carries the ID of this
-   * formation, from which the node learns that its own has been replaced (L9).
+   * Sends a hello to a node of a cluster that {@code regent recover} has replaced. The envelope
+   * carries this ledger's formation ID, from which the node learns of the replacement (L9).
    */
   static void introduceTo(Turn turn, NodeId node) {
     turn.send(node, helloOf(turn));

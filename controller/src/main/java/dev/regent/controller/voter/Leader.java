@@ -159,7 +159,7 @@ final class Leader {
 
   /**
    * Returns whether the agent is due another Instruction. Instructions also serve as the leader's
-   * heartbeat, which the agent must hear several times per suspect time (R7).
+   * heartbeat, which the agent must hear several times within the lease's {@code patience()} (R7).
    */
   private static boolean misses(Turn turn, Leadership.Leading leading, NodeReport report) {
     Duration often = turn.setup().lease().patience().dividedBy(WORDS_A_SUSPECT_TIME);
@@ -299,7 +299,8 @@ final class Leader {
   /**
    * Returns whether the pending proposal has lacked a majority for an election timeout (L8).
    * Answered heartbeats are not enough. If Accepts are lost or the followers cannot persist,
-   * nothing can be committed, and the heartbeats would shield this leader forever (trace T28).
+   * nothing can be committed, and the heartbeats would keep the followers from ever electing
+   * another leader (trace T28).
    */
   static boolean isStuck(Turn turn, Leadership.Leading leading) {
     Duration timeout = turn.setup().election().electionTimeout();

@@ -74,7 +74,10 @@ final class OperatorCommands {
                 .formatted(turn.setup().self(), majority, turn.setup().order())));
   }
 
-  /** Proposes the event of the oldest acceptable command, and refuses those before it. */
+  /**
+   * Proposes the event of the oldest acceptable command, and returns whether there was one. Older
+   * commands are answered, unless they are still waiting for a check or a delay to end.
+   */
   static boolean next(Turn turn, RoleView view) {
     for (VoterState.Ask ask : turn.asks()) {
       Optional<CommandResult> before = ask.key().flatMap(key -> givenBefore(view, key));
@@ -93,7 +96,10 @@ final class OperatorCommands {
     return false;
   }
 
-  /** Keeps a planned change in the queue for a short time while a daemon is unreachable (R8). */
+  /**
+   * Keeps a planned change in the queue for a short time while {@link PlannedChanges} reports an
+   * obstacle, such as an unreachable daemon (R8).
+   */
   private static boolean holdsBack(
       Turn turn, RoleView view, VoterState.Ask ask, CommandRules.Verdict.Settled verdict) {
     if (ask.command() instanceof Command.Try || !PlannedChanges.delays(view, verdict)) {
@@ -136,8 +142,9 @@ final class OperatorCommands {
   }
 
   /**
-   * Returns whether the verdict adds a node that has a zone. The zone comes from the node's hello,
-   * so the format of the command itself does not show that the entry needs {@link Format#ZONES}.
+   * Returns whether the verdict adds a node that has a zone. The zone may come from the message
+   * with which the node announced itself, so the format of the command does not show that the entry
+   * needs {@link Format#ZONES}.
    */
   private static boolean addsZone(CommandRules.Verdict.Settled verdict) {
     return tried(verdict) instanceof CommandResult.Possible(LedgerEvent.NodeAdded added)
@@ -253,8 +260,8 @@ final class OperatorCommands {
    */
   static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    // From this format on, non-voting nodes must be able to read it too. The result of a hook is
-    // recorded without an operator asking for it, and must not lock such nodes out.
+    // From the format SCHEDULE on, non-voting nodes must be able to read the format too. The result
+    // of a hook is recorded without an operator asking for it, and must not lock such nodes out.
     List<NodeId> readers =
         format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
     // No journal is written in the format VOLUMES. A node that has not answered can therefore read

@@ -7,7 +7,11 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Envelope;
 import java.util.Optional;
 
-/** Handles a message from a voter or an agent of another formation (L6, L9). */
+/**
+ * Handles a message from a voter or an agent whose ledger has another {@link FormationId}. The
+ * sender belongs to a separately formed cluster, or {@code regent recover} has replaced one of the
+ * two ledgers (L6, L9).
+ */
 final class OtherFormation {
   private OtherFormation() {}
 

@@ -13,7 +13,11 @@ import dev.regent.protocol.state.Phase;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Decides what a voter's keeper may extend, and applies its extensions to the slot (G1, G2). */
+/**
+ * Decides when a voter may have an open permit, which lets its keeper extend the lease grant when
+ * the holder's guard asks. It also applies the keeper's extensions to the voter's lease slot (G1,
+ * G2).
+ */
 public final class PermitRules {
   private PermitRules() {}
 
@@ -25,8 +29,8 @@ public final class PermitRules {
   }
 
   /**
-   * Returns whether a permit may be open (G1). It outlasts the start of a pause, so that the guard
-   * does not kill PostgreSQL before its daemon has heard of that pause.
+   * Returns whether a permit may be open (G1). A permit stays open after a pause has begun, so that
+   * the guard does not kill PostgreSQL before its daemon has heard of that pause.
    */
   public static boolean allows(VoterState voter, PermitTerms terms, MonotonicTime now) {
     boolean holdsSlot =

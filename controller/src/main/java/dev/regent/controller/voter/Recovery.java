@@ -15,8 +15,9 @@ final class Recovery {
   private Recovery() {}
 
   /**
-   * Starts the voter. If its journal is behind the high-water mark, and so has lost a promise or an
-   * entry, the voter starts a new journal, as if the old one were lost.
+   * Starts the voter. If its journal is behind the {@link HighWaterMark}, which is stored outside
+   * the journal, it has lost a promise or an entry. The voter then starts a new journal, as if the
+   * old one were lost.
    *
    * <p>Otherwise writes could be lost. Suppose that the witness w acknowledges k = 0, an older copy
    * of its journal is restored, and the primary dies. Together with the standby b, which was

@@ -10,9 +10,11 @@ import java.util.Optional;
  * silent (R1).
  *
  * @param since the time of the last renewal, or from which silence is counted
- * @param opinionFrom the time before which the voter has no opinion about silence (V3)
+ * @param opinionFrom the time before which the voter started too recently to judge the holder's
+ *     silence (V3)
  * @param told whether the leader has been told that the silence exceeded the suspect time
- * @param daemonSince like {@code since}, but without the renewals at the keeper (G7)
+ * @param daemonSince like {@code since}, but without the renewals that the holder's guard made at
+ *     the keeper (G7)
  */
 public record RenewalTracker(
     Optional<Token> token,

@@ -34,10 +34,11 @@ public final class Candidates {
   }
 
   /**
-   * Returns whether the report comes from the last promoted node, which is a candidate without any
-   * other answer (S2). The node must still have its promotion, and must not be behind any report on
-   * that timeline. It may be on a later timeline, from a promotion that was never committed: no
-   * write was acknowledged under such a promotion (S4), and no standby followed it.
+   * Returns whether the report comes from the last promoted node, which is a candidate even if no
+   * other node reports (S2). The node must still have the WAL up to its promotion, and must not be
+   * behind any report on that timeline. It may be on a later timeline, from a promotion that was
+   * never committed: no write was acknowledged under such a promotion (S4), and no standby followed
+   * it.
    */
   public static boolean isLastPromoted(RoleView view, NodeReport report) {
     Optional<Promotion> last =
@@ -165,8 +166,8 @@ public final class Candidates {
   }
 
   /**
-   * Returns why an impaired node cannot be the target of a switchover (Q3). It may be the target if
-   * the primary is stopping in any case.
+   * Returns why an impaired node, such as one with a full disk or damaged data, cannot be the
+   * target of a switchover (Q3). It may be the target if the primary is stopping in any case.
    */
   public static Optional<String> impairment(RoleView view, NodeReport target) {
     return target.impairment().filter(_ -> !view.isPrimaryStopping()).map("it "::concat);

@@ -16,9 +16,10 @@ public final class FetchWait {
   private FetchWait() {}
 
   /**
-   * Returns whether an operator's failover waits. Otherwise the old primary would be granted again,
-   * or an accepted loss would discard commits that the witness has. The wait ends when the fetch
-   * fails, or when its node is silent or has not received its Instruction within the suspect time.
+   * Returns whether a failover that an operator has forced should wait for a fetch. Without the
+   * wait, the old primary would be granted again, or an accepted loss would discard commits that
+   * the witness has. The wait ends when the fetch fails, when the fetching node is silent, or when
+   * that node has not received its Instruction within the lease's {@code patience()}.
    */
   public static boolean isWorthwhile(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -34,8 +35,8 @@ public final class FetchWait {
   }
 
   /**
-   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so it is
-   * over only when a probe has seen that server again.
+   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so the
+   * fetch is over only when the agent's probe has seen that server again.
    */
   public static Stream<NodeReport> fetching(RoleView view) {
     return view.dataNodes().stream()

@@ -41,7 +41,8 @@ public final class FirstGrant {
       return pauseOver(holding);
     }
     if (holding.isEmpty()) {
-      // A recovered ledger already has a database, which an empty one must not replace (L9).
+      // After a disaster recovery, the ledger already has a system identifier, and an empty
+      // database must not replace that one (L9).
       return view.state().systemId().isPresent()
           ? new RoleDecision.Hold(Reason.WAITING_FOR_RECOVERY)
           : new RoleDecision.Propose(new LedgerEvent.BootstrapStarted(firstInOrder(view)));
@@ -51,8 +52,8 @@ public final class FirstGrant {
 
   /**
    * Adopts a running primary, by starting the new cluster in a pause (H6). A node that was paused
-   * before the ledger was formed runs a server that must keep running, and must not be touched
-   * until its guard is armed.
+   * before the ledger was formed runs a server that must keep running. Regent must not touch that
+   * server until its guard is armed, that is, enforces the lease.
    */
   private static RoleDecision pauseOver(List<NodeReport> holding) {
     List<SystemId> systems =

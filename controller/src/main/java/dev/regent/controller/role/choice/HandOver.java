@@ -6,11 +6,16 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.site.SiteState;
 import dev.regent.protocol.state.Phase;
 
-/** Which nodes may continue the WAL that the other site has handed over. */
+/**
+ * Decides which nodes may be promoted after a switchover from the other site, according to the WAL
+ * that they have.
+ */
 public final class HandOver {
   private HandOver() {}
 
-  /** Returns whether the node has all the WAL that the other site handed over (X2). */
+  /**
+   * Returns whether the node has all the WAL that the other site wrote before the switchover (X2).
+   */
   public static boolean hasAll(RoleView view, NodeReport report) {
     WalPosition rank = report.postgres().rank();
     return view.state().site().flatMap(SiteState::handOver).stream()
@@ -33,7 +38,7 @@ public final class HandOver {
 
   /**
    * Returns whether this node held the revoked grant. Its uncommitted promotion started from the
-   * end of the handed-over WAL.
+   * end of the other site's WAL.
    */
   private static boolean wasGranted(RoleView view, NodeReport report) {
     return view.state().phase() instanceof Phase.Revoked revoked

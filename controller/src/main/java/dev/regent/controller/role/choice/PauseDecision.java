@@ -68,7 +68,8 @@ public final class PauseDecision {
 
   /**
    * Returns whether a different maximum TTL may take effect (V3). No lease under the old TTL may be
-   * left: a majority has granted none since the pause, and the earlier ones must have expired.
+   * left. A majority has granted no lease since the pause, so only the earlier leases must have
+   * expired.
    */
   public static boolean mayTakeTtl(RoleView view) {
     return nextTtl(view).equals(view.ttl()) || isLeaseOver(view);
@@ -84,8 +85,9 @@ public final class PauseDecision {
   }
 
   /**
-   * Returns the maximum TTL after the resume. If a profile is set and the old lease may not be over
-   * yet, the maximum stays as it is, because a profile works under any higher maximum TTL (V8).
+   * Returns the maximum TTL after the resume. If a timing profile is set and the old lease may not
+   * be over yet, the maximum stays as it is, because a profile works under any higher maximum TTL
+   * (V8).
    */
   private static Duration nextTtl(RoleView view) {
     return view.state().profile().isPresent() && !isLeaseOver(view)
@@ -107,8 +109,8 @@ public final class PauseDecision {
   }
 
   /**
-   * Completes the resume once the holder has its lease and an armed guard. If the holder's session
-   * or token has ended, the resume is requested again (trace T30).
+   * Completes the resume once the holder has its lease and its guard enforces it. If the holder's
+   * session or token has ended, the resume is requested again (trace T30).
    */
   public static RoleDecision whileResuming(RoleView view, Phase.Resuming resuming) {
     Optional<NodeReport> report = view.fresh(resuming.holder().node());

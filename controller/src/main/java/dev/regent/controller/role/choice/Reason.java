@@ -13,7 +13,10 @@ public enum Reason {
   SYSTEM_IDS_DIFFER,
   /** The first grant is waiting for a data directory to reach a consistent state. */
   WAITING_FOR_RECOVERY,
-  /** A running server is being adopted, but not exactly one server is writable (H6). */
+  /**
+   * A running server is being adopted, but not exactly one server is writable, or that server is
+   * not paused or has no known position yet (H6).
+   */
   WAITING_FOR_RUNNING_PRIMARY,
   /** A node is still creating the database. */
   BOOTSTRAPPING,
@@ -37,6 +40,9 @@ public enum Reason {
   WAITING_FOR_LAST_WAL,
   /** The database is paused, so no role changes (H6). */
   PAUSED,
-  /** The resuming holder has not yet reported a lease and an armed guard (H6). */
+  /**
+   * The resuming holder has not yet reported that it has the lease and that its guard enforces it
+   * (H6).
+   */
   RESUMING
 }

@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 
 /**
  * The one rule that says which nodes can take over without losing more than the replication mode
- * allows (S2, N4). A grant applies it to the answers that the nodes have given. Every other
- * decision applies it to the answers that they would give now.
+ * allows (S2, N4). An answer is the report that a node gives after a revocation, once it has
+ * disconnected its WAL receiver. A grant applies the rule to the answers that the nodes have given.
+ * Every other decision applies it to the answers that they would give now.
  */
 public final class Succession {
   private Succession() {}
@@ -53,7 +54,10 @@ public final class Succession {
     return !expected(view, holder).isEmpty();
   }
 
-  /** Returns whether such a node would also replay its WAL within {@code limit} (R5). */
+  /**
+   * Returns whether another node could take over now and would replay its WAL within {@code limit}
+   * (R5).
+   */
   public static boolean isPossibleWithin(RoleView view, NodeId holder, Duration limit) {
     return expected(view, holder).stream().anyMatch(report -> Backlog.takesAtMost(limit, report));
   }
@@ -67,7 +71,10 @@ public final class Succession {
         && expected(view, holder).stream().noneMatch(Candidates::isSound);
   }
 
-  /** Returns the reports of the nodes whose answer would count. */
+  /**
+   * Returns the reports of the nodes whose answer would count: consistent standbys of this database
+   * that are not undoing a restore.
+   */
   public static List<NodeReport> running(RoleView view) {
     return view.dataNodes().stream()
         .filter(node -> !isUndoingRestore(view.state(), node))
@@ -77,8 +84,9 @@ public final class Succession {
   }
 
   /**
-   * The last promoted node is always a candidate. Members of S are candidates once enough of them
-   * have answered, because until then each might lack a write that another confirmed.
+   * Applies the rule. In the synchronous modes, the last promoted node needs no other answer (see
+   * {@link Candidates#isLastPromoted}). Members of S are candidates once enough of them have
+   * answered, because until then each member might lack a write that another confirmed.
    */
   private static List<NodeReport> rule(
       RoleView view, NodeId holder, List<NodeReport> answers, Predicate<NodeReport> hasWitnessWal) {
@@ -146,7 +154,10 @@ public final class Succession {
     return report.postgres().status() == PostgresStatus.ABSENT || answers.contains(report);
   }
 
-  /** Returns whether the node may still have an abandoned copy in place of its own data (B4). */
+  /**
+   * Returns whether the node may still have the restored data directory of an abandoned restore in
+   * place of its own (B4).
+   */
   public static boolean isUndoingRestore(DatabaseState state, NodeId node) {
     return state
         .restore()

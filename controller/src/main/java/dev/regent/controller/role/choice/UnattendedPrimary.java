@@ -10,8 +10,8 @@ import java.time.Duration;
 /** Decides about a primary whose guard renews the lease while its daemon is away (G6, G7). */
 public final class UnattendedPrimary {
   /**
-   * How long the primary may serve without reports once Akka Cluster has downed its daemon. A
-   * daemon can need 30 s to restart on an overloaded machine.
+   * How long the primary may serve without reports if Akka Cluster has downed its daemon. Otherwise
+   * it may serve twice as long. A daemon can need 30 s to restart on an overloaded machine.
    */
   static final Duration GRACE = Duration.ofSeconds(60);
 
@@ -35,8 +35,8 @@ public final class UnattendedPrimary {
 
   /**
    * Returns whether the holder has not reported for so long that a standby should replace it,
-   * because no process would notice if its PostgreSQL hung. A leader that was itself frozen has no
-   * contacts at first, and so does not blame the primary for that silence.
+   * because no process would notice if its PostgreSQL hung. A leader that was itself frozen is at
+   * first in contact with no voter, and so does not blame the primary for that silence.
    */
   public static boolean isOverdue(RoleView view, NodeId holder) {
     boolean downed = view.observations().membership().state(holder) == Membership.State.DOWNED;

@@ -68,7 +68,7 @@ public final class CommandRules {
 
   /**
    * Returns an obstacle if the command needs a newer ledger format and a node is silent. That node
-   * may not have told the leader that it can read the format (M17).
+   * might not have told the leader that it can read the format (M17).
    */
   private static Optional<String> unconfirmedFormat(RoleView view, Command command) {
     boolean isNew = command.format() >= Format.SCHEDULE && command.format() > view.state().format();
@@ -151,8 +151,8 @@ public final class CommandRules {
   }
 
   /**
-   * Refuses a target whose rewind or new copy is unfinished. Such a node is not a candidate even if
-   * data loss is accepted (S2).
+   * Refuses a target whose rewind or reinitialization is unfinished. Such a node is not a candidate
+   * even if data loss is accepted (S2).
    */
   private static Optional<Verdict> halfWritten(RoleView view, NodeId target) {
     String why = " cannot be promoted, because a rewind or a new copy of its data is unfinished";
@@ -241,7 +241,10 @@ public final class CommandRules {
                 confirm.node() + " has not connected with a new journal; start its daemon first"));
   }
 
-  /** Returns the voter that has recently announced itself in place of the recorded one. */
+  /**
+   * Returns the node's new identity as a voter, if it has recently announced a journal other than
+   * the one that the ledger records.
+   */
   public static Optional<Voter> newcomer(RoleView view, NodeId node) {
     return Optional.ofNullable(view.observations().hellos().get(node))
         .filter(heard -> isAnother(view, voter(node, heard.what())))
@@ -254,7 +257,7 @@ public final class CommandRules {
     return new Voter(node, hello.incarnation(), hello.machine());
   }
 
-  /** Returns whether the state records a different incarnation of the voter's node. */
+  /** Returns whether the state records a different journal for the voter's node. */
   private static boolean isAnother(RoleView view, Voter voter) {
     return view.state().voters().of(voter.node()).filter(old -> !old.isSame(voter)).isPresent();
   }

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the commands that begin and end a drain, and moves the role of a drained primary (Z6).
+ * Checks the commands that begin and end a drain, and starts the switchover of a drained primary
+ * (Z6).
  *
- * <p>A drain forbids nothing. It makes a node the last choice for every duty, so {@link Succession}
- * does not know about it.
+ * <p>A drained node remains a candidate in a failover, so {@link Succession} does not know about
+ * drains.
  */
 public final class DrainRules {
   private DrainRules() {}
@@ -61,7 +62,10 @@ public final class DrainRules {
         : new Verdict.Do(new DrainEvent.Undrained(drained, by));
   }
 
-  /** A repeated drain is accepted, because it tries the switchover again. */
+  /**
+   * Decides a drain. A repeated drain is accepted, so that the operator can try the switchover
+   * again.
+   */
   private static Verdict drain(RoleView view, List<NodeId> nodes, String by) {
     NodeId primary = view.serving().holder().node();
     List<NodeId> remaining =
@@ -73,7 +77,8 @@ public final class DrainRules {
             .filter(node -> remaining.contains(node) && !node.equals(primary))
             .toList();
     boolean movesPrimary = nodes.contains(primary);
-    // One of the other data nodes becomes the primary if this one is drained, now or earlier.
+    // One of the other data nodes becomes the primary if the current primary is drained, by this
+    // command or an earlier one.
     long standbys =
         others.stream().filter(node -> couldTakeOver(view, node)).count()
             - (remaining.contains(primary) ? 0 : 1);

@@ -17,9 +17,9 @@ public final class FenceRules {
   private FenceRules() {}
 
   /**
-   * Returns whether the holder's machine should be powered off. The holder and its voter must both
-   * be silent, and another node must be able to take over. Otherwise the database may still need
-   * that machine.
+   * Returns whether the holder's machine should be powered off. The agent and the voter on that
+   * machine must both be silent, and another node must be able to take over. Otherwise the database
+   * may still need that machine.
    */
   public static boolean isWanted(RoleView view, Phase.Revoked revoked) {
     NodeId holder = revoked.holder().node();
@@ -43,8 +43,8 @@ public final class FenceRules {
   }
 
   /**
-   * Accepts a confirmation only for the token that it was requested for. The machine may have come
-   * back since then with another token.
+   * Accepts a confirmation that a machine is off only for the token for which the power-off was
+   * requested. The machine may have come back since then with another token.
    */
   static Verdict done(RoleView view, Command.RecordFence fence) {
     boolean isAwaited =

@@ -149,8 +149,8 @@ public final class MemberRules {
         set.zone().isEmpty()
             && view.settings().nodes().stream()
                 .allMatch(other -> other.equals(node) || view.state().zone(other).isEmpty());
-    // Keep the last zone while the zones have raised the number of confirmations. Without any zone,
-    // nothing would lower that number again.
+    // Keep the last zone while the zones have raised the number of synchronous standbys. Without
+    // any zone, nothing would lower that number again.
     if (isLast && view.state().syncRule().required() > view.wantedConfirmations()) {
       return refuse(
           Kind.CONFLICT,

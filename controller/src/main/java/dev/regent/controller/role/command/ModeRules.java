@@ -9,7 +9,9 @@ import dev.regent.protocol.message.CommandResult.Kind;
 import dev.regent.protocol.state.DatabaseState;
 import java.util.Optional;
 
-/** Checks a command that changes the mode or the number of confirmations (M12). */
+/**
+ * Checks a command that changes the replication mode or the number of synchronous standbys (M12).
+ */
 final class ModeRules {
   private ModeRules() {}
 

@@ -8,7 +8,10 @@ import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Decides the commands of an online upgrade that is under way (U7 to U9). */
+/**
+ * Decides the commands of an online upgrade that is under way (U7 to U9). During such an upgrade,
+ * each data node runs a second server, its copy, with the major version that clients are not using.
+ */
 final class OnlineUpgradeRules {
   private OnlineUpgradeRules() {}
 
@@ -45,7 +48,10 @@ final class OnlineUpgradeRules {
                 : end(view, by + " aborted the upgrade", false));
   }
 
-  /** Refuses one way to end the upgrade, and names the other way if that is open. */
+  /**
+   * Refuses {@code --finish} or {@code --abort}, and advises the other option unless a change of
+   * primary is under way.
+   */
   private static Verdict otherEnd(RoleView view, String why, String option) {
     return UpgradeRules.conflict(
         ScheduleRules.isSettled(view) ? why + ", or run regent upgrade-postgres " + option : why);

@@ -19,7 +19,10 @@ import java.util.Optional;
  */
 public final class PlannedChanges {
 
-  /** How long one verdict of Akka delays changes, and how long one change waits in total. */
+  /**
+   * How long one membership status that Akka reports for a node delays changes, and how long one
+   * change waits in total.
+   */
   public static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
   /** How long the leader holds back a command. The node that sent it gives up after 5 s. */
@@ -42,8 +45,8 @@ public final class PlannedChanges {
   }
 
   /**
-   * Returns why this node delays planned changes. A downed node from which the leader does not hear
-   * either delays nothing: it is gone, so waiting would not help.
+   * Returns why this node delays planned changes. A downed node that the leader does not hear from
+   * delays nothing: it is gone, so waiting would not help.
    */
   private static Optional<String> obstacle(RoleView view, NodeId node, Membership.Status status) {
     Optional<String> what =

@@ -14,7 +14,7 @@ import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Checks a command that changes the profile of a running cluster (V8). */
+/** Checks a command that changes the timing profile of a running cluster (V8). */
 final class ProfileRules {
 
   private ProfileRules() {}

@@ -18,7 +18,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Decides the commands of a restore, and the reports of the restoring node (B1, B2). */
+/**
+ * Decides the commands of a restore, and the reports of the restoring node (B1, B2). That node
+ * recovers a backup into a second data directory, the copy, which becomes the primary if the
+ * operator accepts it.
+ */
 public final class RestoreRules {
   private RestoreRules() {}
 
@@ -85,7 +89,8 @@ public final class RestoreRules {
             .timeline()
             .or(() -> view.state().restores().flatMap(all -> all.replacedAt(order.target())))
             .orElse(last.timeline());
-    // A copy whose target is moved keeps its tablespaces where they are.
+    // If the restore only moves the recovery target of an existing copy, the copy's tablespaces
+    // stay where they are.
     Optional<Restore> moved =
         view.state()
             .restore()
@@ -197,9 +202,9 @@ public final class RestoreRules {
   }
 
   /**
-   * Starts the switch if the copy's timeline is still the highest. After a failover it is not. The
-   * copy then first moves to a new timeline, because its next promotion must not skip a timeline
-   * that has a history of its own (B2).
+   * Starts the switch to the copy if the copy's timeline is still the highest. After a failover it
+   * is not. The copy then first moves to a new timeline, because its next promotion must not skip a
+   * timeline that has a history of its own (B2).
    */
   private static LedgerEvent prepared(
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {
@@ -217,8 +222,9 @@ public final class RestoreRules {
   }
 
   /**
-   * Returns whether another ledger entry would delay no failover. That includes a failover that has
-   * found no candidate, because a restore may be the only way out of it.
+   * Returns whether another ledger entry would delay no failover. That is also true during a
+   * failover that has found no candidate for two TTLs, because a restore may be the only way out of
+   * it.
    */
   public static boolean isQuiet(RoleView view) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());

@@ -38,7 +38,10 @@ public final class ScheduleRules {
         : CommandRules.conflict(view, "wait until a primary serves");
   }
 
-  /** Schedules a command. Only errors that cannot go away with time are refused now. */
+  /**
+   * Schedules a command. Of the reasons to refuse the command itself, only those that cannot go
+   * away with time apply now.
+   */
   static Verdict schedule(RoleView view, LedgerEvent.CommandScheduled wanted) {
     if (!canWait(wanted.command())) {
       return CommandRules.refuse(

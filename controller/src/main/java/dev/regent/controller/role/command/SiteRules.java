@@ -27,7 +27,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The leader's decisions about a second site (X1 to X3). */
+/**
+ * The leader's decisions about a second site (X1 to X3). The epoch is a number that increases each
+ * time the primary role moves between the sites, and it determines which site is active (see {@link
+ * SiteState}).
+ */
 public final class SiteRules {
   private SiteRules() {}
 
@@ -65,7 +69,7 @@ public final class SiteRules {
 
   /**
    * Records the site in the ledger for the first time. A newly formed cluster cannot know whether
-   * the other site is serving, so it starts as the standby (X1).
+   * the other site is serving, so it starts as the standby site (X1).
    */
   private static Verdict begin(RoleView view) {
     boolean isNew = view.state().phase() instanceof Phase.Vacant;
@@ -166,8 +170,8 @@ public final class SiteRules {
   }
 
   /**
-   * Grants the primary role to the best node, once this site owns the epoch and its nodes have
-   * stopped following the other site.
+   * Grants the primary role to the best node, once the epoch makes this site the active one and its
+   * nodes have stopped following the other site.
    */
   public static RoleDecision whileStandby(RoleView view) {
     if (!view.state().site().orElseThrow().isActive()) {
@@ -204,8 +208,8 @@ public final class SiteRules {
   }
 
   /**
-   * Returns a node's desired state at the standby site. A diverged directory is replaced by a copy
-   * and not rewound, so that this site's own writes are kept in full (D1).
+   * Returns a node's desired state at the standby site. A diverged node is reinitialized and not
+   * rewound, so that its old data directory keeps this site's own writes in full (D1).
    */
   public static Desired desired(DatabaseState state, Phase.Standby standby, NodeId node) {
     SiteState site = state.site().orElseThrow();

@@ -181,7 +181,9 @@ public final class SwitchoverRules {
             Optional.of("no report from it within " + DurationFormat.of(view.lease().patience())));
   }
 
-  /** Returns why a standby that the operator allows cannot take over at the moment. */
+  /**
+   * Returns why a standby cannot take over at the moment, although its configuration allows it to.
+   */
   private static Optional<String> unready(RoleView view, NodeReport report, NodeId holder) {
     NodeId target = report.session().node();
     Optional<String> unable = unable(view, report);

@@ -92,7 +92,10 @@ final class TaskRules {
                 source + " has damaged pages and must not be copied; run regent repair"));
   }
 
-  /** Refuses a source for a copy unless it is another node with a running, intact server. */
+  /**
+   * Refuses the source of a reinitialization unless it is another node with a running, intact
+   * server.
+   */
   private static Optional<Verdict> source(RoleView view, List<NodeId> nodes, NodeId source) {
     if (nodes.contains(source)) {
       return refuse(Kind.INVALID, source + " cannot be copied from itself");
@@ -150,7 +153,7 @@ final class TaskRules {
 
   /**
    * Refuses to reinitialize a node in place while that is already under way. The second order would
-   * delete the copy that the first one is making.
+   * delete the base backup that the first one is taking.
    */
   private static Optional<Verdict> repeated(RoleView view, NodeId node) {
     return view.state()
@@ -164,8 +167,8 @@ final class TaskRules {
   }
 
   /**
-   * Returns why the node's data directory cannot be replaced by a new copy, if the node has warned
-   * about a mount point.
+   * Returns why the node's data directory cannot be replaced by another directory, if the node has
+   * warned about a mount point.
    */
   static Optional<String> irreplaceable(RoleView view, NodeId node) {
     return view.fresh(node).stream()

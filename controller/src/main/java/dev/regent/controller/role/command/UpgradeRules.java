@@ -129,7 +129,8 @@ final class UpgradeRules {
 
   /**
    * Returns why a data node cannot take part in the upgrade, if it cannot. Every data node must
-   * take part, because only a node with all the WAL can keep its files (U2).
+   * take part, because a node can reuse its data files in the new version only if it has all the
+   * WAL (U2).
    */
   private static Optional<String> unfit(RoleView view, NodeId node, NodeReport primary) {
     NodeTags tags = view.state().tags(node);

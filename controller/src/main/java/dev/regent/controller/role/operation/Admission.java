@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Refuses a command that {@link Overlaps} forbids during a current activity. An automatic failover
- * is not a command, so it is never checked here.
+ * Refuses a command that {@link Overlaps} forbids during a current {@link Activity}, such as a
+ * switchover or a restore. An automatic failover is not a command, so it is never checked here.
  */
 public final class Admission {
   private Admission() {}

@@ -141,8 +141,8 @@ final class OutcomeRules {
 
   /**
    * Adding a node is done when its vote is as ordered. A new standby that may be synchronous must
-   * also have joined the synchronous set, because only that shows in the ledger that it has the
-   * data.
+   * also have joined the synchronous set, because the ledger has no other evidence that the standby
+   * has the data.
    */
   private OperationOutcome added(Member member) {
     NodeId node = member.node();
@@ -167,9 +167,9 @@ final class OutcomeRules {
   }
 
   /**
-   * Options that exclude a node from the synchronous set are done when commits no longer depend on
-   * that node. The set changes only under a primary, so without a primary the command is done once
-   * the options are stored.
+   * A command that excludes a node from the synchronous set is done when commits no longer depend
+   * on that node. The set changes only under a primary, so without a primary the command is done
+   * once the node's options are stored.
    */
   private OperationOutcome tagged(LedgerEvent.NodeTagged order) {
     NodeId node = order.node();

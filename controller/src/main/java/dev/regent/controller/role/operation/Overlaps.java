@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The table of which commands may start during which activities. Each instance is the row for one
- * kind of command, and each component is the column for one kind of activity. The switches are
- * exhaustive, so a new command needs a row, and a new activity needs a column.
+ * The table of which commands may start during which activities (see {@link Activity}). Each
+ * instance is the row for one kind of command, and each component is the column for one kind of
+ * activity. The switches are exhaustive, so a new command needs a row, and a new activity needs a
+ * column.
  *
  * @param noPrimary during a role change, and at a site that follows the other one
- * @param replication while the copies of an online upgrade follow the primary
+ * @param replication during an online upgrade, while the servers of the other major version
+ *     replicate from the primary
  * @param upgrade during all other stages of an upgrade
  */
 record Overlaps(
@@ -124,7 +126,8 @@ record Overlaps(
       case Command.ConfirmFenced _, Command.RecordFence _, Command.ConfirmVoterGone _ -> ANY_TIME;
       case MajorUpgradeCommand.AbortUpgrade _, MajorUpgradeCommand.KeepUpgrade _ -> ANY_TIME;
       case MajorUpgradeCommand.ReportUpgrade _, MajorUpgradeCommand.FinishUpgrade _ -> ANY_TIME;
-      // These commands wrap another command, whose own row is checked when it is decided.
+      // These commands cancel a scheduled command or wrap another command. A wrapped command's own
+      // row is checked when that command is decided.
       case Command.Schedule _, Command.Cancel _, Command.Once _, Command.Try _ -> ANY_TIME;
       case OrderCommand.Signed _ -> ANY_TIME;
     };

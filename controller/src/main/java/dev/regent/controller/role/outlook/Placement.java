@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Where the nodes are, and what the operator wants each of them to do. It says nothing about their
- * health, or about how far the ledger has got with the operator's orders.
+ * The zone of each node, and what the operator wants each node to do. It says nothing about the
+ * nodes' health, or about whether the operator's commands have taken effect yet.
  *
  * @param confirmations the number of synchronous standbys that the operator has asked for
  */

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * What the cluster could rely on if it lost a zone. A change that is under way may or may not
- * complete after that loss, so each list has every possible outcome, and the zone may fail only if
- * the cluster survives with each of them.
+ * complete after that loss, so each list has every possible outcome. A zone counts as safe to lose
+ * only if the cluster survives with each outcome.
  *
  * @param voterSets the sets of voters whose majority may be needed
  * @param syncSets the synchronous sets (S, k) that a failover may have to satisfy
@@ -33,7 +33,7 @@ record Readiness(
     List<NodeId> ordered =
         state.members().orElseThrow().stream().filter(Member::votes).map(Member::node).toList();
     // The removal of a voter can be committed while an addition that was ordered before it is
-    // stuck, which leaves only these voters.
+    // stuck. Only the current voters that are to keep their vote then remain.
     List<NodeId> staying = current.stream().filter(ordered::contains).toList();
     List<NodeId> former =
         state.voters().former().map(set -> set.stream().map(Voter::node).toList()).orElse(current);

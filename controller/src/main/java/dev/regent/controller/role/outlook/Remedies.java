@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Says why a placement cannot survive the loss of a zone even when all nodes are healthy, and how
- * to correct that. It names a command only if the command would be accepted now (I14).
+ * Says why a {@link Placement} cannot survive the loss of a zone even when all nodes are healthy,
+ * and how to correct that. It names a command only if the command would be accepted now (I14).
  */
 final class Remedies {
   private static final String BY = "an operator";

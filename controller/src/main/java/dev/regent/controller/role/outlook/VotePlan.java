@@ -10,19 +10,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A better distribution of the votes among the present data nodes.
+ * A distribution of the votes among the present data nodes with which the cluster survives the loss
+ * of more zones.
  *
  * @param steps the commands, in an order that never leaves too few or too many voters
- * @param survivable the zones that may fail afterward
+ * @param survivable the zones whose loss the cluster survives afterward
  */
 record VotePlan(List<Command.SetVote> steps, List<Zone> survivable) {
   static final int FEWEST = 3;
   private static final int MOST = 7;
 
   /**
-   * Returns the plan that makes the loss of the most zones survivable, including every zone that
-   * may fail already, or nothing if no plan is an improvement. Among equal plans, it picks the one
-   * with the fewest steps, and then the one that takes the fewest votes away.
+   * Returns the plan that makes the loss of the most zones survivable, or nothing if no plan is an
+   * improvement. Every zone whose loss is survivable already must stay so. Among equal plans, it
+   * picks the one with the fewest steps, and then the one that takes the fewest votes away.
    */
   static Optional<VotePlan> best(Placement placement) {
     List<Zone> before = ZoneLoss.survivable(placement);

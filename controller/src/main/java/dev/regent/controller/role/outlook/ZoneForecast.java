@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Describes how a membership change affects which zones may fail. The comparison assumes that all
- * nodes are healthy, because the change outlasts the present faults.
+ * Describes how a membership change affects which zones may fail (see {@link ZoneLoss}). The
+ * comparison assumes that all nodes are healthy, because the change outlasts the present faults.
  */
 public final class ZoneForecast {
   private ZoneForecast() {}

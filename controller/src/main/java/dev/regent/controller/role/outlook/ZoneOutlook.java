@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The answer to the question "which zone may fail now?" (Z4). No decision depends on it.
+ * The answer to the question "which zone may fail now?" (Z4; see {@link ZoneLoss} for the
+ * conditions). No decision depends on it.
  *
  * @param commitsInTwoZones whether every acknowledged commit is in two zones (Z2, Z3)
  */

@@ -1,4 +1,7 @@
-/** Works out which zones may fail, and what would change that (Z4). This package is pure. */
+/**
+ * Works out which zones the cluster could lose without a lasting outage or lost commits, and what
+ * would change that (Z4). This package is pure.
+ */
 @NullMarked
 package dev.regent.controller.role.outlook;
 

@@ -25,9 +25,10 @@ import java.util.stream.Stream;
  * Decides the synchronous standbys of a serving primary (S1).
  *
  * <p>The ledger promises that k standbys of the set S have each commit, and PostgreSQL waits for j
- * standbys of the set P. The promise holds while {@code k + |P \ S| <= j}. The ledger therefore
- * relaxes before PostgreSQL does, and tightens after it: {@code SyncPlanned} tightens PostgreSQL,
- * and {@code SyncSetChanged} tightens the ledger once the primary has reported that change.
+ * standbys of the set P. The promise holds while {@code k + |P \ S| <= j}. A weaker promise is
+ * therefore recorded in the ledger before PostgreSQL changes. A stronger promise, called a
+ * tightening, is recorded afterwards: {@code SyncPlanned} changes PostgreSQL, and {@code
+ * SyncSetChanged} changes the ledger once the primary has reported that change.
  */
 public final class SyncDecision {
   private SyncDecision() {}
@@ -71,7 +72,8 @@ public final class SyncDecision {
 
   /**
    * Adds the witness to S as soon as no standby confirms commits (N2), which also cancels a planned
-   * tightening. If the witness is in S and has a new WAL store, this records that store (N6).
+   * tightening. If the witness is in S and has started a new WAL store (see {@link WitnessView}),
+   * this records that store (N6).
    */
   private static Optional<RoleDecision> countWitness(RoleView view, WitnessView witness) {
     DatabaseState state = view.state();

@@ -35,7 +35,7 @@ final class SyncStandbys {
 
   /**
    * Returns the standbys that are ready to join S. They join an empty S one at a time, because
-   * going straight to {@code ANY 1 (b, c)} would break S1.
+   * going straight to {@code ANY 1 (b, c)} would break rule S1 (see {@link SyncDecision}).
    */
   static List<NodeId> joining(RoleView view, Phase.Primary primary) {
     SyncSet sync = view.state().sync();
@@ -60,9 +60,10 @@ final class SyncStandbys {
   }
 
   /**
-   * Returns whether a member has stopped confirming commits: its agent reports it down, the primary
-   * has no WAL sender for it, or its flush position does not advance. The last case gets as much
-   * time as a silent primary (R1), so writes stall for no longer than a failover would take.
+   * Returns whether a member of S has stopped confirming commits, or should leave S for another
+   * reason. It has stopped if the primary has no WAL sender for it, and either its agent reports it
+   * down or the grace period is over. It has also stopped if its flush position does not advance
+   * for the time that {@link #stall} gives.
    */
   static boolean isLost(RoleView view, NodeId node) {
     if (isAboutToStop(view, node) || isRelieved(view, node) || isSpared(view, node)) {
@@ -92,9 +93,10 @@ final class SyncStandbys {
 
   /**
    * Returns how long the primary's probes must show a standby to be stuck before it counts as lost.
-   * The probes notice a stall up to two probes late, so losing a zone of standbys would block
-   * writes for longer than a failover does. The time is therefore halved for a standby with a zone
-   * whose daemon has been silent for the whole time (Z3).
+   * That is normally the lease's {@code patience()}, which is at least as long as a silent primary
+   * gets (R1). The probes notice a stall up to two probes late, so losing a zone of standbys would
+   * block writes for longer than a failover does. The time is therefore halved for a standby that
+   * has a zone, if its daemon has been silent for the whole {@code patience()} (Z3).
    */
   private static Duration stall(RoleView view, NodeId node) {
     boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();
@@ -105,7 +107,8 @@ final class SyncStandbys {
 
   /**
    * Returns whether the node is the witness and should leave S, which it does like a lost member.
-   * That is the case if it is no longer wanted, or once the standbys confirm steadily again (N2).
+   * That is the case if the witness is no longer wanted in S, or once the standbys confirm commits
+   * steadily again (N2).
    */
   private static boolean isRelieved(RoleView view, NodeId node) {
     return WitnessView.of(view)

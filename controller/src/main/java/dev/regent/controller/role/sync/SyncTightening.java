@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Follows a planned tightening of the synchronous set until the ledger can rely on it (S1). */
+/**
+ * Follows a planned tightening of the synchronous set (see {@link SyncDecision}) until the ledger
+ * can rely on it (S1).
+ */
 final class SyncTightening {
   /**
    * The position that the members must reach: the LSN {@code x}, which the primary read after the
@@ -27,7 +30,10 @@ final class SyncTightening {
 
   private SyncTightening() {}
 
-  /** Cancels the plan if a member of its target is lost, and completes it once it is in force. */
+  /**
+   * Cancels the plan if a member of the planned set is lost, and completes the plan once that set
+   * is in force.
+   */
   static RoleDecision advance(
       RoleView view, SyncPlan plan, NodeReport primary, TimelineId timeline) {
     boolean targetLost =

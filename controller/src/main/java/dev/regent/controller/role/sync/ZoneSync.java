@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 record ZoneSync(RoleView view, ZoneSpread spread, Predicate<NodeId> confirms) {
 
-  /** Returns nothing for a cluster without zones. */
+  /** Returns the rules for the zones, or nothing for a cluster without zones. */
   static Optional<ZoneSync> of(RoleView view, Predicate<NodeId> confirms) {
     var spread = new ZoneSpread(view.state(), view.serving().holder().node());
     return view.state().zones().isEmpty()

@@ -8,7 +8,10 @@ import java.time.Duration;
  * first.
  */
 public final class Backlog {
-  /** Of two standbys with the same WAL, one whose backlog is this much larger is not promoted. */
+  /**
+   * Of two standbys with the same WAL, a standby whose backlog exceeds the other's by more than
+   * this is not chosen for promotion.
+   */
   public static final long MUCH_BYTES = 64L << 20;
 
   private static final long UNTOLD_BYTES = 16L << 20;

@@ -16,8 +16,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a leader remembers during its term. Nothing here is needed for safety, and a new leader
- * starts without it (R2).
+ * What a leader remembers during its term. None of it has to survive a change of leader, so a new
+ * leader starts without it (R2).
  *
  * @param leadingSince when the term was won
  * @param committedAt when the newest entry was committed
@@ -26,7 +26,8 @@ import java.util.TreeMap;
  * @param standbys how well each standby keeps up
  * @param judged the probe of the primary from which {@code standbys} was last updated
  * @param touchedAt when the primary's agent last heard this leader, according to its reports (R7)
- * @param transfers when large settings were last sent (M18)
+ * @param transfers when large PostgreSQL settings, which most messages omit, were last sent in full
+ *     (M18)
  */
 public record LeaderMemory(
     MonotonicTime leadingSince,

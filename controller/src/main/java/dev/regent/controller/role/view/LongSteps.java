@@ -16,9 +16,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Tracks the long-running step of each data node, such as a copy, for the status. A node reports
- * most steps itself. Whether a standby is catching up is derived here, because only a voter knows
- * the WAL positions of both the standby and the primary.
+ * Tracks the long-running step of each data node, such as a base backup, for the status. A node
+ * reports most steps itself. Whether a standby is catching up is derived here, because only a voter
+ * knows the WAL positions of both the standby and the primary.
  */
 public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
   public static final LongSteps NONE = new LongSteps(Collections.emptySortedMap());
@@ -75,7 +75,7 @@ public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
 
   /**
    * Returns the step that the node reports. Nodes of release 0.4.0 report no steps, only the
-   * progress of a copy.
+   * progress of a base backup.
    */
   private static Optional<Step> reported(NodeReport report) {
     return report

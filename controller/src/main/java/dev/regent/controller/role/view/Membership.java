@@ -10,8 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What Akka Cluster has told this voter about the daemons. It can delay planned changes, and
- * nothing else depends on it (R8).
+ * What Akka Cluster has told this voter about the daemons. It affects only the timing of decisions
+ * (R8): it can delay planned changes, and it shortens the time for which a primary may serve
+ * without its daemon.
  *
  * @param nodes the nodes that Akka has mentioned since this voter started
  */

@@ -21,12 +21,14 @@ import java.util.TreeMap;
  *
  * @param reports the latest report of each data node
  * @param slots the lease slot that each voter reported to the leader, with its accepted revision
- * @param hellos the latest hello of each node that does not vote yet
+ * @param hellos the latest {@link Message.Hello} with which each node that does not vote yet has
+ *     announced itself
  * @param positions the last known WAL position of each data node. It is kept separately, because a
  *     stopped server reports no position.
- * @param upkeep information on which no decision depends
+ * @param upkeep information for the status and the high-water mark, on which no role decision
+ *     depends
  * @param membership what Akka Cluster has reported
- * @param steps the long steps of the data nodes, on which no decision depends either
+ * @param steps the long-running steps of the data nodes, on which no role decision depends either
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** When the leader last sent large settings to each voter and to each agent (M18). */
+/**
+ * When the leader last sent large PostgreSQL settings, which most messages omit, to each voter and
+ * to each agent (M18).
+ */
 public record SettingsTransfers(
     SortedMap<NodeId, MonotonicTime> voters, SortedMap<NodeId, MonotonicTime> agents) {
   /** The state before any settings have been sent. */

@@ -61,10 +61,10 @@ public record StandbyHealth(
   }
 
   /**
-   * Returns whether the standby is lost. It is lost if at least two probes over {@code grace} found
-   * no WAL sender, or if probes have shown it stuck for {@code stall}.
+   * Returns whether the standby is lost. It is lost if at least two probes found no WAL sender and
+   * {@code grace} has passed since the first, or if probes have shown it stuck for {@code stall}.
    *
-   * <p>A dead primary sends no more probes, and its last one must not age on the leader's clock.
+   * <p>Time alone must not make a standby lost, because a dead primary reports no more probes.
    * Otherwise k = 0 would be committed for a dead primary, and no standby could take over.
    */
   public boolean isLost(Duration grace, Duration stall, MonotonicTime now) {

@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Measures how fast the remaining work of a long-running step shrinks, to estimate the time left.
- * For a standby that is catching up, that is the rate at which its lag shrinks.
+ * Measures how fast the remaining work of a long-running {@link Step} shrinks, to estimate the time
+ * left. For a standby that is catching up, that is the rate at which its lag shrinks.
  *
  * @param since when the voter first saw the step
- * @param advancedAt when the step last showed progress or work
+ * @param advancedAt when the step's amount done last grew, or its {@code work} counter last changed
  * @param older the sample from which the rate is measured, which is one to two windows old
- * @param newer the sample that replaces {@code older} when it is one window old
+ * @param newer the next sample, which replaces {@code older} once it is itself one window old
  */
 public record StepPace(
     Step step,
@@ -65,8 +65,8 @@ public record StepPace(
       return new StepPace(next, since, advanced, sample, sample, sample);
     }
     if (!chases && next.done() == step.done()) {
-      // A large copy is measured less often than it is reported, so an unchanged value is not a new
-      // sample.
+      // A large base backup is measured less often than it is reported, so an unchanged value is
+      // not a new sample.
       return new StepPace(next, since, advanced, older, newer, latest);
     }
     Duration window = longer(WINDOW, now.since(since).dividedBy(WINDOWS));

@@ -22,8 +22,8 @@ public final class WitnessOrders {
   }
 
   /**
-   * Returns whether the node relays its WAL to the witness. A primary does so only after its
-   * promotion is committed (N7). The relay continues during a pause, because PostgreSQL keeps
+   * Returns whether the node relays, that is, sends its WAL to the witness. A primary does so only
+   * after its promotion is committed (N7). It continues during a pause, because PostgreSQL keeps
    * waiting for its synchronous standbys then.
    */
   private static boolean relays(DatabaseState state, NodeId node) {

@@ -12,7 +12,11 @@ import dev.regent.protocol.witness.StoreMark;
 import dev.regent.protocol.witness.WitnessWal;
 import java.util.Optional;
 
-/** What the leader knows about a witness that keeps WAL. */
+/**
+ * What the leader knows about a witness that keeps WAL. The primary's relay sends the WAL to the
+ * witness, which keeps it in a store. A store has an ID, and the relay starts a new store when it
+ * cannot continue the old one.
+ */
 public record WitnessView(RoleView view, WitnessWal witness) {
 
   public static Optional<WitnessView> of(RoleView view) {
@@ -36,7 +40,10 @@ public record WitnessView(RoleView view, WitnessWal witness) {
         && !isSpared;
   }
 
-  /** Returns the store if it has caught up with the serving primary. */
+  /**
+   * Returns the ID and position of the witness's store, if the store has caught up with the serving
+   * primary.
+   */
   public Optional<StoreMark> store() {
     return relay()
         .flatMap(RelayReport::store)
@@ -65,7 +72,8 @@ public record WitnessView(RoleView view, WitnessWal witness) {
   }
 
   /**
-   * Returns whether the witness is in S and appears able to answer. This affects no safety rule.
+   * Returns whether the witness is in S and appears able to supply its WAL in a failover. This
+   * affects no safety rule.
    */
   public boolean canAnswer() {
     return view.state().sync().contains(node())
@@ -82,8 +90,8 @@ public record WitnessView(RoleView view, WitnessWal witness) {
   }
 
   /**
-   * Returns whether the report's node has sealed the witness's store that the ledger records, and
-   * has fetched its WAL (N5).
+   * Returns whether the report's node has sealed the witness's store that the ledger records, so
+   * that the store takes no more WAL, and has fetched its WAL (N5).
    */
   public static boolean hasFetched(DatabaseState state, NodeReport report) {
     return state

@@ -6,13 +6,13 @@ import java.util.Optional;
 /**
  * The body of {@code GET /api/v1/databases/NAME/history}, newest first.
  *
- * @param entries the entries of the answering node's replica, of which the newest may not be
- *     committed yet
+ * @param entries the entries in the answering node's own copy of the ledger, of which the newest
+ *     may not be committed yet
  * @param cell the cluster in which the events happened; clients know the field by this name
  * @param missing whether this node lacks the older entries because it was down; another node may
  *     have them
- * @param next the revision before the oldest entry here, from which a client can continue; null
- *     after the first entry of all
+ * @param next the revision before the oldest entry here, from which a client can continue; null if
+ *     the list reaches the first entry of the ledger
  */
 public record HistoryView(
     String name,

@@ -18,7 +18,9 @@ import java.util.Optional;
 public final class HistoryViews {
   private HistoryViews() {}
 
-  /** The history without entries: the fields that describe the node and the cluster. */
+  /**
+   * Returns a history without entries, with only the fields that describe the node and the cluster.
+   */
   public static HistoryView head(VoterState voter, MonotonicTime now) {
     Quorum quorum = Quorum.of(voter, now);
     return new HistoryView(

@@ -6,8 +6,9 @@ import dev.regent.protocol.DatabaseName;
 import java.util.List;
 
 /**
- * The body of {@code GET /api/v1/databases/NAME/milestones}. It lists the answering node's own
- * steps in the changes of the primary since its daemon started, oldest first.
+ * The body of {@code GET /api/v1/databases/NAME/milestones}. A milestone is a step that the
+ * answering node took during a change of the primary. The list has those since its daemon started,
+ * oldest first.
  */
 public record MilestonesView(String name, String answeredBy, List<Line> milestones) {
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What has become of a command. It is read from the ledger, so every node gives the same answer,
- * also after a restart.
+ * The progress or outcome of a command. It is read from the ledger, so every node gives the same
+ * answer, also after a restart.
  *
  * @param operation the revision at which the command was accepted
  * @param state scheduled, running, done, failed or cancelled
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param text what the command ordered
  * @param failure why the operation has failed
  * @param entries the command's own ledger entry, and those that follow until the operation ends,
- *     oldest first
+ *     oldest first. A list that would be too long omits entries before the newest one.
  */
 public record OperationView(
     String operation,

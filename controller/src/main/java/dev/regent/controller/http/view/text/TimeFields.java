@@ -103,8 +103,9 @@ final class TimeFields {
   }
 
   /**
-   * Converts seconds since 1970 to ISO 8601, and returns other text unchanged. Values from the year
-   * 2033 on need a leading {@code @}, because a number such as 2027013114 may be a date.
+   * Converts seconds since 1970 to ISO 8601, and returns other text unchanged. Only a ten-digit
+   * value that begins with 1 (September 2001 to May 2033) may omit the leading {@code @}, because a
+   * number such as 2027013114 may be a date.
    */
   private static String withoutEpoch(String text) {
     Matcher epoch = EPOCH.matcher(text);

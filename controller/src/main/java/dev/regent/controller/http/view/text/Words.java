@@ -24,7 +24,10 @@ public final class Words {
         : values.stream().map(Object::toString).collect(Collectors.joining(", "));
   }
 
-  /** Text from a request as an error quotes it: short, and with control characters escaped. */
+  /**
+   * Prepares text from a request for quoting in an error message. It shortens the text and escapes
+   * control characters.
+   */
   public static String excerpt(String text) {
     StringBuilder quoted = new StringBuilder();
     text.codePoints()
@@ -41,7 +44,7 @@ public final class Words {
         : quoted.toString();
   }
 
-  /** The problems of one request as one message of limited length. */
+  /** Joins the problems of one request into one message, and omits those beyond a fixed number. */
   public static String problems(List<String> problems) {
     int omitted = problems.size() - LISTED_PROBLEMS;
     return problems.stream().limit(LISTED_PROBLEMS).collect(Collectors.joining("; "))
