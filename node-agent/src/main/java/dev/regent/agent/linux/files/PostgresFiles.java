@@ -25,11 +25,11 @@ import java.util.stream.Stream;
 
 /**
  * PostgreSQL's files, read and written with the IDs of PostgreSQL's user. Wherever a link or a path
- * in them points, Regent has no more rights there than that user. {@link FileAccess} has the one
- * exception.
+ * in them points, Regent has no more rights there than that user ({@link FileAccess} has the
+ * exceptions).
  *
- * <p>A change is on disk when the call returns, unless the method says otherwise. New files and
- * directories are not accessible to other users.
+ * <p>A write, copy, rename or deletion is on disk when the call returns, unless the method says
+ * otherwise. Other users cannot access new entries, except those of {@link #makeParents}.
  */
 public final class PostgresFiles extends FileReads {
   private static final Set<PosixFilePermission> PRIVATE_FILE = mode("rw-------");
@@ -108,7 +108,7 @@ public final class PostgresFiles extends FileReads {
     return differs;
   }
 
-  /** Replaces a file with a single switch of user IDs, because role changes wait for it. */
+  /** Replaces a file in one switch of user IDs, because role changes wait for this write. */
   private static Path replace(Path file, byte[] content) throws IOException {
     Path draft = file.resolveSibling(FileAccess.name(file) + ".tmp");
     Files.deleteIfExists(draft);
@@ -116,7 +116,7 @@ public final class PostgresFiles extends FileReads {
     return Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** A canceled job must write nothing more. */
+  /** Fails if the thread was interrupted, because a canceled job must write nothing more. */
   private static void requireNotCancelled() throws IOException {
     if (Thread.currentThread().isInterrupted()) {
       throw new ClosedByInterruptException();
@@ -207,7 +207,7 @@ public final class PostgresFiles extends FileReads {
     rename(draft, to);
   }
 
-  /** Makes {@code path} a symbolic link, whatever it was before. */
+  /** Makes {@code path} a symbolic link, replacing any file or link of that name. */
   public void link(Path path, Path target) throws IOException {
     if (isSymbolicLink(path) && readLink(path).equals(target)) {
       syncDirectoryOf(path);
@@ -274,7 +274,7 @@ public final class PostgresFiles extends FileReads {
     }
   }
 
-  /** A database can have millions of files, so they are deleted with one change of IDs. */
+  /** Deletes a directory's files in one switch of user IDs, because there can be millions. */
   private static Path deleteFilesIn(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       for (Iterator<Path> rest = entries.iterator(); rest.hasNext(); ) {
