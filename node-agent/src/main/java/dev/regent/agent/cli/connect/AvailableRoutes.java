@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The routes that a cluster has, according to its status.
+ * The {@link Route}s by which clients can reach a cluster, according to its status.
  *
  * @param isDirect whether the client must bypass the pooler
  */
@@ -20,7 +20,7 @@ public record AvailableRoutes(
     // forward only the pooler's ports.
     boolean skipsName = isDirect && status.object("pooler").isPresent();
     // The VIP bypasses the pooler, so it is preferred to the list of poolers only for a driver that
-    // could hang on a lost host of a list.
+    // could hang if one host in a list is lost.
     boolean skipsVip = driver.recoversWithList() && find(Route.POOLER_HOSTS).isPresent();
     return Arrays.stream(Route.values())
         .filter(route -> route != Route.VIP || !skipsVip)

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 /** A connection string in the syntax of one driver. */
 public record ConnectionString(Driver driver, Driver.Form form, Destination to, Login login) {
   /**
-   * What the user has chosen.
+   * The parts of the connection string that the user has chosen.
    *
-   * @param rootCertificate the file on the client's machine that has the cluster's authority
+   * @param rootCertificate the file on the client's machine that holds the cluster's CA certificate
    */
   public record Login(String database, Optional<String> user, Optional<String> rootCertificate) {}
 

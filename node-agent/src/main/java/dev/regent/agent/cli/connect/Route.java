@@ -33,7 +33,10 @@ public enum Route {
     return this == POOLER_ADDRESS || this == POOLER_HOSTS || this == LOCAL_POOLER;
   }
 
-  /** Returns whether the next holder of the address resets the connections to a lost machine. */
+  /**
+   * Returns whether the route is an address that moves. When its machine is lost, the node that
+   * takes it over resets the clients' old connections.
+   */
   boolean resetsConnections() {
     return this == POOLER_ADDRESS || this == VIP;
   }

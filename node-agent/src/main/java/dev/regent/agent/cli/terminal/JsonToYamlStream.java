@@ -61,7 +61,10 @@ public final class JsonToYamlStream extends OutputStream {
         .dump(new ObjectMapper().readValue(json, Object.class));
   }
 
-  /** Puts unsafe text in double quotes, the only YAML style in which an escape keeps its value. */
+  /**
+   * Puts text that {@link Printable} would escape in double quotes. That is the only YAML style
+   * that has escape sequences, so the text keeps its value.
+   */
   private static final class QuotingRepresenter extends Representer {
     QuotingRepresenter(DumperOptions options) {
       super(options);

@@ -30,7 +30,10 @@ final class BackupWaiter {
     this.waiter = new OperationWaiter(outcome, path);
   }
 
-  /** Waits for the backup that is running as of a revision, and returns the exit code. */
+  /**
+   * Waits for the backup that was ordered or already running at revision {@code ordered}, and
+   * returns the exit code.
+   */
   int await(ApiRevision ordered) {
     if (outcome.request().arguments().has(NO_WAIT.name())) {
       return outcome.end(End.ACCEPTED, "accepted at revision " + ordered);
@@ -52,7 +55,8 @@ final class BackupWaiter {
   }
 
   /**
-   * Waits until no backup is running, however it ends, and returns the exit code of {@code next}.
+   * Waits until no backup is running, whether the current one succeeds or fails. It then runs
+   * {@code next} and returns its exit code.
    */
   int afterRunningBackup(IntSupplier next) {
     outcome.step("waiting", "another backup is running, and this one is ordered when it has ended");

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Follows work that may take hours, also through a failover, for as long as a majority answers. */
+/**
+ * Waits for a backup or a restore test, which may take hours. The wait continues through a
+ * failover, and ends if no node with a majority has answered for a minute.
+ */
 record OperationWaiter(OutcomeReporter outcome, String path) {
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
   private static final Duration SILENCE_LIMIT = Duration.ofMinutes(1);
@@ -49,8 +52,9 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Reports the end of an order, given the newest result in the status. If that result belongs to a
-   * later order, only the operation's resource can tell how this one has ended.
+   * Reports the outcome of the command that was committed at {@code ordered}, given the newest
+   * result in the status. If that result belongs to a later command, the outcome is read from the
+   * {@link OperationResource} instead.
    */
   int conclude(ApiRevision ordered, JsonObject result, End end, String message) {
     if (ApiRevision.parse(result.shown("operation")).equals(ordered)) {
@@ -73,7 +77,10 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
                     : "this run succeeded, but a later one failed: " + message));
   }
 
-  /** Reports the success of an order that leaves no result, unless it is recorded as failed. */
+  /**
+   * Reports success for a command that leaves no result in the status, unless its {@link
+   * OperationResource} shows a failure.
+   */
   int confirm(ApiRevision ordered, String success) {
     ClusterClient nodes = outcome.request().nodes();
     return OperationResource.read(nodes, nodes, path, ordered)

@@ -69,8 +69,8 @@ final class RepositoryChecks {
   }
 
   /**
-   * Has the nodes forget the repository. Failures are ignored, because a node that cannot reach the
-   * repository has left nothing in it.
+   * Has the nodes that were asked forget the repository and undo their checks. Failures are
+   * ignored, because a node that cannot reach the repository has left nothing in it.
    */
   void cancel() {
     asked.values().forEach(node -> node.command(path + "/backup-repository", body("cancel")));

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The options that set the schedule. One that is not given keeps its present value. */
+/**
+ * The options that set the backup schedule. An option that is not given keeps its present value,
+ * except that the interval of full backups is raised to at least that of all backups.
+ */
 final class ScheduleOptions {
   static final Option EVERY =
       Option.value("--every", "TIME", "Take a backup this often, such as 6h. The default is 1d.");

@@ -106,8 +106,8 @@ public final class ChangeCommand extends DatabaseCommand {
   }
 
   /**
-   * Returns the warnings about a drain. They are taken from a dry run, because the coordinator
-   * knows what the drain would leave behind.
+   * Returns the warnings about a drain, such as that no standby could take over afterward. They are
+   * taken from a dry run, because only the coordinator works them out.
    */
   private Stream<String> warningsOfDrain(Request request, DatabaseSelection.Made.One database) {
     return change.goal() == CompletionCondition.DRAINED

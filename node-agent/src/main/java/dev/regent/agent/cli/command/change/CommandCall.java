@@ -42,8 +42,8 @@ public record CommandCall(OutcomeReporter outcome, String path, String body) {
   }
 
   /**
-   * Sends the command, which must be a dry run, and reports only its effect on which zones may
-   * fail.
+   * Sends the command, which must be a dry run, and reports only how it would change the set of
+   * zones whose failure the cluster can survive.
    */
   void reportZoneEffect() {
     if (outcome.request().nodes().command(path, body) instanceof NodeReply.Answered answer) {

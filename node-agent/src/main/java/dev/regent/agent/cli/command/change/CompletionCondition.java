@@ -21,7 +21,10 @@ enum CompletionCondition {
   PAUSED,
   /** The requested replication mode is in effect. */
   MODE,
-  /** The profile is in the ledger, which puts it in force. */
+  /**
+   * The timing profile, which sets the length of the lease, is stored in the ledger and is
+   * therefore in force.
+   */
   PROFILE,
   /** The node that was added is a witness with a vote, or streams from the primary. */
   MEMBER,
@@ -29,7 +32,9 @@ enum CompletionCondition {
   VOTER,
   /** The removed node no longer belongs to the database cluster. */
   GONE,
-  /** The node has done its one-time task, and accepts clients or streams again. */
+  /**
+   * The node has finished its restart or reinitialization, and accepts clients or streams again.
+   */
   TASK,
   /** The nodes have reloaded their configuration files, and found no error in them. */
   RELOADED,
@@ -54,13 +59,13 @@ enum CompletionCondition {
     record Reached(String text) implements Progress {}
 
     /**
-     * The status shows nothing left to do, but only the operation resource of the API can tell
+     * The status shows nothing left to do, but only the API's {@code operations} resource can tell
      * whether the change was carried out.
      */
     record Unconfirmed(String text) implements Progress {}
 
     /**
-     * The status shows work that is left, but only the operation resource of the API can tell
+     * The status shows remaining work, but only the API's {@code operations} resource can tell
      * whether the change has failed.
      */
     record InDoubt() implements Progress {}

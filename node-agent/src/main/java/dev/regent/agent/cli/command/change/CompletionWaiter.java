@@ -39,7 +39,10 @@ final class CompletionWaiter {
   private Optional<String> staged = Optional.empty();
   private Duration stepsToldAt = Duration.ZERO;
 
-  /** The problem that needs an operator's decision, in the nodes' words, or an empty string. */
+  /**
+   * The first problem in the status while a failover needs the operator to accept a possible data
+   * loss. It is an empty string at other times.
+   */
   private String choice = "";
 
   CompletionWaiter(OutcomeReporter outcome, String path, Patience patience) {
@@ -205,7 +208,10 @@ final class CompletionWaiter {
     }
   }
 
-  /** Prints the long steps of the nodes, less often the longer the command has waited. */
+  /**
+   * Prints the progress of the nodes' long steps, such as a copy or a recovery. The lines become
+   * less frequent the longer the command has waited.
+   */
   private void tellSteps(JsonObject status) {
     Duration pause = Collections.max(List.of(LONG, stepsToldAt.dividedBy(LINES)));
     if (outcome.elapsed().minus(stepsToldAt).compareTo(pause) < 0) {

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads from a status whether drained nodes still have work. The operation resource covers what the
- * ledger records, and the status adds the readers, the addresses and the coordinator.
+ * Determines from a status whether drained nodes still have work. It checks the primary role, the
+ * readers' address, the pooler and the coordinator. The caller checks the rest of the drain through
+ * the API's {@code operations} resource.
  */
 final class DrainProgress {
   private DrainProgress() {}

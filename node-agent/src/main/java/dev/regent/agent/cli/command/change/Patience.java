@@ -14,7 +14,10 @@ import java.util.Optional;
  * the start of the command.
  */
 public final class Patience {
-  /** A step advances if it has shown progress or work this recently. */
+  /**
+   * A step that has not passed its highest byte count still counts as advancing if its last sign of
+   * progress is more recent than this.
+   */
   private static final long RECENT_MILLIS = 5_000;
 
   private final Duration limit;

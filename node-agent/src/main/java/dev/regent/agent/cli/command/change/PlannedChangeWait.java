@@ -21,7 +21,8 @@ final class PlannedChangeWait {
   private PlannedChangeWait() {}
 
   /**
-   * Returns the last status once nothing is in the way, or the time is up.
+   * Waits until the status lists no reason to delay the change, or until the time is up, and
+   * returns the last status.
    *
    * @param first the status that the command has already read
    * @param timeout the command's own limit, of which at most half is spent here

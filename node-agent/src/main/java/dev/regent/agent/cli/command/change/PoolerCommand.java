@@ -146,7 +146,11 @@ public final class PoolerCommand extends DatabaseCommand {
     return refusals;
   }
 
-  /** The change is complete when all ports are running, or a node reports why it cannot serve. */
+  /**
+   * Determines the progress of {@code pooler enable}. It has succeeded when all ports are running
+   * and a node holds the pooler's address, if there is one. It has failed when a node reports why
+   * its pooler cannot serve.
+   */
   private static CompletionCondition.Progress progress(JsonObject status) {
     Optional<JsonObject> pooler = status.object("pooler");
     if (pooler.isEmpty()) {

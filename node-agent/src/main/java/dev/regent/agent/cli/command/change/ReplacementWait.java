@@ -30,8 +30,8 @@ public final class ReplacementWait {
   }
 
   /**
-   * Returns whether a new machine of this name is running, and only waits for the confirmation that
-   * the old one is gone.
+   * Returns whether a new machine with this node's name is already running and is waiting only for
+   * the confirmation that the old machine is gone.
    */
   public boolean isPending() {
     return confirm(true);

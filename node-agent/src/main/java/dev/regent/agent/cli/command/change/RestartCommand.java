@@ -91,7 +91,11 @@ public final class RestartCommand extends DatabaseCommand {
 
   /** Runs the steps of a plan. Each step begins when the previous one has finished. */
   private record Run(OutcomeReporter outcome, String path) {
-    /** Checks the whole plan before its first step, so that a refusal has restarted nothing. */
+    /**
+     * Checks the plan and then runs it. If the plan needs a redundant cluster, its {@link
+     * RestartPlan#checkedSteps} are tried as dry runs first, so that a refusal comes before any
+     * restart.
+     */
     int begin(JsonObject first) {
       Arguments arguments = outcome.request().arguments();
       boolean isDryRun = arguments.has(ChangeDefinition.DRY_RUN.name());

@@ -73,7 +73,7 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
 
   /**
    * Returns whether the cluster must be redundant before the first step begins, and again before
-   * the next one does.
+   * the second step begins.
    */
   boolean needsRedundancy() {
     return isRolling && steps.size() > 1;
@@ -81,7 +81,8 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
 
   /**
    * Returns the steps that are checked with a dry run before the plan starts. Steps after a
-   * switchover cannot be checked in advance.
+   * switchover cannot be checked in advance. If the plan is not rolling, only its first step is
+   * checked.
    */
   List<Step> checkedSteps() {
     long beforeSwitchover = steps.stream().takeWhile(step -> !step.isSwitchover()).count();

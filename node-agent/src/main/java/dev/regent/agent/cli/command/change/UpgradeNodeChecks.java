@@ -82,9 +82,9 @@ final class UpgradeNodeChecks {
   }
 
   /**
-   * Makes the copies of an online upgrade ready for a switch. The primary comes first, because it
-   * takes long to compare all rows, and earlier checks of the standbys could be out of date by
-   * then.
+   * Has each node make its copy ready for the switch of an online upgrade. The copy is the node's
+   * second server, which runs the other major version. The primary comes first, because comparing
+   * all its rows takes long, and earlier checks of the standbys could be out of date by then.
    */
   void checkCopies(JsonObject status) {
     find(status);

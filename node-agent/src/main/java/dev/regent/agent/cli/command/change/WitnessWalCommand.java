@@ -25,8 +25,8 @@ public final class WitnessWalCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**
-   * How long warnings about the witness are ignored. Until the relay has had time to try again, a
-   * warning may date from before the command.
+   * How long warnings about the witness are ignored. Until the primary has had time to connect to
+   * the witness again, a warning may date from before the command.
    */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/** {@code regent repair}: finds damaged copies, and replaces them from a sound one (Q4, Q5). */
+/**
+ * {@code regent repair}: finds the data nodes that have damaged pages, and reinitializes them from
+ * an undamaged node (Q4, Q5).
+ */
 public final class RepairCommand extends DatabaseCommand {
   private static final Option CHECK =
       Option.flag("--check", "Only scan. Exit with 1 unless every copy is sound.");
@@ -92,7 +95,10 @@ public final class RepairCommand extends DatabaseCommand {
         : copies.getAsInt();
   }
 
-  /** Prefers a synchronous standby, and then one without tags that may exclude it. */
+  /**
+   * Chooses the undamaged standby to switch over to. It prefers a synchronous standby, and then one
+   * without tags, because a tag such as {@code never-primary} may rule out its promotion.
+   */
   private static String target(JsonObject status, List<NodeId> sound) {
     return DataNodes.of(status).all().stream()
         .filter(node -> sound.contains(new NodeId(node.shown("node"))))

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a new scan has shown. A node that could not be scanned is neither sound nor damaged. */
+/**
+ * The result of a new scan of the data nodes' page checksums. A node that could not be scanned is
+ * listed as neither sound nor damaged.
+ */
 record ScanResult(List<NodeId> sound, List<NodeId> damaged, List<String> findings) {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 

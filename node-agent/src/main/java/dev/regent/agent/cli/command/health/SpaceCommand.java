@@ -24,7 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code regent space}: shows the volumes and what Regent keeps on them, and deletes on request.
+ * {@code regent space}: shows the free space of the volumes, and lists the old data directories and
+ * unarchived WAL that Regent retains. It deletes one of these on request.
  */
 public final class SpaceCommand extends DatabaseCommand {
   private static final String PATH = "kept-files";

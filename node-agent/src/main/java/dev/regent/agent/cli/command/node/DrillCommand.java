@@ -152,7 +152,10 @@ public final class DrillCommand extends DatabaseCommand {
     }
   }
 
-  /** Runs after Ctrl-C. */
+  /**
+   * Restarts a daemon that the drill has frozen, and closes the drill's client. It runs as a
+   * shutdown hook, so that it also runs after Ctrl-C.
+   */
   private static void cleanUp(DrillClient client, LocalFaults faults, Request request) {
     faults.restartFrozenDaemon();
     try {

@@ -47,7 +47,10 @@ abstract class NodeActionCommand extends ParsedCommand {
     }
   }
 
-  /** Says which nodes lack a change, and fails if one of them is running. */
+  /**
+   * Reports which nodes have not received a change to the keys, tokens or client names. It fails if
+   * one of those nodes is running.
+   */
   static int reportSpread(SecurityView view, Terminal terminal) throws IOException {
     view.unreachable()
         .forEach(node ->

@@ -22,7 +22,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent security rotate}: orders a rotation, and follows it. The daemons do the work. */
+/**
+ * {@code regent security rotate}: orders the replacement of the node keys, the passwords and the
+ * certificate authority, and waits for it. The daemons do the work.
+ */
 public final class RotateCommand extends NodeActionCommand {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Option GRACE =

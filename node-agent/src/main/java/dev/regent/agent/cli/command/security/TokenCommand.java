@@ -21,7 +21,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent token NAME}: makes a credential's line for the configuration files. */
+/**
+ * {@code regent token NAME}: prints the configuration line for a new API token or a client
+ * certificate.
+ */
 public final class TokenCommand extends NodeActionCommand {
   static final Option ROLE =
       Option.value(

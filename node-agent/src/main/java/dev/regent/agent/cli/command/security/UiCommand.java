@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 
-/** {@code regent ui}: prints a link that opens the live page. */
+/** {@code regent ui}: prints a link that opens the live page, which is Regent's web interface. */
 public final class UiCommand extends NodeActionCommand {
   private static final Option ROLE =
       Option.value(

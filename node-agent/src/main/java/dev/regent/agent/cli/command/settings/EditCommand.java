@@ -38,7 +38,8 @@ abstract class EditCommand extends DatabaseCommand {
 
   @Override
   protected final int run(Request request, DatabaseSelection.Made.One database) {
-    // A data node signs the whole edited text, so none of it may come from a witness.
+    // Do not read the text from a witness, which is trusted less, because a data node signs
+    // whatever the edit submits.
     ClusterClient nodes = request.nodes().withoutWitnesses();
     Optional<ClusterClient.Read> settings = nodes.read(database.path() + part.path());
     if (settings.isEmpty()) {

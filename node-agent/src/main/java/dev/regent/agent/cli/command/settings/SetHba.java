@@ -42,8 +42,8 @@ final class SetHba extends DatabaseCommand {
   }
 
   /**
-   * Returns the rules in force, or nothing if they cannot be read. That causes only a warning, so
-   * that unreadable rules can still be replaced.
+   * Returns the rules in force, or nothing if they cannot be read. A read error is only printed as
+   * a warning, so that unreadable rules can still be replaced.
    */
   private static Optional<String> rulesInForce(HbaChange change) {
     Optional<ClusterClient.Read> settings = change.request().nodes().read(change.path());

@@ -31,7 +31,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@code regent invite}, {@code setup} and {@code pooler} do for application machines. */
+/**
+ * The parts of {@code regent invite}, {@code setup} and {@code pooler} that concern application
+ * machines. Such a machine runs only a local PgBouncer, and is not a node of the cluster.
+ */
 public final class ApplicationMachines {
   static final Option POOLER =
       Option.flag("--pooler", "Add an application machine, which only runs a local pooler.");

@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What {@code regent setup} does about the pooler of the new cluster. */
+/**
+ * Enables the pooler of a new cluster at the end of {@code regent setup}, if the operator asked for
+ * it.
+ */
 record FirstPooler(boolean isWanted, Optional<String> address) {
   static final Option FLAG =
       Option.flag("--pooler", "Also run regent pooler enable. Used on the first machine only.");
@@ -94,8 +97,8 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
   }
 
   /**
-   * Returns the setup that is still needed for a cluster that was restored with its pooler enabled.
-   * That is nothing, unless an address was given.
+   * Returns the pooler setup that is still needed after a restore of a cluster whose pooler was
+   * enabled. It is empty unless an address was given.
    */
   Optional<FirstPooler> afterRestore() {
     return Optional.of(this).filter(_ -> address.isPresent());

@@ -19,8 +19,8 @@ final class FirstPrimary {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   /**
-   * After this much waiting, the status is also checked for a long step, such as a copy, whose
-   * progress extends the wait.
+   * After this much waiting, the status is also checked for a long step, such as a base backup.
+   * Progress of that step extends the wait.
    */
   private static final Duration USUAL = Duration.ofSeconds(30);
 

@@ -20,7 +20,11 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
       Option.flag(
           "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
 
-  /** Starts the first machine, and does what needs a running cluster. */
+  /**
+   * Starts the daemon of the first machine. It then applies the suggested settings, unless the
+   * cluster was restored from a backup, and enables the pooler and the witness's WAL if they were
+   * requested.
+   */
   int startFirst(Optional<FirstPooler> pooler, Arguments arguments) throws IOException {
     int code = start();
     if (code != ExitCodes.OK) {

@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The part of {@code regent setup} that begins a cluster with a backup. */
+/** The part of {@code regent setup} that restores the new cluster's database from a backup. */
 record FromBackup(Prompt answers, Terminal terminal) {
   static final Option FLAG =
       Option.flag(

@@ -191,7 +191,10 @@ public final class InviteCommand extends DatabaseCommand {
     return code;
   }
 
-  /** Admits the replacement, unless an interrupted command has done so, and records its zone. */
+  /**
+   * Admits the replacement machine, unless an interrupted command has already done so, and records
+   * its zone.
+   */
   private void takePlace(
       Request request,
       InvitingMachine machine,

@@ -62,7 +62,7 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
         .anyMatch(one -> !one.name().equals(database) && one.nodes().contains(node));
   }
 
-  /** Returns the nodes that have a key but are no members, as after an interrupted invitation. */
+  /** Returns the nodes that have a key but are not members, as after an interrupted invitation. */
   Set<NodeId> unfinished() {
     return settings.cluster().nodes().stream()
         .map(NodeSettings::id)

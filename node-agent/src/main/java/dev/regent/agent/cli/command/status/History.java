@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The history that is assembled from all nodes. The history of a node that was down has gaps. Each
- * gap is filled by a node that has exactly the missing entry, so that no entry from a fork is
- * included.
+ * The ledger's history, assembled from all nodes. The history of a node that was down has gaps.
+ * Each gap is filled by a node that has exactly the missing revision, so that no entry from an
+ * abandoned branch of the ledger is included.
  *
  * @param pages the nodes' responses, newest first. The first is from a node with a majority, if one
  *     answered.
@@ -28,7 +28,7 @@ record History(List<ClusterClient.Read> pages) {
   private static final JsonFactory FACTORY = new JsonFactory();
   private static final String ENTRIES = "entries";
 
-  /** Reads at most {@code limit} transitions, or nothing if no node answers. */
+  /** Reads at most {@code limit} events, or nothing if no node answers. */
   static Optional<History> read(ClusterClient nodes, String path, int limit) {
     Optional<ClusterClient.Read> newest = nodes.read("%s?limit=%d".formatted(path, limit));
     if (newest.isEmpty()) {

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code regent lease advise}: how many failovers each profile would have caused. */
+/**
+ * {@code regent lease advise}: shows how many failovers each timing profile would have caused. A
+ * profile sets the length of the lease.
+ */
 public final class LeaseAdviceCommand extends DatabaseCommand {
 
   private LeaseAdviceCommand() {

@@ -16,8 +16,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Merges the milestones that the nodes recorded for recent changes of primary. Each change has one
- * list, which is ordered by the nodes' wall clocks.
+ * Merges the milestones that the nodes recorded for recent changes of primary. A milestone is a
+ * step, such as the promotion, with its time. Each change has one list, which is ordered by the
+ * nodes' wall clocks.
  */
 record MilestoneTimeline(List<Change> changes) {
   private static final String OPENED = "opened";

@@ -62,8 +62,8 @@ public final class StatusCommand extends DatabaseCommand {
   }
 
   /**
-   * Asks the reachable voters why their replica of the ledger is down, if it is. The other nodes
-   * cannot know the reason.
+   * Returns the reason for each reachable voter whose replica of the ledger is down. Each voter is
+   * asked directly, because the other nodes cannot know its reason.
    */
   private static List<String> ailing(
       ClusterClient nodes, DatabaseSelection.Made.One database, JsonObject status) {

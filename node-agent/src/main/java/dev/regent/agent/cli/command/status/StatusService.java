@@ -18,17 +18,18 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@code regent status} inside the daemon for the package's helper {@code ask-status}. A new
- * JVM would take many times as long to load the configuration and set up TLS.
+ * Runs {@code regent status} inside the daemon for {@code ask-status}, a helper program that is
+ * installed with Regent. A new JVM would take many times as long to load the configuration and set
+ * up TLS.
  *
  * <p>A request ends when the caller closes its output. It has five fields that are separated by
  * NUL: "1" on a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The
  * response is an immediate empty line, a line with the exit code and the length in bytes, and the
  * text.
  *
- * <p>Only the status can be requested, and by one caller at a time. Other callers get no answer,
- * and neither does a caller whose command wrote to standard error. Such callers run the command
- * themselves.
+ * <p>Only the status can be requested, and by one caller at a time. Other callers get no response.
+ * If the command writes to standard error, its caller gets only the empty line. In both cases the
+ * caller runs the command itself.
  */
 public final class StatusService {
   public static final String SOCKET = "status.sock";

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows which zones may fail. Every part is empty for a cluster without zones. */
+/**
+ * Shows for each zone whether the cluster can survive its failure. All output is empty for a
+ * cluster without zones.
+ */
 record ZoneTable(Optional<JsonObject> outlook) {
 
   static ZoneTable of(JsonObject status) {
