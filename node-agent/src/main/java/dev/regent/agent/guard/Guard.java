@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The daemon's interface to its guard (H3). Every call blocks until the guard has answered.
+ * The daemon's interface to its guard (H3). Every call blocks until the guard has answered. To arm
+ * the guard is to give it a fencing token and a deadline, at which it kills the server. A dead
+ * token is one that can never be armed again.
  *
  * <p>A call throws {@link GuardLost} if the guard has exited, serves another daemon, or does not
  * answer in time. The daemon must then exit, because it may no longer act.
@@ -107,7 +109,10 @@ public interface Guard extends AutoCloseable {
    */
   void onLost(Runnable lost);
 
-  /** Disconnects from the guard, which keeps PostgreSQL running until the armed deadline. */
+  /**
+   * Disconnects from the guard. The guard keeps a primary running until the armed deadline, which
+   * its own renewals can still extend (G4).
+   */
   @Override
   void close();
 

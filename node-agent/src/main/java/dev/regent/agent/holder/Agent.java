@@ -29,10 +29,11 @@ public final class Agent {
   /**
    * The session that a new daemon takes over from the guard (H3).
    *
-   * @param armed the token with which the guard is armed. If there is one, the previous daemon may
-   *     have added the VIP (P1), and may have signaled a promotion that is not visible yet. A
-   *     server in recovery is then not harmless until it has been stopped (V4).
-   * @param fired whether the guard has killed the server since it was armed
+   * @param armed the token under which the guard is enforcing a lease deadline. If there is one,
+   *     the previous daemon may have added the VIP (P1), and may have signaled a promotion that is
+   *     not visible yet. A server in recovery may then still become writable until it has been
+   *     stopped (V4).
+   * @param fired whether the guard has killed the server at that deadline
    * @param last the last Instruction that the previous daemon saved, if any
    */
   public record TakeOver(
@@ -49,7 +50,8 @@ public final class Agent {
     }
 
     /**
-     * Returns the dead tokens. A fired guard's token is dead even if no daemon saw it fire (V7).
+     * Returns the dead tokens. If the guard has killed the server at the deadline, its token is
+     * dead even if no daemon noticed that (V7).
      */
     List<Token> ended() {
       return Stream.concat(dead.stream(), armed.filter(token -> fired).stream()).toList();

@@ -19,7 +19,10 @@ public sealed interface AgentEffect {
   /** Sends a report to every voter. */
   record Broadcast(NodeReport report) implements AgentEffect {}
 
-  /** Feeds the guard a new deadline. The answer arrives as {@link AgentInput.Armed}. */
+  /**
+   * Gives the guard a new deadline, at which it kills the server. The answer arrives as {@link
+   * AgentInput.Armed}.
+   */
   record Arm(Token token, MonotonicTime deadline) implements AgentEffect {}
 
   /** Gives the guard what it needs to renew the lease by itself (G4). */

@@ -38,6 +38,6 @@ public sealed interface AgentInput {
   /** Fencing has ended. It is confirmed if no process of the data directory is left. */
   record Fenced(boolean confirmed) implements AgentInput {}
 
-  /** The guard has fired at its deadline, so its token is dead (V7). */
+  /** The guard has killed the server at its deadline, so its token can never be used again (V7). */
   record GuardFired() implements AgentInput {}
 }

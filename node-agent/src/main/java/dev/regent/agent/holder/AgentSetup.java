@@ -13,9 +13,10 @@ import java.util.Optional;
 /**
  * The configuration of an agent.
  *
- * @param database the database's settings. Its nodes come from this node's file until an
- *     Instruction names them (M8).
- * @param watchdogTtl the lease for which this node's kernel watchdog is set up, if it has one (H4)
+ * @param database the database's settings. Its nodes come from this node's configuration file until
+ *     an Instruction names them (M8).
+ * @param watchdogTtl the lease duration for which this node's kernel watchdog is set up, if it has
+ *     one (H4)
  */
 public record AgentSetup(
     NodeId self,

@@ -10,7 +10,10 @@ import dev.regent.protocol.report.PostgresStatus;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Passes the voters' permits to the guard, and learns how far the guard has renewed (G4, G5). */
+/**
+ * Passes the voters' permits to the guard, and learns how far the guard has renewed (G4, G5). A
+ * permit lets the guard renew one voter's lease grant by itself.
+ */
 final class DelegationRules {
   private DelegationRules() {}
 

@@ -231,7 +231,8 @@ public record Facts(
   }
 
   /**
-   * Restarts the time for which the server has not been writable, so that it gets a full period.
+   * Restarts the clock that measures how long the server has not been writable, so that the server
+   * gets the whole time limit again (R5).
    */
   Facts awaitingWritable(MonotonicTime now) {
     return new Facts(

@@ -56,7 +56,8 @@ final class InstructionFilter {
       turn.note(AgentLog.describe(instruction.desired()) + " revision=" + instruction.revision());
       startOver(turn, instruction.desired());
     } else {
-      // A new leader considers only failures that are reported at its own revision.
+      // The problem is reported again at the new revision, because a new leader considers only
+      // failures that are reported at its own revision.
       turn.become(turn.facts().withProblemAt(instruction.revision()));
     }
     if (changes) {
@@ -131,7 +132,8 @@ final class InstructionFilter {
       turn.reportSoon();
     } else if (!isWaiting(turn, request)) {
       turn.asked(Optional.of(new AgentState.Asked(request, turn.now())));
-      // A starting server cannot answer, and a probe follows the end of every job.
+      // Probe now, unless the server is being started. It could not answer yet, and a probe follows
+      // the end of every job anyway.
       if (!turn.isRunning(Job.Start.class)) {
         turn.effect(new AgentEffect.Look());
       }

@@ -204,7 +204,8 @@ final class LeaseHolder {
     boolean cutShort = lease.validUntil().plus(fenceLead(turn)).isBefore(lease.armedUntil());
     if (cutShort
         && turn.order().filter(order -> order.voters().isMajority(lease.acks())).isEmpty()) {
-      // This answers a round from before the clock jumped, which confirms nothing.
+      // The guard's answer is for requests that were sent before the wall clock jumped, so it
+      // confirms nothing.
       return;
     }
     hold(turn, armed.token(), armed.deadline());

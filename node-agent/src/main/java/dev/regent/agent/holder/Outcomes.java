@@ -232,9 +232,10 @@ final class Outcomes {
   }
 
   /**
-   * Records a failure and schedules the retry. The delay doubles with each failure. After a failure
-   * that a retry cannot fix, the agent waits 30 s or until the desired state changes. The problem
-   * is reported at the newest revision, because a job that was not canceled is still wanted.
+   * Records a failure and schedules the retry. The delay doubles with each failure, up to 8 s.
+   * After a failure that a retry cannot fix, the agent waits 30 s or until the desired state
+   * changes. The problem is reported at the newest revision, because a job that was not canceled is
+   * still wanted.
    */
   private static void failed(
       AgentTurn turn, AgentState.Running running, JobResult.Failed failed, AgentState.Work work) {

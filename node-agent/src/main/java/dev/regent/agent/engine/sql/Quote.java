@@ -76,7 +76,8 @@ public final class Quote {
     if (!PLAIN_HOST.matcher(host).matches()) {
       host = URLEncoder.encode(host, UTF_8);
     } else if (host.contains(":")) {
-      // pgjdbc compares this text with the certificate's address, which Java writes out in full.
+      // An IPv6 address is written out in full, because pgjdbc compares this text with the
+      // certificate's address, which Java prints that way.
       host = "[" + IpAddresses.ipv6(host).map(InetAddress::getHostAddress).orElse(host) + "]";
     }
     return "jdbc:postgresql://%s:%s/%s"

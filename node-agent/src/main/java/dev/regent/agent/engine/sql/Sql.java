@@ -34,7 +34,7 @@ public final class Sql {
     return new Sql(text.toString());
   }
 
-  /** Returns the name of a role, a setting or another object. */
+  /** Returns the quoted name of a role, a setting or another object. */
   public static Sql identifier(String name) {
     return new Sql(Quote.identifier(name));
   }

@@ -19,7 +19,10 @@ import java.util.Optional;
  * provides the transport, which differs between the daemon and the simulator.
  */
 public abstract class CommandedGuard implements Guard {
-  /** The timeout of commands that the guard answers from memory. */
+  /**
+   * The timeout of commands that the guard answers from memory. It also applies to an arming that
+   * ends a pause, although the guard writes to disk for that.
+   */
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   /** The timeout of commands that write to disk, fork, change an address or kill processes. */

@@ -31,7 +31,10 @@ import java.util.function.LongFunction;
  * whether it carried out the request, so the daemon must not continue.
  */
 public final class GuardClient extends CommandedGuard {
-  /** A guard that does not answer a hello within this time counts as frozen, and is killed. */
+  /**
+   * The time limit for the answer to a hello, and to {@link #keep} and {@link #tell}. A guard that
+   * does not answer a hello in time counts as frozen, and the launcher kills it.
+   */
   private static final Duration WELCOME = Duration.ofSeconds(5);
 
   private final Connection connection;

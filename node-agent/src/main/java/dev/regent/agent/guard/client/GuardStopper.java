@@ -20,7 +20,7 @@ public final class GuardStopper {
    * Shuts down the standby of a guard that is about to be replaced. A standby that takes too long
    * is killed with its guard.
    *
-   * @param postmaster the guard's own child, as the guard names it
+   * @param postmaster the PID of the postmaster that the guard started, as the guard reports it
    */
   static void stopStandby(GuardSettings settings, long postmaster) {
     Optional<ProcessHandle> server = ProcessHandle.of(postmaster);

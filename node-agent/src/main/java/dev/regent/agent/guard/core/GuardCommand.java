@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /** A command from the daemon to its guard. The interface {@code Guard} documents each guarantee. */
 public sealed interface GuardCommand {
-  /** Feeds the guard the deadline of a renewal. */
+  /** Gives the guard the token and the deadline of a renewal. */
   record Arm(Armed armed) implements GuardCommand {}
 
   /** Marks a token as dead, so that it is never armed again (V7). */

@@ -55,7 +55,7 @@ public sealed interface GuardEffect {
   sealed interface VipChange extends GuardEffect {}
 
   /**
-   * Adds or refreshes the VIP, if {@link GuardRules#mayAct} allows it both before and after.
+   * Adds or refreshes the VIP, if {@link GuardRules#mayHoldVip} allows it both before and after.
    *
    * @param lifetime in whole seconds, or zero for no limit
    */

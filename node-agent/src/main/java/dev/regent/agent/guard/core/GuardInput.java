@@ -71,7 +71,7 @@ public sealed interface GuardInput {
   /**
    * The watchdog was fed.
    *
-   * @param at the time, read after {@link GuardRules#mayFeed} agreed and before the device was
+   * @param at the time at which {@link GuardRules#mayFeed} agreed, just before the device was
    *     written
    */
   record WatchdogFed(Token token, MonotonicTime at) implements WatchdogEnd {}
@@ -85,10 +85,16 @@ public sealed interface GuardInput {
   /** The watchdog could not be fed or stopped. Whether it is counting has not changed. */
   record WatchdogFailed(String reason) implements WatchdogEnd {}
 
-  /** A keeper has acknowledged a round, in a datagram that this key authenticates (G3). */
+  /**
+   * A keeper has acknowledged a round of the guard's renewal requests, in a datagram that this key
+   * authenticates (G3).
+   */
   record Acknowledged(PermitKey key, Round round) implements GuardInput {}
 
-  /** A daemon of a release without keepers has connected, and would not see these renewals (G8). */
+  /**
+   * A daemon of a release without keepers has connected. The guard must stop its own renewals,
+   * because that daemon would not see them (G8).
+   */
   record RenewalsUnwanted() implements GuardInput {}
 
   /** Time has passed. */

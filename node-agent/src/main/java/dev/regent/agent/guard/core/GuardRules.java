@@ -101,7 +101,8 @@ public final class GuardRules {
         .orElse(welcome);
   }
 
-  // Forgets a closed connection. This means no more renewals, not "kill now" (H3).
+  // Forgets a closed connection. The daemon's renewals end with it, but the server is not killed
+  // before the deadline (H3).
   private static GuardStep closed(GuardState state, long connection) {
     return GuardStep.to(state.withDaemon(state.daemon().filter(served -> served != connection)));
   }

@@ -22,7 +22,7 @@ public record HealthNotice(
    */
   private static final Duration RESTART = Duration.ofSeconds(10);
 
-  /** The checks that the guard passes for its daemon. */
+  /** The health checks that the guard answers with success in place of its daemon. */
   public record Passing(boolean primary, boolean pooler) {
     public static final Passing NONE = new Passing(false, false);
   }

@@ -11,10 +11,11 @@ import java.util.Optional;
  *
  * <p><b>Invariants.</b> (1) A dead token never becomes live again (V7). (2) Any token below the
  * highest one ever armed is effectively dead, so {@code dead} does not list it. (3) A token that is
- * both armed and dead is <i>condemned</i>. Nothing more is done under it, and the guard still fires
- * at its deadline unless it has been proven by then that nothing is writable.
+ * both armed and dead is <i>condemned</i>. Nothing more is done under it, and the guard still kills
+ * the server at its deadline unless it has been proven by then that nothing is writable.
  *
- * @param armed the token that was armed last, until its deadline or until it is settled
+ * @param armed the token that was armed last. It is cleared at its deadline, by a pause, or once it
+ *     is condemned and nothing is writable.
  * @param highest the highest token that was ever armed
  * @param fired whether the guard killed the server at the deadline of the last armed token
  */

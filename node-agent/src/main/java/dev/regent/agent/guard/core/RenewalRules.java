@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Renews the armed token at the voters' keepers, with or without a daemon (G4). */
+/**
+ * Renews the armed token at the voters' keepers, with or without a daemon (G4). The guard does so
+ * in rounds, each of which is one request to every keeper.
+ */
 final class RenewalRules {
   /** A round without a majority is repeated this many times per interval. */
   private static final int RETRIES = 5;

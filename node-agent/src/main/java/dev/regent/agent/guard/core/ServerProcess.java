@@ -10,7 +10,10 @@ public sealed interface ServerProcess {
   /** This guard started the server in recovery and has not promoted it. It is not writable (H1). */
   record Recovering(long pid) implements ServerProcess {}
 
-  /** This guard may have sent the signal to promote, so the server counts as writable. */
+  /**
+   * The server counts as writable. This guard may have sent the signal to promote, or was armed at
+   * the end of a pause, during which an operator may have promoted the server.
+   */
   record Promoted(long pid) implements ServerProcess {}
 
   /** Returns the postmaster's process ID, if there is a server. */

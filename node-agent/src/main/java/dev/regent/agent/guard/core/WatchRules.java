@@ -39,9 +39,9 @@ final class WatchRules {
   }
 
   /**
-   * Records that the directory has no process, or only a server in recovery (V4). A condemned token
-   * is disarmed now, because its deadline would otherwise kill the standby that was started after
-   * it. The watchdog may be stopped (H4).
+   * Records that the directory has no process, or only a server in recovery (V4). A condemned
+   * token, which is armed but marked as dead, is disarmed now, because its deadline would otherwise
+   * kill the standby that was started after it. The watchdog may be stopped (H4).
    */
   static GuardStep settle(GuardStep step) {
     GuardState state = step.next();

@@ -43,7 +43,10 @@ public record Watchdog(
     return terms.map(it -> armed.deadline().plus(it.guardBudget()).minus(it.timeout()));
   }
 
-  /** Returns when the guard will have killed the server: its deadline plus half of its budget. */
+  /**
+   * Returns when the guard will have killed the server: its deadline plus half of {@link
+   * WatchdogPolicy#guardBudget}.
+   */
   Optional<MonotonicTime> killedBy(Optional<Armed> armed) {
     return terms.flatMap(
         it -> armed.map(live -> live.deadline().plus(it.guardBudget().dividedBy(2))));

@@ -20,10 +20,16 @@ final class WatchdogRules {
   /** The normal interval between feeds. */
   static final Duration FEED_INTERVAL = Duration.ofMillis(200);
 
-  /** The shortest interval. Feeds speed up toward the last allowed moment, to end close to it. */
+  /**
+   * The shortest interval between feeds. Feeds get more frequent toward the last moment at which
+   * one is allowed, so that the final feed is close to that moment.
+   */
   static final Duration SHORTEST_INTERVAL = Duration.ofMillis(20);
 
-  /** How long before a premature reset the watchdog is stopped. */
+  /**
+   * If the watchdog would reset the machine before the guard can kill the server, it is stopped
+   * this long before the reset.
+   */
   static final Duration REST_AHEAD = Duration.ofMillis(300);
 
   /** The interval between attempts to open a watchdog that could not be opened. */

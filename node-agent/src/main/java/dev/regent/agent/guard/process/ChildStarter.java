@@ -60,7 +60,8 @@ final class ChildStarter {
     }
     controlAtStart = new RecoveryMark(files, data, kind).read().orElse(new byte[0]);
     try {
-      // openGauss would take a leftover promote file as a request to promote.
+      // A leftover promote file is deleted, because openGauss would take it as a request to
+      // promote.
       files.deleteUnsynced(data.resolve(kind.promoteFile()));
       Process child = fork(effect.launch());
       log.say("postgres started pid=" + child.pid());
@@ -111,7 +112,8 @@ final class ChildStarter {
     }
   }
 
-  // PostgreSQL must not outlive its guard, even if the daemon did not request that (trace T25).
+  // Adds a parent-death signal to the command unless it has one. PostgreSQL must not outlive its
+  // guard, even if the daemon did not request that (trace T25).
   private List<String> dyingWithUs(List<String> command) {
     boolean asked = command.stream().anyMatch(word -> word.startsWith("--pdeathsig"));
     if (asked) {
@@ -126,7 +128,8 @@ final class ChildStarter {
     return words;
   }
 
-  // The server must not inherit the guard's protection from the out-of-memory killer.
+  // Resets the server's oom_score_adj, so that it does not inherit the guard's protection from the
+  // out-of-memory killer.
   private void makeKillable(long pid) {
     try {
       Processes.exposeToOomKiller(pid);

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Performs effects, each kind on its own thread, and posts their results. An immediate kill waits
- * for nothing else, not even for a kill that began with SIGQUIT.
+ * Performs effects on worker threads, and posts their results. An immediate kill has a thread of
+ * its own, so it waits for no other kind of effect, not even for a kill that began with SIGQUIT.
  */
 final class GuardEffectRunner {
   private static final Duration KILL_BOUND = Duration.ofSeconds(3);

@@ -49,8 +49,9 @@ final class GuardHealth {
   }
 
   /**
-   * Handles a new daemon, which does not listen yet. A daemon of an older release cannot listen
-   * until the guard has freed the port.
+   * Handles a new daemon, which does not listen on the HTTP port yet. The last notice counts as
+   * expired, so that the guard answers meanwhile. If the daemon is of an older release that cannot
+   * share the port, the notice is dropped instead, which makes the guard free the port.
    */
   void daemonConnected(boolean sharesPort) {
     heard =

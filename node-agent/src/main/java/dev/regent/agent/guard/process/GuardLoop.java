@@ -161,7 +161,8 @@ final class GuardLoop {
     }
   }
 
-  // A daemon of another version does not take over. It reads only the version from the reply.
+  // Handles a hello. A daemon of another protocol version does not take the guard over, and reads
+  // only the version from the reply.
   private void hello(Pipe pipe, ToGuard.Hello hello, GuardEffectRunner runner) throws IOException {
     if (!hello.knowsKeepers()) {
       keeper.abandon();

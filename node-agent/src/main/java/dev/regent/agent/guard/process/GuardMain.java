@@ -81,8 +81,8 @@ public final class GuardMain {
             + settings.vip().map(vip -> " vip=" + String.join(",", vip.addresses())).orElse("")
             + settings.watchdog().map(watchdog -> " watchdog=" + watchdog.device()).orElse(""));
     try {
-      // New threads inherit this priority. It is raised last, so that the thread that starts
-      // PostgreSQL does not have it.
+      // The priority of the loop's thread is raised last. New threads inherit it, and the thread
+      // that starts PostgreSQL must not have it.
       Libc.hurry();
       loop.run(server, runner);
     } catch (IOException | RuntimeException cause) {

@@ -16,7 +16,10 @@ final class HealthAnswers {
   private static final String PRIMARY = "{\"state\":\"running\",\"role\":\"primary\"}";
   private static final String UNKNOWN = "{\"state\":\"unknown\"}";
 
-  /** The code "down" tells the command line that nothing was done, so it asks the next node. */
+  /**
+   * The response to every request that does not pass. Its code "down" tells the regent command that
+   * nothing was done, so the command asks the next node.
+   */
   private static final String DOWN =
       "{\"error\":\"down\",\"message\":\"this node's daemon is not answering, and its guard"
           + " answers only health checks; use another node\"}";

@@ -119,7 +119,7 @@ public final class LinuxWatchdog implements WatchdogDevice {
     rest();
   }
 
-  // Setting the timeout of a running watchdog also feeds it.
+  // Opens the device and sets its timeout, which also feeds it.
   private Device started() throws IOException {
     Device open = open();
     try {

@@ -52,7 +52,9 @@ final class VipEffectRunner {
     }
   }
 
-  /** Checks that the addresses are free, because a promotion has begun. */
+  /**
+   * Starts to check that no other machine has the addresses. It is called when a promotion begins.
+   */
   void prepare() {
     adds.begin(probe::run);
   }

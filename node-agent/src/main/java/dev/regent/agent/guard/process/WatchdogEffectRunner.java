@@ -36,8 +36,9 @@ final class WatchdogEffectRunner {
     }
   }
 
-  // The rule is checked again, because the task may have been queued while the machine was frozen.
-  // A feed that late would put the reset after the end of the lease.
+  // Feeds the watchdog after checking {@code GuardRules.mayFeed} again, because the task may have
+  // been queued while the machine was frozen. A feed that late would put the reset after the end of
+  // the lease.
   private GuardInput feed(Token token) throws IOException {
     MonotonicTime at = clock.now();
     if (!GuardRules.mayFeed(loop.state(), at)) {

@@ -13,7 +13,10 @@ public sealed interface FromGuard {
   /** The answer to a hello, with the guard's session and state. */
   record Welcome(Session session, Held held) implements FromGuard {}
 
-  /** The answer to a hello from a guard of another version. Only the version can be decoded. */
+  /**
+   * The answer of a guard that speaks another protocol version to a hello. Only the version can be
+   * decoded.
+   */
   record OtherVersion(int version) implements FromGuard {}
 
   /** The answer to a command. */

@@ -19,16 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads, verifies and replays the witness's WAL in batches that fit on the standby's volume
- * (N5). Every batch but the last ends at a segment boundary. After any failure, the standby
- * therefore has a longer prefix of the same history, from which the next attempt continues.
+ * Downloads, verifies and replays the WAL of the witness's WAL store, in batches that fit on the
+ * standby's volume (N5). Every batch but the last ends at a segment boundary. After any failure,
+ * the standby therefore still has a prefix of the same history, from which the next attempt
+ * continues.
  */
 final class BatchedFetch {
   private static final Logger LOG = LoggerFactory.getLogger(BatchedFetch.class);
 
   /**
-   * A fetch up to this size is done in one step, without holding its segments for the archive. It
-   * takes only a moment, and {@code wal_keep_size} retains its segments.
+   * A fetch up to this size is done in one step, without keeping its segments for the archive
+   * ({@link HeldSegments}). It takes only a moment, and {@code wal_keep_size} retains its segments.
    */
   private static final long SMALL_BYTES = 64 << 20;
 
@@ -41,7 +42,10 @@ final class BatchedFetch {
   private volatile Lsn downloaded = Lsn.ZERO;
   private volatile Lsn replayed = Lsn.ZERO;
 
-  /** A sealed store, whose WAL reaches from {@code start} to {@code end}. */
+  /**
+   * The store to fetch from, whose WAL reaches from {@code start} to {@code end}. It has been
+   * sealed, so that the old primary can no longer add to it (N3).
+   */
   record Source(
       StoreConnection store, WalCipher cipher, HistoryFile history, Lsn start, WalPosition end) {}
 
@@ -72,7 +76,8 @@ final class BatchedFetch {
     downloaded = first;
     replayed = first;
     try (var _ = server.copying().as(Step.Kind.FETCH).of(() -> doneSince(first), left(first))) {
-      // The replay of an earlier attempt may still be running.
+      // Wait until the server has replayed the WAL that it has, because the replay of an earlier
+      // attempt may still be running.
       starter.startAlone();
       Lsn from = startFor(server.end().lsn());
       new HeldSegments(server).begin();

@@ -18,7 +18,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides how much WAL a standby fetches at once, and removes replayed WAL to make room. */
+/**
+ * Decides how much of the witness's WAL a standby fetches at once, and removes replayed WAL to make
+ * room.
+ */
 record FetchRoom(ServerContext server, WalFiles wal) {
   private static final Logger LOG = LoggerFactory.getLogger(FetchRoom.class);
 
@@ -42,7 +45,8 @@ record FetchRoom(ServerContext server, WalFiles wal) {
 
   /**
    * Returns the size of the next batch. If {@code wanted} bytes do not fit, replayed WAL is removed
-   * first.
+   * first, including what the other data nodes' inactive replication slots retain. If not even one
+   * segment fits after that, the remaining inactive slots give up their WAL too.
    */
   long makeFor(long wanted) throws JobFailed, IOException {
     if (batchBytes() >= wanted) {

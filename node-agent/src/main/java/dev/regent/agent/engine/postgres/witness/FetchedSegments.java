@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Assembles one batch of WAL into full-size segments under temporary names, and installs them. */
+/**
+ * Assembles one batch of the witness's WAL into full-size segments under temporary names, and
+ * installs them in pg_wal.
+ */
 final class FetchedSegments implements Closeable {
   private static final int PADDING_BYTES = 64 << 10;
 
@@ -61,7 +64,8 @@ final class FetchedSegments implements Closeable {
     while (at < limit) {
       int length = (int) Math.min(limit - at, wal.segmentBytes() - at % wal.segmentBytes());
       write(ByteBuffer.wrap(bytes, (int) (at - start.lsn().value()), length));
-      // A segment with a fork belongs to the later timeline.
+      // The name is updated with each write, because a segment with a fork belongs to the later
+      // timeline.
       name = wal.segmentName(start.timeline(), new Lsn(at));
       at += length;
       if (at % wal.segmentBytes() == 0) {

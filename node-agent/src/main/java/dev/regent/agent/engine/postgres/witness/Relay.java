@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the primary's WAL to the witness, for as long as one promotion lasts. One thread streams,
- * and reconnects after a failure. Another watches the standbys, and ends a connection that makes no
- * progress.
+ * Sends the primary's WAL to the witness's WAL store, from one promotion until the node loses the
+ * primary role. One thread streams, and reconnects after a failure. Another watches the standbys,
+ * and ends a connection that makes no progress.
  */
 final class Relay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
@@ -217,7 +217,8 @@ final class Relay implements AutoCloseable {
         Waits.pause(StandbyWatch.INTERVAL);
       }
     } catch (JobFailed failed) {
-      // The agent's own probes report a server that does not answer.
+      // This is only a debug message, because the agent's own probes report a server that does not
+      // answer.
       LOG.debug("The relay cannot read the standbys' positions: {}", failed.getMessage());
     }
     return RETRY;

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection from the relay to the witness. It finds the position at which the store continues,
- * and then sends WAL from there.
+ * One connection from the {@link Relay} to the witness's WAL store. It finds the position at which
+ * the store's WAL continues, and then sends WAL from there.
  */
 final class RelayConnection {
   private static final Logger LOG = LoggerFactory.getLogger(RelayConnection.class);
@@ -163,7 +163,8 @@ final class RelayConnection {
     Optional<Target> resumed = found.isPresent() ? resume(found.get(), keys) : Optional.empty();
     var starts = new Stall.Starts(segmentStart(oldestNeeded), segmentStart(caughtUpAt));
     if (resumed.isEmpty()) {
-      // A standby's replication slot shows what it has flushed, and keeps the WAL after that (N9).
+      // A new store begins at the standbys' oldest replication slot. A slot shows what its standby
+      // has flushed, and keeps the WAL after that (N9).
       return begin(keys, starts.slot());
     }
     Optional<Lsn> start =
@@ -218,8 +219,8 @@ final class RelayConnection {
   }
 
   /**
-   * Returns whether the store's key is outdated and may be replaced. A store on which commits
-   * depend keeps its key.
+   * Returns whether the store's encryption key is outdated and may be replaced. A store on which
+   * commits depend keeps its key.
    */
   private boolean needsNewKey() {
     return relay.order().counted().isEmpty()

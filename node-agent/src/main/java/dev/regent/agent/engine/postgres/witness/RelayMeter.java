@@ -9,7 +9,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** Measures the relay for status: the rate of WAL, and the median times of recent flushes. */
+/**
+ * Measures the {@link Relay} for the status: the rate of WAL, and the median times of recent
+ * flushes.
+ */
 final class RelayMeter {
   private static final int SAMPLES = 15;
   private static final long SMALL_BYTES = 32 << 10;

@@ -7,8 +7,8 @@ import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 
 /**
- * Maintains the primary's warning about the witness's WAL. While the relay fails, that failure is
- * shown in place of a warning about a gap in the store.
+ * Maintains the primary's warning about the witness's WAL store. While the {@link Relay} fails,
+ * that failure is shown in place of a warning about a gap in the store.
  */
 final class RelayWarning implements AutoCloseable {
   private final Warnings warnings;

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A fetch's connection to the store, which is opened again when it is used after {@link #close}.
- * The fetch closes it during a replay, which can take longer than the witness keeps a silent
- * connection open.
+ * A standby's connection to the witness's WAL store during a fetch. It is opened again when it is
+ * used after {@link #close}. The fetch closes it during a replay, which can take longer than the
+ * witness keeps a silent connection open.
  */
 final class StoreConnection implements Closeable {
   private final WitnessLink link;

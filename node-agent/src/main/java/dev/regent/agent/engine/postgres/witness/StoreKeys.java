@@ -18,8 +18,8 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Derives the keys of the witness's WAL from the password of Regent's superuser. Only data nodes
- * have that password, and a rotation replaces it.
+ * Derives the encryption keys of the witness's WAL store from the password of Regent's superuser.
+ * Only data nodes have that password, and a password rotation replaces it.
  */
 final class StoreKeys {
   private static final int ITERATIONS = 20_000;

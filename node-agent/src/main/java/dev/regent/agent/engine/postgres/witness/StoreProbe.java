@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Checks that a standby can reach the store, so that a firewall is noticed before a failover. */
+/**
+ * Checks that a standby can reach the witness's WAL store, so that a firewall is noticed before a
+ * failover.
+ */
 final class StoreProbe implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(3);
   private static final int STEPS_WHILE_REACHABLE = 20;

@@ -4,7 +4,10 @@ import dev.regent.agent.engine.postgres.archive.HeldSegments;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import java.io.IOException;
 
-/** Cleans up what a fetch in batches leaves in pg_wal if it fails, or if its daemon is killed. */
+/**
+ * Cleans up after a standby has fetched the witness's WAL in batches ({@link BatchedFetch}). Such a
+ * fetch leaves files behind, especially if it fails or if its daemon is killed.
+ */
 public final class UnfinishedFetch {
   private UnfinishedFetch() {}
 

@@ -20,8 +20,9 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts the WAL of one store with ChaCha20-Poly1305. The store, the system identifier, the
- * timeline and the LSN are all authenticated, so the witness can neither alter a frame nor move it.
+ * Encrypts the WAL for the witness's WAL store with ChaCha20-Poly1305, in pieces called frames. The
+ * store's ID, the system identifier, the timeline and the LSN are all authenticated, so the witness
+ * can neither alter a frame nor move it.
  *
  * <p>Each gigabyte of WAL has a key of its own, which keeps random nonces far from repeating. On a
  * machine without the NSS library, AES-GCM would be four times slower.
@@ -89,7 +90,7 @@ final class WalCipher {
     return new Frame(start, sealed);
   }
 
-  /** Returns nothing if the frame was altered, or was made with another key. */
+  /** Returns the frame's WAL, or nothing if the frame was altered or was made with another key. */
   Optional<byte[]> decrypt(Frame frame) {
     byte[] sealed = frame.ciphertext();
     Cipher cipher = sealed.length >= LARGE_BYTES ? large : small;

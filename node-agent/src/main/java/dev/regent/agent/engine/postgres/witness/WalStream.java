@@ -20,7 +20,8 @@ import java.util.Optional;
 import org.postgresql.copy.CopyDual;
 
 /**
- * A physical replication connection to the local server, under the witness's name.
+ * A physical replication connection to the local server, under the witness's name. It reads one
+ * range of WAL, a {@link Lineage.Stretch}, for the {@link Relay}.
  *
  * <p>The JDBC driver's own replication stream is not used, because it cannot choose a timeline, and
  * may confirm WAL by itself.
@@ -121,7 +122,8 @@ final class WalStream implements AutoCloseable {
    */
   boolean hasNext() throws JobFailed {
     if (stretch.until().isPresent()) {
-      // The driver would block on the message that ends an older timeline.
+      // The driver is not polled, because it would block on the message that ends an older
+      // timeline.
       return false;
     }
     try {

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Connects a data node to a witness that keeps WAL. A primary relays its WAL there, and a standby
- * probes the store or fetches from it. Without a {@link WitnessOrder}, it does nothing.
+ * Connects a data node to a witness that keeps WAL. A primary sends its WAL to the witness's WAL
+ * store ({@link Relay}), and a standby probes that store or fetches from it. Without a {@link
+ * WitnessOrder}, this class does nothing.
  */
 public final class WitnessLink {
   private final ServerContext server;

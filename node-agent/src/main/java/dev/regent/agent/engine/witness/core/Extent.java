@@ -6,10 +6,10 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.witness.StoreId;
 
 /**
- * The WAL that a store holds without a gap.
+ * The range of WAL that the witness's WAL store holds without a gap.
  *
- * @param writer the token under which it was last opened for writing
- * @param end the end of the WAL that it holds, on the timeline of that WAL (N4)
+ * @param writer the fencing token under which the store was last opened for writing
+ * @param end the end of the WAL that the store holds, on the timeline of that WAL (N4)
  */
 public record Extent(StoreId id, Token writer, Lsn start, WalPosition end) {
 

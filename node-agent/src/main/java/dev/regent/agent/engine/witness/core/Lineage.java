@@ -38,10 +38,10 @@ public record Lineage(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * WAL of one timeline that one replication connection can read.
+   * A range of WAL of one timeline that one replication connection can read.
    *
-   * @param source the timeline whose segment files hold it
-   * @param until its end, unless it is on the newest timeline
+   * @param source the timeline whose segment files hold the range
+   * @param until the end of the range, or empty if it is on the newest timeline
    */
   public record Stretch(Lsn from, TimelineId source, Optional<Lsn> until) {
     public boolean continuesAt(Lsn lsn) {

@@ -8,8 +8,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A store that answers and has room, but does not get the WAL that is waiting for it. The relay
- * reconnects first. This class decides when it begins a new store instead (N10).
+ * A failure to send pending WAL to the witness's WAL store, although the store is reachable and has
+ * free space. The relay, which sends the primary's WAL, normally reconnects and retries. This
+ * record decides when the relay starts a new store instead (N10).
  *
  * @param at the store, and the position from which the failed attempts have tried to continue it
  * @param since when the first of those attempts failed

@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param waitingSince since when WAL has waited while that position has not advanced
  * @param troubledAt when the synchronous standbys were last silent, or the synchronous set last had
  *     no data node
- * @param needed the position before which no standby needs the store (N9)
+ * @param needed the position before which no standby needs WAL from the witness (N9)
  */
 public record StandbyWatch(
     Lsn confirmed,

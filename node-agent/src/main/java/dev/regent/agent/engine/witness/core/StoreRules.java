@@ -10,13 +10,16 @@ import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.witness.StoreMark;
 import java.util.Optional;
 
-/** Decides how the relay, the witness and a fetching standby treat a store. */
+/**
+ * The rules for the witness's WAL store. They apply to the witness itself, to the relay, which
+ * sends it the primary's WAL, and to a standby that fetches WAL from it.
+ */
 public final class StoreRules {
   private StoreRules() {}
 
   /**
-   * Returns whether the witness's own ledger lets this token write. The seal alone would not
-   * suffice, because it can be lost together with the store (N3).
+   * Returns whether the witness's own ledger lets this token write. The {@link Seal} alone would
+   * not suffice, because it can be lost together with the store (N3).
    */
   public static boolean mayWrite(DatabaseState state, Token token) {
     return !(state.phase() instanceof Phase.Revoked)

@@ -11,7 +11,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * The description of a store: the WAL that it holds, and the history to which that WAL belongs.
+ * The description of the witness's WAL store: the WAL that it holds, and the history to which that
+ * WAL belongs.
  *
  * @param history the primary's timeline history, encrypted and encoded as Base64
  */

@@ -23,7 +23,10 @@ public final class Frame {
   private final WalPosition start;
   private final byte[] ciphertext;
 
-  /** The witness has no key, so it needs a checksum to find torn writes and damage. */
+  /**
+   * The checksum of the ciphertext. The witness has no key, so it needs this to find torn writes
+   * and damage.
+   */
   private final int checksum;
 
   public Frame(WalPosition start, byte[] ciphertext) {

@@ -45,7 +45,7 @@ public final class FrameCiphers {
   }
 
   private static Provider forLarge() {
-    // The provider would otherwise import the key into NSS again for each message.
+    // Without this property, the provider would import the key into NSS again for each message.
     System.setProperty("sun.security.pkcs11.disableKeyExtraction", "true");
     try {
       Provider nss = named("SunPKCS11").configure(CONFIGURATION);

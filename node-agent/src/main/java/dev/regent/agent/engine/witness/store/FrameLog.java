@@ -29,7 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files of one store. Frames are only ever appended, and a reader discards those past a fork.
+ * The files of one {@link WalStore}. Frames are only ever appended, and a reader discards those
+ * past a timeline's fork.
  *
  * <p>A mark file beside the directory holds the last flushed position. It is written before that
  * position is confirmed, and its updates are not forced to disk. If the files end before that

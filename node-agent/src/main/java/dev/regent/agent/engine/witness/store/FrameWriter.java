@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.zip.CRC32C;
 
 /**
- * Appends frames to the newest file of a store.
+ * Appends frames to the newest file of a {@link WalStore}.
  *
  * <p>A flush of a file that has grown must also write the file system's metadata. To avoid that, a
  * small frame that extends the file is followed by a padding of zeros, which the next frames
@@ -30,7 +30,7 @@ final class FrameWriter implements Closeable {
   private static final int EARLY_FLUSH_BYTES = 512 << 10;
   private static final Future<?> NO_FLUSH = CompletableFuture.completedFuture(true);
 
-  /** Each store uses at most one of these threads at a time. */
+  /** The threads that flush in the background. Each store uses at most one of them at a time. */
   private static final ExecutorService FLUSHERS =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("wal-store-flush").factory());
 
@@ -44,7 +44,10 @@ final class FrameWriter implements Closeable {
   private long unflushedBytes;
   private Future<?> earlyFlush = NO_FLUSH;
 
-  /** The buffer must hold the largest frame. A direct one saves a copy. */
+  /**
+   * Opens the file for appending. The buffer must have room for the largest frame, and a direct
+   * buffer saves a copy.
+   */
   FrameWriter(FrameFile file, ByteBuffer buffer) throws IOException {
     this.encoded = buffer;
     this.path = file.path();

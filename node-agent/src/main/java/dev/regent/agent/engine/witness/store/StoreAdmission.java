@@ -8,8 +8,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Admits only the data nodes to a store. Commits wait for this check, so its result is reused until
- * the connection, the keys or the members change.
+ * Admits only the data nodes to a {@link WalStore}. Commits wait for this check, so a positive
+ * result is reused until the connection, the keys or the members change.
  */
 public final class StoreAdmission {
   private volatile Optional<Question> lastGranted = Optional.empty();

@@ -21,7 +21,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A data node's connection to the witness's store. */
+/** A data node's connection to the witness's {@link WalStore}. */
 public final class StoreClient implements Closeable {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration ANSWER = Duration.ofSeconds(10);
@@ -137,7 +137,7 @@ public final class StoreClient implements Closeable {
     }
   }
 
-  /** Any thread may call this to end a call that is blocked. */
+  /** Closes the connection. Any thread may call this to end a call that is blocked. */
   @Override
   public void close() throws IOException {
     plain.close();

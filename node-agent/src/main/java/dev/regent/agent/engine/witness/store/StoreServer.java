@@ -16,7 +16,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves a store on a TCP port, with threads of its own, so that it delays no vote or lease. */
+/**
+ * Serves a {@link WalStore} on a TCP port, with threads of its own, so that it delays no vote or
+ * lease.
+ */
 public final class StoreServer implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(StoreServer.class);
   private static final int MOST_CONNECTIONS = 16;
@@ -105,7 +108,8 @@ public final class StoreServer implements Closeable {
       strangers.remove(plain);
       new StoreSession(socket, store, access).serve();
     } catch (IOException ended) {
-      // The data node reports this itself, and a stranger must not be able to fill the log.
+      // This is only a debug message. A data node reports the failure itself, and an
+      // unauthenticated caller must not be able to fill the log.
       LOG.debug("A connection to the WAL store has ended: {}", ended.getMessage());
     } finally {
       strangers.remove(plain);

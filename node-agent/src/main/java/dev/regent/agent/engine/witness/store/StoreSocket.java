@@ -72,8 +72,8 @@ final class StoreSocket extends Socket {
 
   private InputStream timed(InputStream blocking) {
     return new FilterInputStream(blocking) {
-      // BufferedInputStream calls this after a partial read. An accurate answer would cost a system
-      // call.
+      // Always returns 0. BufferedInputStream calls this after a partial read, and an accurate
+      // answer would cost a system call.
       @Override
       public int available() {
         return 0;

@@ -11,9 +11,9 @@ import java.io.IOException;
 import java.io.StreamCorruptedException;
 
 /**
- * The encoding of the store's protocol. A connection begins with {@link #GREETING} and the
- * database's name. Each request is one letter and its arguments. Each reply begins with an error
- * message, which is empty after a success.
+ * The encoding of the protocol between a data node and a {@link WalStore}. A connection begins with
+ * {@link #GREETING} and the database's name. Each request is one letter and its arguments. Each
+ * reply begins with an error message, which is empty after a success.
  */
 final class StoreWire {
   static final int GREETING = 0x52574C31;

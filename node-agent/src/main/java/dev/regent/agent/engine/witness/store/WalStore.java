@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The WAL that a witness keeps for one database. It has one writer at a time, and after any failure
- * of its files it does not answer until a primary begins a new store (N6).
+ * The WAL that a witness keeps for one database. It has one writer at a time. After any failure of
+ * its files, it neither accepts nor returns WAL until a primary begins a new store (N6).
  */
 public final class WalStore implements Closeable {
   /** The free space that the store leaves for the journal and the log (N10). */
@@ -51,7 +51,10 @@ public final class WalStore implements Closeable {
   private long volumeRoom;
   private long measuredAt;
 
-  /** The right to write, which ends with the next writer or with a seal. */
+  /**
+   * The right to write. It ends when the next writer opens the store, or when the {@link Seal} is
+   * raised above its token.
+   */
   record Writer(Token token, long number) {}
 
   private interface Change {
@@ -166,7 +169,10 @@ public final class WalStore implements Closeable {
     }
   }
 
-  /** Checks that the newest files are in place with their sizes. */
+  /**
+   * Checks that the store's description is unchanged, and that the newest files are in place with
+   * their sizes. The store is abandoned if not.
+   */
   public synchronized void checkSizes() throws IOException {
     if (log.isPresent()) {
       change(one -> {
@@ -201,7 +207,8 @@ public final class WalStore implements Closeable {
       }
     } catch (IOException damaged) {
       synchronized (this) {
-        // The writer may have deleted the file in the meantime.
+        // The error is ignored if the writer has deleted the file or replaced the store in the
+        // meantime.
         if (log.equals(checked) && file.start().compareTo(files().getFirst().start()) >= 0) {
           abandon(damaged);
         }
@@ -278,8 +285,8 @@ public final class WalStore implements Closeable {
   }
 
   /**
-   * Reads the stored seal. A seal from another formation of the cluster is ignored, because its
-   * revision cannot be compared with this formation's tokens.
+   * Reads the stored seal. A seal from a separately founded ledger ({@link FormationId}) is
+   * ignored, because its revision cannot be compared with this ledger's tokens.
    */
   private Optional<Seal> readSeal() throws IOException {
     try (InputStream in = Files.newInputStream(sealOf(directory))) {

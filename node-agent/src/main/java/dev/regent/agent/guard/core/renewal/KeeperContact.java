@@ -6,9 +6,10 @@ import dev.regent.protocol.NodeId;
 /**
  * What a guard has heard from one keeper.
  *
- * @param round when the newest acknowledged round was sent, or zero
+ * @param round when the guard sent the newest renewal request that this keeper has acknowledged, or
+ *     zero
  * @param deadline the latest deadline that this keeper's acknowledgments allow, or zero
- * @param heardAt when it last answered, or when the guard learned of it
+ * @param heardAt when the keeper last answered, or when the guard learned of it
  */
 public record KeeperContact(
     RenewalPlan.Keeper keeper, MonotonicTime round, MonotonicTime deadline, MonotonicTime heardAt) {

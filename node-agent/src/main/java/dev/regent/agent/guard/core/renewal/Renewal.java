@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The guard's own renewal of the armed token (G4).
+ * The guard's own renewal of the armed token (G4). A round is one renewal request to every keeper.
  *
  * @param open whether the server has admitted clients, and has not exited since
  * @param fedAt when the daemon last armed the guard

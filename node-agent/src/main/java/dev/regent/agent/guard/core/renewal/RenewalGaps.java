@@ -13,8 +13,8 @@ import java.util.Optional;
  */
 public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
   /**
-   * How late a renewal must be to count as a gap. A shorter delay would cause a failover under no
-   * profile.
+   * How late a renewal must be to count as a gap. No timing profile would fail over because of a
+   * shorter delay.
    */
   public static final Duration UNUSUAL = Duration.ofMillis(320);
 

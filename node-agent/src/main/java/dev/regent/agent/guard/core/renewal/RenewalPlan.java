@@ -29,9 +29,10 @@ public record RenewalPlan(
   /**
    * The timings of the lease.
    *
-   * @param grace how long after the daemon's last renewal the guard renews for a server that is not
-   *     open
-   * @param guardAfter the time from the sending of the daemon's round to its deadline
+   * @param grace how long after the daemon's last renewal the guard keeps renewing for a server
+   *     that does not admit clients
+   * @param guardAfter the time from the sending of the daemon's renewal requests to the deadline
+   *     that they allow
    * @param guardBudget the time from a deadline to the end of the lease
    */
   public record Timing(
