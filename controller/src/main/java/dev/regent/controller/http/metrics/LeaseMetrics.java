@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /**
  * Writes how many failovers each timing profile would have caused, and which is the shortest safe
- * profile.
+ * profile, as {@link LeaseAdvice} defines it.
  */
 final class LeaseMetrics {
 

@@ -216,7 +216,10 @@ public final class PatroniMetrics {
     return BigDecimal.valueOf(time.toEpochMilli(), 3);
   }
 
-  /** Returns Patroni's number for the state that {@code /patroni} names, or for a running copy. */
+  /**
+   * Returns Patroni's number for the state that {@code /patroni} names, or 4 ("creating replica")
+   * while the node is copying a base backup.
+   */
   private static int state(NodeReport report) {
     if (report.copying().isPresent()) {
       return 4;

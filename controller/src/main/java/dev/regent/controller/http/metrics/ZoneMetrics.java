@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Writes which zones may fail. It writes nothing if no node has a zone. */
+/**
+ * Writes, for each zone, whether the cluster would survive its loss (Z4). It writes nothing if no
+ * node has a zone.
+ */
 record ZoneMetrics(Exposition text, Map<String, ZoneOutlookView> outlooks) {
 
   static void write(Exposition text, Map<String, StatusView> statuses) {

@@ -79,7 +79,10 @@ public record Filter(
     return replicationState.isEmpty() || replicationState.get().equals(state);
   }
 
-  /** An unknown lag is not within any limit. */
+  /**
+   * Returns whether the lag is within the limit, if there is one. An unknown lag is not within any
+   * limit.
+   */
   private boolean isWithinLag(LocalNode node) {
     Optional<Long> lag = written ? node.writeLagBytes() : node.replayLagBytes();
     return lagBytes.isEmpty() || lag.filter(behind -> behind <= lagBytes.get()).isPresent();

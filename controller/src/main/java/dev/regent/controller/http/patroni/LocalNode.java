@@ -63,9 +63,10 @@ public record LocalNode(
   }
 
   /**
-   * Returns whether PostgreSQL is writable, admits clients, and has the right to. That right comes
-   * from a live lease, or from a committed pause that names this node and lasts until the lease is
-   * taken again. Leases lapse during a pause, but clients must be able to continue (H6).
+   * Returns whether PostgreSQL is writable, admits clients, and has the right to accept writes.
+   * That right comes from a live lease, or from a committed pause that names this node and lasts
+   * until the lease is taken again. Leases lapse during a pause, but clients must be able to
+   * continue (H6).
    */
   public boolean isPrimary() {
     return fresh()

@@ -109,7 +109,10 @@ final class PatroniConfig {
     }
   }
 
-  /** As in Patroni, null and an empty list both leave each node's own file in force. */
+  /**
+   * Reads {@code postgresql.pg_hba}. As in Patroni, null and an empty list both leave each node's
+   * own {@code pg_hba.conf} in force.
+   */
   private void accessRules(JsonNode lines) {
     List<String> rules = new ArrayList<>();
     boolean isValid = lines.isNull() || lines.isArray();

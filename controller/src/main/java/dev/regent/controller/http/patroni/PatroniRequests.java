@@ -16,7 +16,9 @@ import java.util.regex.Pattern;
 
 /**
  * Translates the bodies of Patroni's commands into Regent's commands. A field that Patroni ignores
- * is ignored here too. A field that Patroni obeys is either obeyed or refused.
+ * is ignored here too. A field that Patroni obeys is obeyed or refused, with two exceptions: the
+ * {@code timeout} of a restart is checked but has no effect, and the fields of a reinitialization
+ * are ignored.
  */
 public final class PatroniRequests {
   /** The author that the history shows, because Patroni's request bodies name none. */
@@ -62,7 +64,7 @@ public final class PatroniRequests {
 
   /** The result of parsing a body. */
   public sealed interface Parsed {
-    /** The commands to give, in this order. */
+    /** The commands to give. */
     record Good(List<Command> commands) implements Parsed {}
 
     /** The status code and the message of a refusal. */

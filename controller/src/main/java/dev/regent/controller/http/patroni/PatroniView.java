@@ -78,7 +78,7 @@ public record PatroniView(
   /** The product that tools for Patroni expect to see. */
   public record Product(String version, String scope, String name) {}
 
-  /** The version of Regent that really answers. */
+  /** The version of Regent on the answering node. */
   public record Build(String version) {}
 
   /** Builds the body for this node. */

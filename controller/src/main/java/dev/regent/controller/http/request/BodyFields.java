@@ -23,7 +23,10 @@ import java.util.regex.Pattern;
 
 /** Reads the fields of a request body, and collects all their problems, not only the first. */
 public final class BodyFields {
-  /** Replaces a missing node, so that the other fields can still be checked. */
+  /**
+   * Stands in for a node name that is missing or invalid, so that the other fields can still be
+   * checked.
+   */
   private static final NodeId NOBODY = new NodeId("nobody");
 
   private static final Pattern NODE = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,39}");

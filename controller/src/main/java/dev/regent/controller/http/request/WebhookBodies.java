@@ -8,7 +8,10 @@ import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the commands that change the webhooks. No error repeats the address, which is a secret. */
+/**
+ * Reads the commands that change the webhooks. The error for an unusable URL does not repeat the
+ * URL, which is a secret.
+ */
 final class WebhookBodies {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][\\w.-]{0,39}");
   private static final int HIGHEST_PORT = 65_535;

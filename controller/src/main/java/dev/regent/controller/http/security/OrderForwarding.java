@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Forwards a request from a witness to a data node if its command must be signed, because only a
- * data node can sign (W3). The data node checks the caller's token itself, and the witness adds no
- * right of its own.
+ * data node can sign (W3). The data node checks the caller's token itself, so the request gains no
+ * permission from passing through the witness.
  */
 public final class OrderForwarding {
   private static final Logger LOG = LoggerFactory.getLogger(OrderForwarding.class);
@@ -89,14 +89,19 @@ public final class OrderForwarding {
         .map(security -> new OrderForwarding(security, targets, name));
   }
 
-  /** Returns where a caller must repeat a request whose credentials cannot be passed on. */
+  /**
+   * Returns the URL on a data node at which the caller must repeat the request, if its credentials
+   * cannot be forwarded.
+   */
   public String location(HttpRequest request) {
     return "https://" + dataNodes.getFirst().httpsEndpoint() + target(request);
   }
 
   /**
-   * Returns the answer of the first data node that accepts a connection. It blocks.
+   * Sends the request to the first data node that accepts a connection, and blocks until that node
+   * answers.
    *
+   * @return the answer, or nothing if no data node accepts a connection
    * @throws IOException if the request was sent but not answered
    */
   public Optional<HttpResponse> send(HttpRequest request, byte[] body) throws IOException {

@@ -26,7 +26,8 @@ public final class RequestAudit {
 
   /**
    * The actions that are not logged as commands, because the nodes and the command line send them
-   * all the time. They only read, except that an exchange can deliver a newer trust list.
+   * all the time. They only read, except that {@link NodeAction#EXCHANGE} can deliver a newer trust
+   * list (the nodes, keys and tokens that commands have added or revoked).
    */
   private static final Set<NodeAction> QUESTIONS =
       Set.of(
@@ -98,8 +99,8 @@ public final class RequestAudit {
     record.put("status", status);
     arguments.ifPresent(noted -> record.putAll(noted.values()));
     AuditLog log = logs.computeIfAbsent(caller.role(), _ -> logFor(caller));
-    // An accepted command is logged regardless of the rate limit, so that an operator cannot hide
-    // it behind a flood of other requests.
+    // A command that is answered with 202 is logged regardless of the rate limit, so that an
+    // operator cannot hide it behind a flood of other requests.
     if (status == 202) {
       log.write(record);
     } else {

@@ -1,4 +1,4 @@
-/** Serves the files of the live page, with the security headers for browsers. */
+/** Reads the files of the live page from the jar. */
 @NullMarked
 package dev.regent.controller.http.ui;
 

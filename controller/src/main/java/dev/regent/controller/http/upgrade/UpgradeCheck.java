@@ -29,7 +29,10 @@ public record UpgradeCheck(
     PREPARE,
     /** Undo the preparation for an upgrade that the ledger has not started. */
     CANCEL,
-    /** Examine the copy of an online upgrade, and make it ready to take over. */
+    /**
+     * Examine the server with the other major version in an online upgrade, and make it ready to
+     * take over.
+     */
     SWITCH
   }
 

@@ -69,7 +69,10 @@ public record ActivityView(String kind, Optional<String> node, String text) {
     };
   }
 
-  /** The ledger forgets a disabled pooler at once, but a node reports it until it has stopped. */
+  /**
+   * Lists the nodes whose pooler is still stopping. The ledger forgets a disabled pooler at once,
+   * but a node reports it until it has stopped.
+   */
   private static Stream<ActivityView> stoppingPoolers(VoterState voter, MonotonicTime now) {
     return voter.setup().database().dataNodes().stream()
         .flatMap(data -> voter.observations().report(data.node()).stream())

@@ -22,8 +22,8 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
   private static final Duration URGENT_TIME_LEFT = Duration.ofMinutes(30);
 
   /**
-   * Returns the cluster's own alerts together with {@code problems}. Without a majority, only that
-   * alert is returned, because everything else that this node knows may be out of date.
+   * Returns the cluster's own alerts together with {@code problems}. Without a majority, only the
+   * alert no-quorum is returned, because everything else that this node knows may be out of date.
    */
   List<AlertView> with(List<AlertView> problems) {
     if (!quorum.held()) {
@@ -52,7 +52,10 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
     return found.build();
   }
 
-  /** A primary whose daemon is silent serves for as long as its guard renews the lease (G4). */
+  /**
+   * Returns whether the node serves as the primary. Outside a pause, its report need not be recent,
+   * because a primary whose daemon is silent serves for as long as its guard renews the lease (G4).
+   */
   private static boolean serves(NodeView node, Phase phase) {
     return phase instanceof Phase.Paused
         ? node.reportFresh() && node.reports(PostgresStatus.PRIMARY)

@@ -23,9 +23,10 @@ import java.util.stream.Stream;
  * lease renewals or in PostgreSQL's responses) and on its round-trip times.
  *
  * @param observedMs how long the reporting nodes were the primary during the last days
- * @param shortestSafe the shortest profile that would have caused no more failovers than the
- *     longest one, and suits the round trip. It is absent if it is shorter than the lease in force
- *     and the primary has been observed for less than a day, or if no profile suits the round trip.
+ * @param shortestSafe the profile with the shortest lease that would have caused no more failovers
+ *     than the one with the longest, and suits the round trip; {@code lan} qualifies only in a
+ *     synchronous mode. It is absent if its lease is shorter than the one in force and the primary
+ *     has been observed for less than a day, or if no profile suits the round trip.
  * @param text the conclusion, in a sentence or two
  * @param silences the longest silences, the longest first
  * @param roundTrip from the primary to the farthest voter, once it has been measured
@@ -123,7 +124,10 @@ public record LeaseAdvice(
                 .map(far -> new RoundTripView(primary.name(), far.voter().name(), far.millis())));
   }
 
-  /** Names the longest of the profiles that only the distance rules out, if there is one. */
+  /**
+   * Returns a sentence that names the longest profile that is ruled out only by the round-trip
+   * time, or an empty text if there is none.
+   */
   private static String tooFar(RoundTripView trip, List<ProfileView> longestFirst) {
     return longestFirst.stream()
         .filter(one -> trip.durationMs() > one.roundTripMs())

@@ -95,8 +95,8 @@ public final class NodeViews {
 
   /**
    * Returns the progress of the node's long-running step. Catching up is not shown for a delayed
-   * standby, which is behind on purpose. Neither is the copy of a restore, which does not concern
-   * the node's own server.
+   * standby, which is behind on purpose. The copying of a backup for a point-in-time restore is not
+   * shown either, because it does not concern the node's own server.
    */
   private Optional<ProgressView> progress(NodeId node) {
     Observations heard = voter.observations();

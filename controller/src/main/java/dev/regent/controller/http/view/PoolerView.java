@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * @param poolSize as the operator set it; null if it follows from {@code max_connections}
  * @param address the virtual address with its prefix length
  * @param addressHolder the data node that reports that it holds the address
- * @param ports each port of each data node, and each application machine
+ * @param ports each port of each data node, and one entry for each application machine, which is a
+ *     client machine that runs a pooler of its own
  * @param checks what {@code /pooler} answers on each data node
  */
 public record PoolerView(

@@ -16,8 +16,9 @@ public final class Positions {
   private Positions() {}
 
   /**
-   * Returns the position from which lag is measured: the primary's, or else the highest that any
-   * node has reported. It is empty if no position is known.
+   * Returns the position from which lag is measured: the one in the primary's last report or, if
+   * there is no such report, the highest that any node has reported. It is empty if that position
+   * is unknown.
    */
   public static Optional<Lsn> reference(VoterState voter) {
     return voter

@@ -21,10 +21,11 @@ import java.util.stream.Stream;
 /**
  * Checks whether the cluster would still have a writable primary after the failure of any one node.
  *
- * <p>That requires a serving primary from which every other data node streams. In the synchronous
- * modes, each standby must be in the synchronous set, and commits must wait for the wanted number
- * of them (I8). Every voter must be available too, because with a silent one the next loss may
- * leave no majority.
+ * <p>That requires a serving primary, and every standby must stream from it or from its configured
+ * upstream, unless it is delayed or being removed. In the synchronous modes, each standby whose
+ * tags allow it must be in the synchronous set, and commits must wait for the wanted number of them
+ * (I8). Every voter must be available too, because with a silent one the next loss may leave no
+ * majority.
  */
 final class Redundancy {
   private Redundancy() {}
@@ -72,7 +73,10 @@ final class Redundancy {
     return List.copyOf(missing);
   }
 
-  /** A cluster has fewer than three voters only while it grows again after a disaster (L9). */
+  /**
+   * Reports a cluster with fewer than three voters. A cluster is that small only while it grows
+   * again after a recovery from the loss of a majority (L9).
+   */
   private static Optional<String> tooFewVoters(DatabaseState state) {
     // While a voter is being added, count the former voters, because the new one cannot grant
     // leases yet.

@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The restore in the status of a database, and its events in the history.
+ * The restore in the status of a database, and its events in the history. A restore builds a copy
+ * of the database from a backup on one node. That copy replaces the live database only if an
+ * operator accepts it.
  *
  * @param operation the revision at which the restore was ordered
  * @param stage restoring, ready, accepted, switching, abandoned or failed

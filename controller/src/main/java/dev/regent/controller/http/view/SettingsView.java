@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * PostgreSQL's settings for all data nodes, as this node's replica has them.
+ * PostgreSQL's settings for all data nodes, as this node's copy of the ledger has them.
  *
  * @param revision the entry that last changed them; null if they have never been changed
  * @param accessRules the lines of pg_hba.conf; null if each node uses its own file

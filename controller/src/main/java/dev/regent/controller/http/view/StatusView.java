@@ -19,8 +19,9 @@ import java.util.Optional;
  * <p>WAL positions are in PostgreSQL's text form, durations are in milliseconds, and unknown values
  * are null.
  *
- * @param answeredBy the node whose replica gave this status
- * @param revision the newest entry that this replica accepted, {@code term.index}
+ * @param answeredBy the node that answered, from its own copy of the ledger
+ * @param revision the newest ledger entry that the answering node has accepted, as {@code
+ *     term.index}
  * @param timeline the timeline of the last promotion
  * @param mayLackWrites the standbys that a failover promotes only if an operator accepts data loss
  * @param upstream the other site's primary, while this site follows it
@@ -208,7 +209,10 @@ public record StatusView(
     }
   }
 
-  /** A copy of the database that is being made on a node; the total is an estimate. */
+  /**
+   * The progress of a base backup or a restore that is copying the database to a node. The total is
+   * an estimate.
+   */
   public record CopyView(long doneBytes, long totalBytes, int percent, Optional<Long> leftMs) {}
 
   /** What keeps an agent from carrying out its Instruction. */
@@ -221,8 +225,10 @@ public record StatusView(
    * A voter as this node knows it. The leader knows all voters, and any other node knows only
    * itself and the leader.
    *
-   * @param contactAgeMs the time since the last contact that counts for the leadership
-   * @param acceptedRevision the newest entry that it is known to have accepted
+   * @param contactAgeMs on the leader, the time since it sent the last heartbeat that this voter
+   *     answered; on a follower, the time since it last heard the leader; 0 for the answering node
+   *     itself
+   * @param acceptedRevision the newest entry that this voter is known to have accepted
    */
   public record VoterView(
       String node,
@@ -236,7 +242,8 @@ public record StatusView(
    * A voter's lease grant, as that voter's clock showed it {@code ageMs} ago.
    *
    * @param remainingMs the time until the grant expires; 0 if it is free
-   * @param silentMs the time since the last renewal of the watched token
+   * @param silentMs the time since the primary last renewed its lease with this voter, under the
+   *     fencing token {@code watchedToken}
    * @param opinion whether the voter may say that the primary is silent (V3)
    */
   public record SlotView(

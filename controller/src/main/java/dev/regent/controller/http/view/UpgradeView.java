@@ -41,7 +41,10 @@ public record UpgradeView(
         upgrade.online().flatMap(OnlineProgress::failure));
   }
 
-  /** A switch needs every data node, so it is advised only in a redundant cluster (I14). */
+  /**
+   * Returns advice on how to continue an online upgrade, or an empty text. The switch to the other
+   * major version needs every data node, so advice is given only in a redundant cluster (I14).
+   */
   private static String nextStep(Upgrade upgrade, boolean isRedundant) {
     if (!isRedundant || upgrade.stage() != Upgrade.Stage.REPLICATING) {
       return "";

@@ -51,8 +51,9 @@ final class WaitReason {
   }
 
   /**
-   * Describes a standby that is fetching the witness's WAL, if there is one. It is not a candidate
-   * while it replays a batch, but the failover is waiting for it.
+   * Describes a standby that is fetching the witness's WAL, if there is one. The standby fetches
+   * and replays that WAL in batches. It is not a candidate while it replays a batch, but the
+   * failover is waiting for it.
    */
   private static Optional<String> fetching(Reason reason, VoterState voter) {
     if (reason != Reason.WAITING_FOR_WITNESS_WAL && reason != Reason.WAITING_FOR_CANDIDATES) {

@@ -21,7 +21,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Collects what one voter knows about the nodes, and derives from it which zones may fail. */
+/**
+ * Collects what one voter knows about the nodes, and derives from it which zones may fail. A zone
+ * may fail if the cluster would accept commits again by itself after its loss, and would lose none
+ * (Z4).
+ */
 record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, MonotonicTime now) {
 
   /** Returns nothing if no node has a zone. */
@@ -36,9 +40,10 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
   }
 
   /**
-   * Warns of zones that must not fail even if all nodes were healthy, because of where the votes
-   * are or because nodes lack a zone. A faulty node raises the alert not-redundant instead. A limit
-   * that follows from the available machines raises none, because it is the operator's choice.
+   * Returns an alert for the zones whose loss the cluster would not survive even if all nodes were
+   * healthy, because of where the voters are or because nodes lack a zone. A faulty node raises the
+   * alert not-redundant instead. No alert is raised if the available machines allow nothing better,
+   * because that is the operator's choice.
    */
   static Optional<AlertView> alert(ZoneOutlook outlook) {
     List<ZoneOutlook.Verdict> zones =
@@ -57,7 +62,10 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
                         first.advice().map("; "::concat).orElse(""))));
   }
 
-  /** Returns why this voter cannot say at the moment that any zone may fail. */
+  /**
+   * Returns why this voter cannot vouch for any zone at the moment, or nothing if it can judge the
+   * zones.
+   */
   private Optional<String> doubt(Entry entry) {
     if (!quorum.held()) {
       return Optional.of(voter.setup().self() + " cannot reach a majority");

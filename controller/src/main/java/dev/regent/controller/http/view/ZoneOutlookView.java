@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which zones may fail now (Z4), as the status shows it.
+ * Which zones the cluster could lose now and still recover by itself without losing a commit (Z4),
+ * as the status shows it.
  *
  * @param text the answer in a few words
  * @param commitsInTwoZones whether every acknowledged commit is in two zones
@@ -17,10 +18,12 @@ public record ZoneOutlookView(
   /**
    * One zone.
    *
-   * @param mayFail whether the cluster would accept commits again by itself, and lose none
-   * @param atRisk whether it must not fail, although the present machines and mode would allow it
-   * @param reason why it must not fail
-   * @param advice the commands that would change that
+   * @param mayFail whether, after the loss of the zone, the cluster would accept commits again by
+   *     itself, and lose none
+   * @param atRisk whether {@code mayFail} is false, although the present machines and mode would
+   *     allow it to be true
+   * @param reason why the zone must not fail
+   * @param advice the commands that would let the zone fail safely
    */
   public record ZoneView(
       String name,
