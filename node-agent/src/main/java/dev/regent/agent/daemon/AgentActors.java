@@ -10,7 +10,10 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.message.Message;
 import java.util.function.Predicate;
 
-/** Starts the actor system of a data node's agent, which is separate from that of the voters. */
+/**
+ * Starts the actor system of a data node's agent. It is separate from the actor system in which the
+ * node's voters run.
+ */
 final class AgentActors {
   private AgentActors() {}
 

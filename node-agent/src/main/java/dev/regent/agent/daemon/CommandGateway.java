@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Checks and signs an operator's command for one database cluster, and gives it to the voter. */
+/**
+ * Checks an operator's command for one database cluster, signs it if the cluster has a certificate
+ * authority, and passes it to this node's voter.
+ */
 final class CommandGateway {
   private static final Executor BLOCKING = Thread::startVirtualThread;
 
@@ -116,7 +119,7 @@ final class CommandGateway {
     return context.service(PoolerAddress.class).flatMap(service -> service.obstacle(address));
   }
 
-  /** Returns the kind of refusal after which clients try another node. */
+  /** Returns a refusal of the kind {@code NO_QUORUM}, which makes clients try another node. */
   static CompletionStage<CommandResult> notTaken(String why) {
     return CompletableFuture.completedFuture(
         new CommandResult.Refused(CommandResult.Kind.NO_QUORUM, "not taken: " + why));

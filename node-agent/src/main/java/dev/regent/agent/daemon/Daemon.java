@@ -64,8 +64,8 @@ public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
   /**
-   * The longest time for which HTTP waits at startup until a running primary's lease is renewed, so
-   * that the renewal has the CPU first.
+   * The longest time for which the startup delays HTTP until a running primary's lease is renewed,
+   * so that the renewal gets the CPU first. It applies to each database cluster.
    */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 

@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One PostgreSQL server of this node, with its guard and agent.
  *
- * <p>It outlives the cluster's ActorSystems, so a downed node rejoins without stopping its server.
+ * <p>It outlives the ActorSystems of Akka Cluster, so a node that Akka has marked as down rejoins
+ * without stopping its server.
  */
 final class DataNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataNode.class);
@@ -68,7 +69,7 @@ final class DataNode implements AutoCloseable {
       ManagedEngine engine) {}
 
   /**
-   * What the agent uses of the services.
+   * The services that the agent uses.
    *
    * @param pooler supplies the pooler's part of a report, without blocking
    * @param health supplies the health service's part of a report, without blocking
@@ -197,7 +198,7 @@ final class DataNode implements AutoCloseable {
   /** Removes the VIP and ends the guard, after PostgreSQL has stopped. */
   void stopGuard() {
     try {
-      // The token is marked dead first, so that the guard refuses to add the VIP again.
+      // Mark the fencing token as dead first, so that the guard refuses to add the VIP again.
       report().flatMap(last -> last.what().lease()).ifPresent(guard::markDead);
       if (guard.dropVip() instanceof Guard.Answer.Refused(String reason)) {
         LOG.warn("{}: the VIP was not removed: {}", database.name(), reason);

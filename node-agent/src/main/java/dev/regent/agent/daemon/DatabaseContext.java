@@ -38,12 +38,12 @@ final class DatabaseContext implements ServiceContext {
     this.orders = new OrderGuard(this);
   }
 
-  /** Returns nothing if this node runs no server for the database cluster. */
+  /** Returns this node's server for the database cluster, or nothing if it runs none. */
   Optional<DataNode> dataNode() {
     return dataNode;
   }
 
-  /** Returns the nodes that the configuration gives a part in the database cluster. */
+  /** Returns the data nodes and witnesses that the configuration lists for the database cluster. */
   List<NodeId> members() {
     return settings().cluster().database(database).orElseThrow().nodes();
   }

@@ -66,7 +66,7 @@ final class DatabaseServices {
   /** Starts the services, after which the node takes part in the database cluster. */
   void startAll(Optional<MemberTls> tls) {
     start(hooks);
-    // A node that has no part in a database cluster sends nothing about it.
+    // The notification program runs only on a node that belongs to this database cluster.
     start(new Notifier(context, hooks.notifyProgram().filter(_ -> context.isMember())));
     if (context.dataNode().isPresent()) {
       context.engine().ifPresent(engine -> tls.ifPresent(engine.witness()::secure));

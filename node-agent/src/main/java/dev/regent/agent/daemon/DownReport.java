@@ -37,8 +37,8 @@ final class DownReport implements GuardLauncher.Replacement {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * How long to wait for this node's voter to start. The wait delays nothing, because no agent
-   * starts before the voter.
+   * How long to wait for this node's voter to start. The wait adds no delay, because the agent
+   * cannot start before the voter anyway.
    */
   private static final Duration OWN_START = Duration.ofMinutes(1);
 
@@ -94,7 +94,10 @@ final class DownReport implements GuardLauncher.Replacement {
     return system.view(database.name()).state();
   }
 
-  /** Builds a report that needs no probe, and that cannot make this node a candidate. */
+  /**
+   * Builds a report of a stopped server. It needs no probe, and cannot make this node a candidate
+   * for promotion.
+   */
   private static NodeReport down(Session session, MonotonicTime now) {
     return new NodeReport(
         session,

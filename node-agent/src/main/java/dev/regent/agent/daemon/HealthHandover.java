@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares the plain HTTP port with the guard, which answers the checks of the primary and the pooler
- * whenever this daemon cannot (G9).
+ * Shares the plain HTTP port with the guard. The guard answers a load balancer's health checks for
+ * the primary and the pooler whenever this daemon cannot (G9).
  *
- * <p>A daemon that has just started or woken up does not know yet that its server is the primary,
- * or that its pooler serves. It leaves the port to the guard until it does, because two answers of
- * 503 would make a load balancer close all sessions.
+ * <p>A daemon that has just started, or was frozen, does not know yet that its server is the
+ * primary, or that its pooler serves. It leaves the port to the guard until it does, for at most
+ * ten seconds, because two answers of 503 would make a load balancer close all sessions.
  */
 final class HealthHandover implements Service, HttpService.Turns {
   private static final Logger LOG = LoggerFactory.getLogger(HealthHandover.class);

@@ -90,7 +90,8 @@ final class HttpService implements ClusterListener {
     first.completeExceptionally(failure);
     boolean ended = system.getWhenTerminated().toCompletableFuture().isDone();
     if (!ended) {
-      // Binding waits for Akka's actors, so it must not run on their only thread.
+      // Retry on a new thread. Binding waits for Akka's actors, so it must not run on their only
+      // thread.
       Thread retry = Thread.ofPlatform().daemon().name("http-retry").unstarted(() -> up(system));
       var _ = system.scheduler().scheduleOnce(PAUSE, retry::start, system.executionContext());
     }

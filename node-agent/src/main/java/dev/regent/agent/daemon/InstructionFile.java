@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last Instruction in a file of the state directory. The file is replaced atomically and
- * never forced to disk, because a session and its Instruction do not survive a reboot.
+ * Keeps the last {@link Instruction}, the state that the leader wants this node to have, in a file
+ * of the state directory. The file is replaced atomically and never forced to disk, because a
+ * session and its Instruction do not survive a reboot.
  *
  * <p>Large settings go to a second file, and only when they change (M18). Writing them with every
  * Instruction would compete with the journal for the disk during a failover.

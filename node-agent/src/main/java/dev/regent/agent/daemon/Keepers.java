@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the keeper of each database in which this node takes part (G1). A data node's keeper
- * runs in its guard, and a witness's runs here.
+ * runs in its guard, and a witness's keeper runs in the daemon.
  */
 final class Keepers {
   private static final Logger LOG = LoggerFactory.getLogger(Keepers.class);
@@ -46,8 +46,9 @@ final class Keepers {
   private record Place(Endpoint endpoint, Path file, PermitStore store) {}
 
   /**
-   * Opens the shared memory of the permits. If that fails, the node must not start: its guard may
-   * still be using the file, and the voter would overlook the lease extensions in it.
+   * Opens the shared memory in which each voter permits its keeper to extend a lease grant (see
+   * {@link PermitStore}). If that fails, the node must not start: its guard may still be using the
+   * file, and the voter would overlook the lease extensions in it.
    */
   Keepers(LoadResult.Loaded settings, Supplier<ClusterSettings> latest) throws Refused {
     this.latest = latest;

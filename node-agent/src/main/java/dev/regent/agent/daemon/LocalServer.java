@@ -89,7 +89,11 @@ public record LocalServer(
     return engine(settings::cluster);
   }
 
-  /** Returns engine settings that follow later changes. {@code latest} must not block. */
+  /**
+   * Returns engine settings that follow later changes of the cluster's data nodes.
+   *
+   * @param latest supplies the current cluster settings; must not block
+   */
   PostgresSettings engine(Supplier<ClusterSettings> latest) throws Refused {
     requireWithinEngine();
     LocalSettings local = settings.local();
@@ -198,8 +202,8 @@ public record LocalServer(
   }
 
   /**
-   * A warning if PostgreSQL's user could replace the files that the daemon uses as root. Such a
-   * node still starts, so that an upgrade does not take it out of service.
+   * Returns a warning if PostgreSQL's user could replace the files that the daemon uses as root.
+   * Such a node still starts, so that an upgrade does not take it out of service.
    */
   public Optional<String> exposure() throws IOException {
     Account account = DataLocation.account(postgres);

@@ -45,7 +45,11 @@ final class NodeSecurity {
     return store;
   }
 
-  /** Sets up TLS and rehearses a handshake, before there is a lease that this could delay. */
+  /**
+   * Sets up TLS and runs a trial handshake, while there is no lease yet whose renewal this could
+   * delay. It also starts to fetch the other nodes' changes to the keys and tokens in the
+   * background.
+   */
   Optional<MemberTls> readyTls() {
     try {
       Optional<MemberTls> own = NodeKey.tls(settings, store, new RefusedKeyLog());

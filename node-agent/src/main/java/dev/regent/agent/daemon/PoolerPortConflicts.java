@@ -22,8 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds ports and addresses that a pooler wants and the cluster needs. A test of the network alone
- * would miss a server that is stopped, and the ports that are open only during an operation.
+ * Finds conflicts between the ports and address that a pooler is to use and those that the cluster
+ * needs for other purposes. A test of the network alone would miss a server that is stopped, and
+ * the ports that are open only during an operation.
  *
  * @param poolers the plan of each database cluster whose pooler is enabled
  */

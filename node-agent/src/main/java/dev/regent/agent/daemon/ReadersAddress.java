@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the readers' addresses while this node is meant to have them.
+ * Holds the readers' addresses while this node is meant to have them. These are virtual IP
+ * addresses for read-only clients.
  *
  * <p>No safety guarantee depends on these addresses, so they need no lease. A node takes one only
  * if no neighbor has it, and the kernel removes it once the daemon has been frozen or down for

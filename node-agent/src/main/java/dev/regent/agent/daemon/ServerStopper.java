@@ -26,7 +26,7 @@ final class ServerStopper implements StoppableServer {
   private static final int AGENT_SECONDS = 10;
 
   /**
-   * How often the shutdown is tried, each time for up to a minute. A second attempt is needed
+   * How many times the shutdown is tried, each time for up to a minute. A second attempt is needed
    * because a server that was just being started misses the first signal.
    */
   private static final int ATTEMPTS = 2;

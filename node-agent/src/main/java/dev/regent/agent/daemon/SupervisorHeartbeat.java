@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends heartbeats to the supervisor from the voters' threads. A daemon whose threads all hang is
- * therefore restarted, although its process exists.
+ * Sends heartbeats to the {@link Supervisor}, such as systemd, from the threads on which the voters
+ * run. If those threads all hang, the daemon is therefore restarted, although its process still
+ * exists.
  */
 record SupervisorHeartbeat(Supervisor supervisor, Supplier<Executor> voters) implements Service {
 

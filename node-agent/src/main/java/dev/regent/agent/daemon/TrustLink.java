@@ -50,8 +50,9 @@ final class TrustLink implements TrustedNode {
   }
 
   /**
-   * Stops PostgreSQL when this node is excluded, and restarts the daemon when it is added again. No
-   * Instruction reaches an excluded node, so its standby would otherwise serve stale rows forever.
+   * Stops PostgreSQL when this node is excluded from the cluster, and restarts the daemon when the
+   * node is added again. The leader's instructions do not reach an excluded node, so its standby
+   * would otherwise serve stale rows forever.
    */
   @Override
   public void setExcluded(boolean excluded) {

@@ -21,7 +21,7 @@ import java.util.function.Function;
 /**
  * The daemon's work for the virtual addresses of one data node. The guard holds the VIP, and the
  * daemon holds the addresses for readers and the pooler's address. The daemon also tracks the
- * clients of all three (E2).
+ * clients of all three, so that the next holder of an address can reset their connections (E2).
  */
 final class VirtualAddresses implements Service {
   private final ServiceContext context;
@@ -92,7 +92,7 @@ final class VirtualAddresses implements Service {
         .equals(Optional.of(context.self()));
   }
 
-  /** Returns the service that holds the pooler's address when it is this node's turn. */
+  /** Returns the service that holds the pooler's address while this node is chosen for it. */
   PoolerAddress ofPooler(PoolerService pooler) {
     var conflicts = new PoolerPortConflicts(context.settings().cluster(), _ -> Optional.empty());
     Function<String, Optional<String>> conflict =

@@ -41,8 +41,8 @@ public interface Engine extends AutoCloseable {
   void use(ServerSettings settings);
 
   /**
-   * Sets the delay with which the server applies WAL, or zero for none. It does not wait. The delay
-   * also applies to later starts, until it is changed.
+   * Sets the delay with which a standby applies WAL, or zero for none. The call does not block. The
+   * delay also applies to later starts, until it is changed.
    */
   void delay(Duration delay);
 

@@ -32,9 +32,9 @@ public record FailedCheck(String state, Optional<PostgresView> lastAnswer, boole
   }
 
   /**
-   * Returns the view to report.
+   * Returns the state of the server to report after this failure.
    *
-   * @param blank the view of this server without any position
+   * @param blank a view of this server without any WAL position
    */
   public PostgresView view(PostgresView blank) {
     if (!isAnswer(state)) {

@@ -51,8 +51,11 @@ public sealed interface Job {
   }
 
   /**
-   * Seals the witness's store against every token older than {@code revision} (N3), and then
-   * replays the WAL that only the store has (N5). The server may be restarted for that.
+   * Fetches WAL from the witness. It first makes the witness's WAL store refuse every fencing token
+   * older than {@code revision} (N3), and then replays the WAL that only the store has (N5). The
+   * server may be restarted for that.
+   *
+   * @param wasGranted whether this node held the fencing token that was revoked last
    */
   record FetchWal(Revision revision, WitnessOrder witness, boolean wasGranted) implements Job {
     public StoreMark store() {
@@ -113,10 +116,11 @@ public sealed interface Job {
 
   /**
    * Promotes the server through the guard onto exactly {@code timeline} (S5), and returns {@link
-   * JobResult.Promoted}. The server stays closed to clients, under a rule that acknowledges no
-   * commit in the synchronous modes (S4). If it was already promoted onto that timeline under that
+   * JobResult.Promoted}. The server stays closed to clients, and in the synchronous modes its rule
+   * lets no commit be acknowledged (S4). If it was already promoted onto that timeline under that
    * token, the result is the same.
    *
+   * @param initial the {@link SyncRule} with which the server leaves recovery
    * @param ownTimeline the timeline that this node wrote, if it was the last primary (D4)
    */
   record Promote(
@@ -128,8 +132,8 @@ public sealed interface Job {
   }
 
   /**
-   * Puts a synchronous rule in force for every backend (S1), and then reads the insert LSN. Returns
-   * {@link JobResult.SyncInForce}.
+   * Puts a {@link SyncRule}, from which {@code synchronous_standby_names} is derived, in force for
+   * every backend (S1), and then reads the insert LSN. Returns {@link JobResult.SyncInForce}.
    *
    * @param opens whether the job also does the work of {@link Open}, which saves a reload
    */
@@ -164,8 +168,9 @@ public sealed interface Job {
    * aborting.
    *
    * <p>Before an upgrade, the target is this node itself, and every standby must receive the last
-   * WAL (U2). With {@code drainsCopy}, the stop fails unless the copies of an online upgrade have
-   * every change (U8). With {@code toOtherSite}, it fails unless the target has the last WAL (X2).
+   * WAL (U2). With {@code drainsCopy}, the stop fails unless the servers that run the other major
+   * version in an online upgrade have every change (U8). With {@code toOtherSite}, it fails unless
+   * the target has the last WAL (X2).
    */
   record StopForSwitchover(
       NodeId target,

@@ -16,7 +16,10 @@ public sealed interface JobResult {
   /** The server has left recovery, with this new timeline and end-of-recovery LSN (R6). */
   record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) implements JobResult {}
 
-  /** The rule is in force for every backend; {@code x} is the insert LSN read after that (S1). */
+  /**
+   * The synchronous rule is in force for every backend, and {@code x} is the insert LSN that was
+   * read after that (S1).
+   */
   record SyncInForce(Revision revision, SyncRule rule, Lsn x) implements JobResult {}
 
   /** The server stopped cleanly. The target needs the WAL up to the shutdown checkpoint's end. */

@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 
-/** An engine together with the housekeeping that only its daemon uses. */
+/**
+ * An {@link Engine} with additional housekeeping methods, which the daemon calls and the agent does
+ * not.
+ */
 public interface ManagedEngine extends Engine {
   /** Returns the warnings to which the checks of this node report. */
   Warnings warnings();
 
   /**
-   * Deletes what has been set aside for longer than {@code retention} (D1). It does nothing while a
-   * job is running, and never delays a job.
+   * Deletes the old data directories that were set aside more than {@code retention} ago (D1). It
+   * does nothing while a job is running, and never delays a job.
    */
   void expireKept(Duration retention, Instant now) throws IOException;
 }

@@ -12,10 +12,11 @@ import java.util.Optional;
  * The result of probing the server and its data directory.
  *
  * @param postgres the state of the server
- * @param cut the revision of the durable cut marker, if there is one and no WAL receiver is about
- *     to connect (S2)
+ * @param cut the revision at which this standby stopped its WAL receiver and promised to follow no
+ *     older primary (S2; see {@link Job.Cut}). It is empty if no such promise is on disk, or if a
+ *     WAL receiver may be about to connect.
  * @param directoryIntact false from the start of a rewind or reinitialization until its completion.
- *     The marker for that is written first (S2).
+ *     A marker file records this before the directory is changed (S2).
  * @param acceptsClients whether the {@code pg_hba.conf} rules currently admit clients
  * @param awaitsDisk whether a process of the primary is waiting for WAL to be written or synced
  * @param warnings problems that an operator should fix
@@ -23,8 +24,8 @@ import java.util.Optional;
  *     differs from the previous probe's. It is empty if no recovery runs or nothing is left to do.
  * @param appliesFirst whether this is a delayed standby that requests more WAL only after it has
  *     applied what it has
- * @param copying the progress of a copy that a job is making
- * @param relay the state of this primary's stream to the witness
+ * @param copying the progress of a copy of the data directory that a job is making
+ * @param relay the state of this primary's stream of WAL to the witness
  * @param step the progress of a recovery, a rewind or a copy, for the status
  */
 public record Observation(

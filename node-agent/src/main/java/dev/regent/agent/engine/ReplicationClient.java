@@ -3,9 +3,10 @@ package dev.regent.agent.engine;
 import dev.regent.protocol.NodeId;
 
 /**
- * The programs with which a standby's node streams WAL. PostgreSQL lets any of them confirm commits
- * if its {@code application_name} is that of a synchronous standby. Only the WAL receiver writes to
- * the directory that a failover would promote, so only it has the node's name (S7).
+ * The programs on a standby's node that stream WAL from the primary. PostgreSQL lets any of them
+ * confirm commits if its {@code application_name} is that of a synchronous standby. Only the WAL
+ * receiver writes to the directory that a failover would promote, so only the WAL receiver uses the
+ * node's name (S7).
  */
 public enum ReplicationClient {
   WAL_RECEIVER,

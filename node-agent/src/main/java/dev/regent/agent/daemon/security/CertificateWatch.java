@@ -74,8 +74,8 @@ public final class CertificateWatch {
   }
 
   /**
-   * Issues the certificate from this authority. If that fails now, the next check tries again and
-   * reports the problem.
+   * Issues the HTTPS certificate from this certificate authority. If that fails now, the next check
+   * tries again and reports the problem.
    */
   public synchronized void use(Authority authority) {
     certificates.use(Optional.of(authority));

@@ -27,8 +27,8 @@ public final class DeferredStart {
         .daemon()
         .name("deferred-start")
         .start(() -> {
-          // Only voters join Akka Cluster, because any other node would change the majority that it
-          // counts (M8).
+          // Only voters join Akka Cluster, because any other member would change the majority that
+          // Akka counts (M8).
           if (voting.isPresent()) {
             system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
             system.join();

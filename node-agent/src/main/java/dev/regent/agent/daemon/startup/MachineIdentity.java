@@ -9,7 +9,10 @@ import java.nio.file.Path;
 public final class MachineIdentity {
   private MachineIdentity() {}
 
-  /** Returns the machine-id, or else the state directory's path. */
+  /**
+   * Returns the content of {@code /etc/machine-id}, or the state directory's path if that file does
+   * not exist.
+   */
   public static String of(LocalSettings local) throws Refused {
     try {
       Path id = Path.of("/etc/machine-id");

@@ -32,8 +32,9 @@ public final class PostgresPrograms {
   private PostgresPrograms() {}
 
   /**
-   * Returns the directory that an upgrade chose, or else the configured one. Without either, it
-   * returns the installed version that matches the data directory, or the newest supported one.
+   * Returns the bin directory that a major upgrade chose, or else the configured one. Without
+   * either, it returns that of the installed version that matches the data directory, or else that
+   * of the newest supported version.
    *
    * @throws Refused if the directory has no server binary
    */

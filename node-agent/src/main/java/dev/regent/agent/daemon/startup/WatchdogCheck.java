@@ -16,7 +16,10 @@ public final class WatchdogCheck {
 
   private WatchdogCheck() {}
 
-  /** Returns a warning if the watchdog is required and unusable. The guard must not be armed. */
+  /**
+   * Returns a warning if the watchdog is required and unusable. Call this only while the guard is
+   * not armed, that is, not enforcing a lease.
+   */
   public static Optional<String> warning(WatchdogSettings watchdog) {
     try {
       if (!LinuxWatchdog.tryOut(watchdog.device(), watchdog.timeout())) {

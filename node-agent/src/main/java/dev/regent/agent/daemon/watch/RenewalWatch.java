@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches the lease renewals that the guard sends by UDP (G4). It records late renewals in the
- * {@link SilenceLog}, and warns if a running node does not answer them, because a restart of a
- * daemon could then cause a failover.
+ * Watches the lease renewals that the guard sends by UDP (G4), and records late renewals in the
+ * {@link SilenceLog}. It warns if a running node does not answer the UDP renewals, because a
+ * restart of a daemon could then cause a failover.
  */
 public final class RenewalWatch implements Service {
   private final Guard guard;

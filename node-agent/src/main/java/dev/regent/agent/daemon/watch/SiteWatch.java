@@ -55,7 +55,10 @@ public final class SiteWatch implements Service {
     this.otherSite = otherSite;
   }
 
-  /** Starts one thread for each server, so that a dead server delays no other. */
+  /**
+   * Starts one thread that publishes this site's report, and one for each data node of the other
+   * site, so that a dead server delays no other.
+   */
   @Override
   public void start(Tasks tasks) {
     repeat(tasks, this::tell);

@@ -14,11 +14,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An idle container that provides a server's binaries. This class is thread-safe.
+ * A container that provides a server's binaries. Its own process only sleeps, and Regent starts the
+ * server inside it. This class is thread-safe.
  *
- * <p>Docker or Podman is queried only once for each run of the container, and with a timeout. A
- * container is entered only if it shares the host's PID namespace and has the server's directories
- * at the host's paths, so that PIDs and paths need no translation.
+ * <p>Docker or Podman is asked for the container's process only once for each run of the container,
+ * and every call has a timeout. A container is entered only if it shares the host's PID namespace
+ * and has the server's directories at the host's paths, so that PIDs and paths need no translation.
  */
 public final class Container {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes over a running openGauss server without a restart, and hands it back. Each step can be
- * repeated.
+ * Takes over a running openGauss server without a restart, and later returns it to manual
+ * management. Each step can be repeated.
  */
 public final class GaussAdoption {
   private static final Duration LIMIT = Duration.ofMinutes(2);

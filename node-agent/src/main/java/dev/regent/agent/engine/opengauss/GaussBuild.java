@@ -16,12 +16,15 @@ import java.util.TreeMap;
 
 /**
  * Creates a data directory beside its final location, and moves it there once it is complete (D1).
- * It never uses an incremental build, which would overwrite data that only a diverged server has.
+ * It copies another server with a full {@code gs_ctl build}, because an incremental build would
+ * overwrite data that only a diverged server has.
  */
 record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery) {
   private static final Duration LIMIT = Duration.ofDays(2);
 
-  /** The files that belong to one node, and that a build does not copy (IsSkipPath). */
+  /**
+   * The files that belong to one node, and that {@code gs_ctl build} does not copy (IsSkipPath).
+   */
   private static final String OWN_FILES = "{postgresql.conf,server.*,*.pem,*.crl}";
 
   void bootstrap() throws JobFailed, IOException {

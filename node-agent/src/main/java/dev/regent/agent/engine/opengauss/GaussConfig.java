@@ -63,7 +63,12 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
             .collect(Collectors.joining(",", "ANY " + rule.required() + " (", ")"));
   }
 
-  /** Writes the settings to the file, and returns those that a session can read back. */
+  /**
+   * Writes the settings to the {@code postgresql.conf} in {@code directory}, and returns those that
+   * a session can read back.
+   *
+   * @param reached selects the nodes to which the server may connect for replication
+   */
   Map<String, String> write(Path directory, Predicate<NodeId> reached, SyncRule rule)
       throws IOException {
     Map<String, String> values = new TreeMap<>(WAITING);

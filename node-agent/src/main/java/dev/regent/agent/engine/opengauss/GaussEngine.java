@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
-/** The engine for openGauss. It only dispatches jobs to the classes that implement them. */
+/** The engine for openGauss. It passes jobs and probes to the classes that implement them. */
 public final class GaussEngine implements ManagedEngine {
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
 
@@ -130,8 +130,9 @@ public final class GaussEngine implements ManagedEngine {
   }
 
   /**
-   * Only warns about data nodes that have no link. A primary admits every linked node without a
-   * password, so links come from this node's own configuration file alone.
+   * Only warns about a data node that has no {@code replconninfo} setting here (see {@link
+   * GaussLinks}). A primary admits every node in those settings without a password, so they are
+   * derived from this node's own configuration file alone.
    */
   @Override
   public void setDataNodes(List<DataNodeSettings> dataNodes) {

@@ -29,7 +29,9 @@ final class GaussFollowing {
   private final GaussRecovery recovery;
   private final GaussBuild build;
 
-  /** The upstream that was tried last, to which the server's verdict refers. */
+  /**
+   * The upstream that was tried last. Any mismatch that the server reports refers to this upstream.
+   */
   private Optional<Job.Upstream> tried = Optional.empty();
 
   GaussFollowing(GaussBuild build) {

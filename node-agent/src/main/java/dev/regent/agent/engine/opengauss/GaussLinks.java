@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The {@code replconninfo} settings of a server, one for each other data node. A standby streams
- * from whichever linked node is a primary, and a primary admits the nodes that its links name
- * (is_node_internal_connection).
+ * The {@code replconninfo} settings of a server, called links here, one for each other data node. A
+ * standby streams from whichever linked node is a primary, and a primary admits the nodes that its
+ * links name (is_node_internal_connection).
  *
  * <p>A link that must not be used points to a port where nothing listens. It is never omitted, for
  * two reasons. A standby without links keeps using its last one (SetWalRcvConninfo). A primary

@@ -57,7 +57,8 @@ final class GaussObserver implements AutoCloseable {
 
   private Observation answering() throws JobFailed, IOException {
     Optional<DataProcesses.Identity> asked = server.processes().postmaster();
-    // Read the marker first, because the position must date from after the cut (S2).
+    // Read the marker of Job.Cut first, because the reported position must date from after the WAL
+    // receiver was stopped (S2).
     Optional<Revision> marked = server.directory().cut();
     GaussStatus look = GaussStatus.ask(sql);
     consistent =

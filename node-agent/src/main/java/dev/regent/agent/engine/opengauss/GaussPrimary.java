@@ -27,9 +27,10 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   private static final int CHECKPOINT_OFFSET = 32;
 
   /**
-   * Promotes the server as {@code gs_ctl failover -T} does (do_failover): it writes the term to a
-   * file, creates the promote file and sends a signal. The guard performs the last two steps under
-   * the lease, whereas gs_ctl would keep repeating them for a minute (H3).
+   * Promotes the server as {@code gs_ctl failover -T} does (do_failover): it writes openGauss's
+   * term, which serves as the timeline, to a file, creates the promote file and sends a signal. The
+   * guard performs the last two steps under the lease, whereas gs_ctl would keep repeating them for
+   * a minute (H3).
    */
   JobResult promote(Job.Promote job) throws JobFailed, IOException {
     if (look().inRecovery()) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Starts a server in recovery (H1), and disconnects it from every primary (S2). It does not use
- * {@code gs_ctl start}, because that server would outlive the guard.
+ * {@code gs_ctl start}, because a server that is started in that way would outlive the guard.
  */
 record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   static final String TERM_FILE = "term_file";
@@ -92,8 +92,9 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   }
 
   /**
-   * Returns whether the server answers, and fails if it has exited. A starting server briefly
-   * changes its working directory to locate its binary, so one empty scan is not enough.
+   * Returns whether the server answers, and fails if it has exited. The search for its processes is
+   * repeated, because a starting server briefly changes its working directory to locate its binary,
+   * and is not found during that time.
    */
   private boolean answers() throws JobFailed, IOException {
     if (!server
@@ -117,9 +118,9 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   /**
    * Returns once the server receives no more WAL and has replayed all the WAL that it has.
    *
-   * <p>The WAL receiver is stopped by changing the links, which is durable. {@code disable_conn}
-   * neither stops a receiver nor is durable, but openGauss refuses it until replay has ended, so
-   * its success proves that replay is complete.
+   * <p>The WAL receiver is stopped by changing the {@code replconninfo} settings, which is durable.
+   * {@code disable_conn} neither stops a receiver nor is durable, but openGauss refuses it until
+   * replay has ended, so its success proves that replay is complete.
    */
   void exhaust() throws JobFailed, IOException {
     requireRecovery();

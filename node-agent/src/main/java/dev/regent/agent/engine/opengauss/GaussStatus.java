@@ -18,11 +18,13 @@ import java.util.regex.Pattern;
  * @param role Primary, Standby, Normal, Pending and so on; only {@code inRecovery} tells whether
  *     the server is writable
  * @param detail why a standby is not streaming
- * @param replayed the replay position, with the term as its timeline. It serves as a standby's
- *     position, because the received position is reset at each connection attempt (XLogPageRead).
+ * @param replayed the replay position, whose timeline is the term that openGauss writes into its
+ *     WAL records. It serves as a standby's position, because the received position is reset at
+ *     each connection attempt (XLogPageRead).
  * @param exhausted whether the server has replayed all local WAL and receives no more
  * @param prohibited whether the server is forbidden to start a WAL receiver
- * @param channel the WAL receiver's channel, or empty if there is no receiver
+ * @param channel the addresses at both ends of the WAL receiver's connection, or empty if there is
+ *     no receiver
  * @param rules the path of the {@code pg_hba.conf} in use
  */
 record GaussStatus(

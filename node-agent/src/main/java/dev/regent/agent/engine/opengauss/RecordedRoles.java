@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes {@code gs_om} record which node is the primary, for its own {@code start} and {@code
- * status} commands. This needs SSH access to every machine (doRefreshConf), so it waits until all
- * standbys are streaming. A failure is only a warning.
+ * Makes openGauss's management tool {@code gs_om} record which node is the primary, for that tool's
+ * {@code start} and {@code status} commands. This needs SSH access to every machine
+ * (doRefreshConf), so it waits until all standbys are connected. A failure is only a warning.
  */
 final class RecordedRoles {
   /**

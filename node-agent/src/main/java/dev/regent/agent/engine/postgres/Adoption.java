@@ -25,9 +25,10 @@ import java.util.Optional;
 /**
  * Prepares a running PostgreSQL server for Regent, and undoes that, without a restart.
  *
- * <p><b>Guarantees.</b> The server keeps using its own configuration files. Regent only adds marked
- * lines to them, which admit its roles and include a file that does not exist yet. If another tool
- * starts the server in the meantime, it starts as before. Each step can be repeated.
+ * <p><b>Guarantees.</b> The server keeps using its own configuration files. Apart from {@link
+ * #keepInFile}, Regent only adds marked lines to them, which admit its roles and include a file
+ * that does not exist yet. If another tool starts the server in the meantime, it starts as before.
+ * Each step can be repeated.
  */
 public final class Adoption {
   private static final String BEFORE = ".before_regent";
@@ -89,9 +90,9 @@ public final class Adoption {
   }
 
   /**
-   * Copies a setting made by ALTER SYSTEM into the server's own configuration file, ahead of
-   * Regent's lines. The value then stays in force after ALTER SYSTEM RESET, until Regent sets
-   * another.
+   * Copies a setting made by ALTER SYSTEM into the server's own configuration file. The value then
+   * stays in force after ALTER SYSTEM RESET, until Regent sets another. This can remove Regent's
+   * marked lines, so call {@link #prepare} afterward, which adds them after the setting.
    */
   public void keepInFile(Path config, String name, String value) throws IOException {
     String text = ManagedLines.without(read(config));
@@ -123,7 +124,10 @@ public final class Adoption {
     files.write(layout.owner(), settings.database() + "\n");
   }
 
-  /** Undoes {@link #prepare} and {@link #own}. The changes take effect at the next reload. */
+  /**
+   * Removes the ownership marker and Regent's marked lines, and restores the files that {@link
+   * #prepare} replaced. The changes take effect at the next reload.
+   */
   public void takeBack(ServerFiles own) throws IOException {
     files.delete(layout.owner());
     files.delete(layout.dynamic());

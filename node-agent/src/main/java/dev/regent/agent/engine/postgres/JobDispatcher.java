@@ -174,13 +174,15 @@ final class JobDispatcher {
   }
 
   private void restoreStep(Job.RestoreStep step) throws JobFailed, IOException {
-    // Do not delay the start: if the restored copy is on this node, clients are waiting for it.
+    // After every step except the archiving of the last WAL, do not delay the start: if the
+    // restored copy is on this node, clients are waiting for it.
     hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
     new RestoreSwap(server).run(step);
   }
 
   private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
-    // Do not delay the start: no other node is being promoted, and clients wait for this one.
+    // After every step except the inventory, do not delay the start: no other node is being
+    // promoted, and clients wait for this one.
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
     quiet.begin();
     try {

@@ -138,7 +138,10 @@ public final class PostgresEngine implements ManagedEngine {
     return server.warnings();
   }
 
-  /** Returns the signed settings, or empty in a cluster without a certificate authority. */
+  /**
+   * Returns the {@link SignedSettings}, which sign and verify the cluster-wide settings. It is
+   * empty in a cluster without a certificate authority.
+   */
   public Optional<SignedSettings> signedSettings() {
     return shared.signed();
   }

@@ -15,7 +15,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tries to archive one file of {@link UnarchivedWal}, and releases the file if that succeeds. */
+/**
+ * Tries to archive one of the WAL files that {@link UnarchivedWal} keeps, and releases (deletes)
+ * the kept file if that succeeds. A file that is not part of the current history is moved aside
+ * instead.
+ */
 record ArchiveAttempt(
     ServerContext server, UnarchivedWal kept, SqlSession session, SystemId systemId) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveAttempt.class);
@@ -106,8 +110,8 @@ record ArchiveAttempt(
     try {
       new ArchiveReceipts(server, systemId).add(file);
     } finally {
-      // Release the file even if the receipt cannot be written. On a full volume, nothing else
-      // makes room for the next receipt.
+      // Release the file even if the receipt (see ArchiveReceipts) cannot be written. On a full
+      // volume, nothing else makes room for the next receipt.
       kept.release(file);
     }
     return Optional.empty();

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Runs {@code archive_command} without PostgreSQL's archiver, which a standby lacks. */
+/**
+ * Runs {@code archive_command} without PostgreSQL's archiver, which a standby does not run with
+ * {@code archive_mode = on}.
+ */
 record ArchiveCommand(ServerContext server, String command) {
   private static final Tool TOOL = Tool.other("archive_command");
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -6,7 +6,7 @@ import dev.regent.agent.engine.postgres.sql.SqlSession;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Makes everything that a primary has written so far restorable. */
+/** Gets all WAL that a primary has written so far into the archive, so that it can be restored. */
 public final class ArchiveFlush {
   private static final Duration STEP = Duration.ofMillis(20);
 

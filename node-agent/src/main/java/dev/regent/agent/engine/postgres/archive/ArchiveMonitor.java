@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Warns when WAL does not reach the archive. PostgreSQL reports that only in its log, and keeps the
- * waiting segments until the volume is full. The check uses the observer's session.
+ * waiting segments until the volume is full. The check uses the session of the health probes.
  */
 public final class ArchiveMonitor {
   private static final Duration INTERVAL = Duration.ofSeconds(10);

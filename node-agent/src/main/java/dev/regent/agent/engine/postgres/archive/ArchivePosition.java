@@ -66,8 +66,8 @@ public record ArchivePosition(ServerContext server) {
   }
 
   /**
-   * Deletes the recorded position. A new primary calls this once it has kept all files after that
-   * position.
+   * Deletes the recorded position. A new primary calls this once it has passed all files after that
+   * position to {@link UnarchivedWal}.
    */
   void forget() throws IOException {
     server.files().delete(server.layout().archivedNote());

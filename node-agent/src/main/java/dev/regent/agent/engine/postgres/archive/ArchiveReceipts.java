@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the kept files that a node has archived, for the other data nodes to read. Two nodes may
- * keep the same file, and many archives answer the second copy with the same error as an outage.
+ * Records which files of {@link UnarchivedWal} this node has archived, for the other data nodes to
+ * read. Each such record is called a receipt. Two nodes may keep the same file, and many archives
+ * refuse the second copy with the same error as during an outage.
  */
 record ArchiveReceipts(ServerContext server, SystemId systemId) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveReceipts.class);

@@ -19,7 +19,7 @@ public record BackgroundPush(Layout layout) {
     return "--spool-path=" + spool() + "/";
   }
 
-  /** Returns whether the repository in force has asynchronous archiving turned on. */
+  /** Returns whether the current backup repository has asynchronous archiving turned on. */
   boolean isEnabled() throws IOException {
     return layout
         .files()

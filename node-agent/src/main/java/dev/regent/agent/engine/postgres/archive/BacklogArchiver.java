@@ -96,7 +96,8 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
                 + " current_setting('restore_command') <> ''"
                 + " AND current_setting('primary_conninfo') = ''");
     if (!row.getFirst().equals("on")) {
-      // With "always", a standby keeps and archives what it receives.
+      // There is nothing to collect. With "off" nothing is archived, and with "always" a standby
+      // itself keeps and archives what it receives.
       withoutArchive = Optional.of(session);
     } else if (row.get(1).equals("f")) {
       if (server.files().exists(server.layout().archivedNote())) {

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps WAL for the archive while a standby replays the witness's WAL (D3, N5). The lost primary
- * may not have archived these segments, and a restartpoint would remove them nevertheless.
+ * Keeps WAL for the archive while a standby fetches and replays the witness's WAL in a failover
+ * (D3, N5). The lost primary may not have archived these segments, and a restartpoint would remove
+ * them nevertheless.
  *
  * <p>The segments are held as hard links, and return to pg_wal when the fetch is over. After a
  * promotion, {@link ArchivePosition} finds them there. They are archived during the fetch only if
@@ -32,7 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class HeldSegments {
   private static final Logger LOG = LoggerFactory.getLogger(HeldSegments.class);
 
-  /** How long failing calls of the archive command may delay one batch. */
+  /**
+   * The total time that failing calls of the archive command may take in one {@link #release}.
+   * After that, the remaining segments are not tried.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final ServerContext server;

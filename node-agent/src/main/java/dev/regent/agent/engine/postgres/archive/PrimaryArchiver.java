@@ -65,8 +65,8 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
             .until(
                 () -> failures() >= failures + ATTEMPTS || !status().isWaiting(name), STEP, LIMIT);
     boolean isDone = status().isDone(name);
-    // This query also proves that the server is still running, and therefore that no rejoin has
-    // changed the status file.
+    // This query also proves that the server is still running, so the status file cannot have been
+    // changed by this node's return as a standby.
     List<String> last =
         session.row("SELECT last_archived_wal, last_failed_wal FROM pg_stat_archiver");
     if (isDone || last.getFirst().equals(name)) {

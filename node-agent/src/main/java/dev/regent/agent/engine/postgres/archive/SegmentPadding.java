@@ -32,7 +32,7 @@ public record SegmentPadding(ServerContext server) {
   private static final long LARGEST_SEGMENT = 64L << 20;
 
   /**
-   * One part in this many of the segment stays free for the commits that arrive before the
+   * The segment's size divided by this number stays free for the commits that arrive before the
    * shutdown.
    */
   private static final int FREE_PART = 16;

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps WAL files of earlier timelines outside the data directory until they are archived (D3). A
- * standby removes old segments whether or not they are archived, and so do a rewind and a new copy.
+ * standby removes old segments whether or not they are archived, and so do a rewind and a
+ * reinitialization.
  *
  * <p>The files are hard links, so that a switchover does not wait for a backlog to be copied.
  * PostgreSQL must not overwrite them, so {@code wal_recycle} is off while {@link
@@ -181,7 +182,10 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Makes sure that pg_wal has a kept file, so that PostgreSQL's archiver can read it. */
+  /**
+   * Copies this kept file into pg_wal unless it is still linked there, so that PostgreSQL's
+   * archiver can read it.
+   */
   void putBack(Path file) throws IOException {
     Path original = layout.wal().resolve(name(file));
     if (!files.isSameFile(file, original)) {

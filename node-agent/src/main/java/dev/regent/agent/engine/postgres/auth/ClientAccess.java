@@ -12,9 +12,9 @@ import java.util.Optional;
 /** Opens the server to clients, under the operator's {@code pg_hba.conf} rules. */
 public record ClientAccess(ServerContext server) {
   /**
-   * Opens the server with the last rules that it accepted ({@link HbaReloader}). The rules are
-   * validated first, because one bad line makes the server reject the whole file, which would keep
-   * all clients out.
+   * Opens the server with the last rules that it accepted ({@link HbaReloader}), or with the
+   * operator's current rules if the former have an error. The rules are validated first, because
+   * one bad line makes the server reject the whole file, which would keep all clients out.
    */
   public void open() throws JobFailed, IOException {
     SlotTakeover.catchUp(server, server.sql());

@@ -12,8 +12,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Terminates the sessions of excluded nodes (K6). This is repeated at every check, because a login
- * that began before {@link HbaReloader} rejected the address can finish much later.
+ * Terminates the sessions of nodes that {@code regent security exclude} has locked out (K6). This
+ * is repeated at every check, because a login that began before {@link HbaReloader} rejected the
+ * address can finish much later.
  */
 public final class ExcludedSessions implements PeriodicChecks.Check {
   private final ServerContext server;

@@ -28,7 +28,10 @@ import java.util.regex.Pattern;
  */
 public final class HbaReloader implements PeriodicChecks.Check {
 
-  /** Included files are not watched, so the rules are read again after this many rounds. */
+  /**
+   * Included files are not watched, so rules that refer to other files are read again after this
+   * many runs of the check.
+   */
   private static final int QUIET_ROUNDS = 3;
 
   private static final int QUIET_ROUNDS_WITHOUT_INCLUDES = 60;
@@ -39,7 +42,9 @@ public final class HbaReloader implements PeriodicChecks.Check {
   private Set<String> lastAddresses = Set.of();
   private int quietRounds;
 
-  /** The rules of the previous round. Two rounds must agree, because a file may be half written. */
+  /**
+   * The rules that the previous run read. Two runs must agree, because a file may be half written.
+   */
   private Optional<HbaRules> seen = Optional.empty();
 
   private Optional<HbaRules> judged = Optional.empty();

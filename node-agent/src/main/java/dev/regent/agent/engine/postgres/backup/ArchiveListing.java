@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of a WAL archive. Only a listing shows a gap: {@code info}, {@code check} and {@code
- * verify} all report success when a segment is missing.
+ * The files of a WAL archive. Only a listing shows a gap: pgBackRest's commands {@code info},
+ * {@code check} and {@code verify} all report success when a segment is missing.
  *
  * @param histories the timelines that have a history file
  */

@@ -27,7 +27,10 @@ public final class BackupFailed extends Exception {
     }
   }
 
-  /** Returns this failure reworded to refer to the second repository. */
+  /**
+   * Returns this failure reworded to refer to the second backup repository, which pgBackRest calls
+   * {@code repo2}.
+   */
   public BackupFailed inSecondRepository() {
     return new BackupFailed("the second repository: " + reason().replace("repo1", "repo2"), this);
   }
