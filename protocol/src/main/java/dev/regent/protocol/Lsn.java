@@ -24,7 +24,9 @@ public record Lsn(long value) implements Comparable<Lsn> {
   }
 
   /**
-   * Returns the start of the segment or other block with this position. Its size is a power of 2.
+   * Returns the start of the WAL segment or other block that contains this position.
+   *
+   * @param blockBytes the size of a block, which must be a power of 2
    */
   public Lsn roundDown(long blockBytes) {
     return new Lsn(value & -blockBytes);

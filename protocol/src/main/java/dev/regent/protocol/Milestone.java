@@ -17,7 +17,10 @@ public enum Milestone {
   RESTART_PLANNED,
   /** {@code PrimaryRevoked} is committed. */
   REVOKED,
-  /** No majority holds the old token any longer, and the leader asks the candidates to report. */
+  /**
+   * No majority grants the lease under the old fencing token any longer, and the leader asks the
+   * candidates to report.
+   */
   SLOTS_FREE,
   /** {@code PrimaryGranted} is committed. */
   GRANTED,

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * A reading of CLOCK_BOOTTIME, which neither jumps nor stops while the machine sleeps.
  *
- * <p>A reading is never stored in the journal, and leaves its process only as a {@link Round}.
+ * <p>A reading is never stored in the journal, and leaves its machine only as a {@link Round}.
  */
 public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   public static final MonotonicTime ZERO = new MonotonicTime(0);

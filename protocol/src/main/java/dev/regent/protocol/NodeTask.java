@@ -26,11 +26,14 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     /** Reload the server's configuration files. */
     RELOAD,
     /**
-     * Archive the last WAL of the revoked primary, whose history a restore is about to replace
-     * (B3).
+     * Archive the last WAL of the revoked primary, whose WAL history a point-in-time restore is
+     * about to replace (B3).
      */
     ARCHIVE_LAST_WAL,
-    /** Set the data directory aside, and put the restored copy in its place (B3). */
+    /**
+     * Set the data directory aside, and put the directory that was restored from a backup in its
+     * place (B3).
+     */
     USE_RESTORE,
     /** Put the data directory back that was set aside for a restored copy (B4). */
     UNDO_RESTORE;

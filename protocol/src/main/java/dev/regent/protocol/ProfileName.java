@@ -1,6 +1,9 @@
 package dev.regent.protocol;
 
-/** A set of timings that were chosen to work together, in order of the length of their lease. */
+/**
+ * The names of the timing profiles, from the shortest lease to the longest. A profile is a set of
+ * timings that were chosen to work together.
+ */
 public enum ProfileName {
   LAN,
   FAST,

@@ -6,13 +6,13 @@ package dev.regent.protocol;
  */
 public enum ProtectionMode {
   /**
-   * Asynchronous. A failover happens only within the permitted lag, and its event records the
-   * possible loss.
+   * Asynchronous replication. An automatic failover happens only within the permitted lag, and its
+   * ledger event records the possible loss.
    */
   PERFORMANCE,
   /**
    * The default. Replication is synchronous while a standby can confirm commits. Otherwise the
-   * primary continues alone, once the ledger has committed that.
+   * primary continues without a synchronous standby, once the ledger has recorded that decision.
    */
   AVAILABILITY,
   /** Always synchronous. Without a standby, writes wait. */

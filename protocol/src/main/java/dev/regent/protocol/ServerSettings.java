@@ -47,7 +47,7 @@ public record ServerSettings(
   /**
    * A data node's confirmation that an administrator asked for exactly these settings.
    *
-   * @param number rises with each change; 0 for a dry run
+   * @param number increases with each signed change; 0 for a dry run
    */
   public record Signature(long number, @Limit(bytes = Limit.MESSAGE_BYTES) String value) {}
 
@@ -66,12 +66,12 @@ public record ServerSettings(
     this(since, parameters, accessRules, Optional.empty());
   }
 
-  /** The same settings as of another entry. */
+  /** Returns the same settings with another {@code since} revision. */
   public ServerSettings at(Revision revision) {
     return new ServerSettings(revision, parameters, accessRules, signature, base);
   }
 
-  /** The form for a receiver that has the settings of revision {@code known}. */
+  /** Returns the abridged form, for a receiver that has the settings of revision {@code known}. */
   public ServerSettings abridged(Revision known) {
     return new ServerSettings(
         since, Collections.emptySortedMap(), Optional.empty(), signature, Optional.of(known));
@@ -82,12 +82,15 @@ public record ServerSettings(
     return new ServerSettings(since, source.parameters, source.accessRules, signature);
   }
 
-  /** Whether only a release that reads {@link Format#LARGE_SETTINGS} accepts them. */
+  /**
+   * Returns whether these settings are abridged or longer than {@link #MAX_SMALL_CHARACTERS}. Only
+   * a release that reads {@link Format#LARGE_SETTINGS} accepts such settings.
+   */
   public boolean isLarge() {
     return base.isPresent() || characters() > MAX_SMALL_CHARACTERS;
   }
 
-  /** Explains which size limit they exceed, if any. */
+  /** Explains which size limit these settings exceed, if any. */
   public Optional<String> exceededLimit() {
     long rules = accessRules.map(ServerSettings::bytes).orElse(0);
     if (rules > MAX_RULES_BYTES) {
@@ -129,7 +132,7 @@ public record ServerSettings(
     return SECRET.matcher(name).find();
   }
 
-  /** Returns the value that a reader may see. */
+  /** Returns a setting's value with its possible secrets hidden, for users with the reader role. */
   public static String shown(String name, String value) {
     return mayHoldSecret(name) ? Secrets.HIDDEN : Secrets.hide(value);
   }

@@ -6,7 +6,8 @@ import java.util.List;
  * The synchronous set (S, k). It is the ledger's promise that every acknowledged write is flushed
  * on at least k members of S (S1).
  *
- * <p>With k = 0 the primary is "alone", and no standby can be promoted.
+ * <p>With k = 0 the primary is "alone". The set then promises nothing, so no standby can be
+ * promoted without a risk of data loss.
  */
 public record SyncSet(List<NodeId> members, int confirmations) {
   /** The empty set, with k = 0. */
@@ -26,15 +27,18 @@ public record SyncSet(List<NodeId> members, int confirmations) {
     return members.contains(node);
   }
 
-  /** Returns the rule for PostgreSQL while no tightening is planned. */
+  /**
+   * Returns the rule that PostgreSQL uses for this set, unless a change to a stricter set is under
+   * way.
+   */
   public SyncRule rule() {
     return new SyncRule(confirmations, confirmations == 0 ? List.of() : members);
   }
 
   /**
    * Returns the promise that still holds without the given members. All of them may be among the k
-   * members that have a write, so k falls by their number. The result admits every rule that this
-   * set admits, because k falls by as much as |P \ S| can grow.
+   * members that have a write, so k falls by their number. The result {@linkplain #admits admits}
+   * every rule that this set admits, because k falls by as much as |P \ S| can grow.
    */
   public SyncSet without(List<NodeId> leaving) {
     List<NodeId> staying = members.stream().filter(node -> !leaving.contains(node)).toList();
@@ -49,7 +53,10 @@ public record SyncSet(List<NodeId> members, int confirmations) {
     return members.size() - confirmations + 1;
   }
 
-  /** Checks the condition of S1 between the ledger and PostgreSQL: {@code k + |P \ S| <= j}. */
+  /**
+   * Returns whether PostgreSQL keeps this set's promise under the given rule (S1). The condition is
+   * {@code k + |P \ S| <= j}, where the rule requires j confirmations from the standbys P.
+   */
   public boolean admits(SyncRule rule) {
     long outside = rule.standbys().stream().filter(node -> !members.contains(node)).count();
     return confirmations + outside <= rule.required();

@@ -1,10 +1,11 @@
 package dev.regent.protocol;
 
 /**
- * A node that votes. It does so only while the state names its incarnation (L6).
+ * A node that votes. It does so only while the ledger's voter set names its {@link Incarnation}
+ * (L6).
  *
- * @param machine the machine on which the journal was created. It distinguishes a journal that was
- *     lost on the same machine from a different machine, and is not part of the voter's identity.
+ * @param machine the machine on which the journal was created. It shows whether a node with a new
+ *     journal is still the same machine, and is not part of the voter's identity.
  */
 public record Voter(NodeId node, Incarnation incarnation, String machine) {
   /** Returns whether both voters are the same incarnation of the same node. */

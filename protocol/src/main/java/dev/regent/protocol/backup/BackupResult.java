@@ -18,7 +18,9 @@ public record BackupResult(
     Instant at,
     boolean succeeded,
     @Limit(bytes = Limit.MESSAGE_BYTES) String detail) {
-  /** Begins the detail of a backup that is complete, but contains damaged pages (Q6). */
+  /**
+   * The text that marks the detail of a backup that is complete, but contains damaged pages (Q6).
+   */
   public static final String DAMAGED = "it contains damaged pages";
 
   public boolean foundDamage() {

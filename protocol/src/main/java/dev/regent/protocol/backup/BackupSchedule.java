@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param every the time between two backups
  * @param fullEvery the time between two full backups; the others are incremental
- * @param anchor any one of the times at which a backup is due
+ * @param anchor a time at which a backup is due. The other times differ from it by multiples of
+ *     {@code every}.
  * @param retention how far back a restore must remain possible, in whole days
  */
 public record BackupSchedule(

@@ -71,7 +71,12 @@ public sealed interface Command {
     return CommandFormat.of(this);
   }
 
-  /** Changes the primary without losing data (R3), to a given node, or to one in a given zone. */
+  /**
+   * Changes the primary without losing data (R3), to a given node, or to one in a given zone.
+   *
+   * @param immediateOnBound whether a primary that does not shut down in time is stopped in
+   *     immediate mode. Otherwise the switchover is aborted.
+   */
   record Switchover(
       Optional<NodeId> target, boolean immediateOnBound, String by, Optional<Zone> zone)
       implements Command {
@@ -180,7 +185,7 @@ public sealed interface Command {
 
   /** Changes PostgreSQL's settings on all data nodes (M14). */
   sealed interface OfSettings extends Command {
-    /** What the command sets, as if nothing had been set before. */
+    /** Returns the settings that would result if this command were applied to empty settings. */
     default ServerSettings content() {
       return switch (this) {
         case SetParameters order ->
@@ -267,7 +272,10 @@ public sealed interface Command {
   /** A command about a restore. */
   sealed interface OfRestore extends Command {}
 
-  /** Restores a copy beside a node's data directory, or moves the target of the current one. */
+  /**
+   * Restores a backup into a second directory, the copy, beside a node's data directory. If a
+   * restore is already under way, it changes that restore's target.
+   */
   record StartRestore(
       RestoreTarget target,
       Optional<NodeId> node,
@@ -298,7 +306,9 @@ public sealed interface Command {
   /** The commands of a major upgrade, which are declared in {@link MajorUpgradeCommand}. */
   sealed interface OfUpgrade extends Command permits MajorUpgradeCommand {}
 
-  /** The commands with a signed order, which are declared in {@link OrderCommand}. */
+  /**
+   * The commands that carry a data node's signature, which are declared in {@link OrderCommand}.
+   */
   sealed interface OfOrders extends Command permits OrderCommand {}
 
   /** The commands that begin and end a drain, which are declared in {@link DrainCommand}. */
@@ -318,7 +328,10 @@ public sealed interface Command {
     }
   }
 
-  /** Says what the command would do, or why it would be refused, and changes nothing. */
+  /**
+   * A dry run, which says what the command would do, or why it would be refused, and changes
+   * nothing.
+   */
   record Try(Command command) implements Command {
     @Override
     public String by() {

@@ -37,7 +37,9 @@ public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
   record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
 
   /**
-   * Switches an online upgrade over to the copies, which must have the major version {@code to}.
+   * Switches an online upgrade over to the copies, which must have the major version {@code to}. A
+   * copy is the second PostgreSQL server on a data node, which runs the version that clients are
+   * not using.
    */
   record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
 

@@ -6,7 +6,10 @@ import dev.regent.protocol.order.Order;
 import dev.regent.protocol.order.SignedOrder;
 import java.util.Optional;
 
-/** A command with a data node's signature (W3). */
+/**
+ * A command with a data node's signature of an {@link Order}, so that a witness cannot forge it
+ * (W3).
+ */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = OrderCommand.Signed.class, name = "signed-order"),
   @JsonSubTypes.Type(value = OrderCommand.Restate.class, name = "restate-order")

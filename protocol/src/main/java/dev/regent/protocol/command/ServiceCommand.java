@@ -5,8 +5,9 @@ import dev.regent.protocol.Format;
 import dev.regent.protocol.pooler.PoolerPlan;
 
 /**
- * A command for an optional service, such as the pooler or the backups. It changes no role, so
- * restores and upgrades are not in this family. Declare the commands of a new service in this file.
+ * A command for an optional service, such as the pooler or the backups. Such a command changes no
+ * node's role. Restores and upgrades do, so their commands are declared elsewhere. Declare the
+ * commands of a new service in this file.
  */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = Command.SetPooler.class, name = "set-pooler"),

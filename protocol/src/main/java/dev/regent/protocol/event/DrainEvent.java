@@ -23,7 +23,8 @@ public sealed interface DrainEvent extends LedgerEvent.OfDrain {
    *
    * @param movesPrimary whether the primary is among the drained nodes
    * @param keepsStandby whether a running standby remains that could take over
-   * @param keepsMajority whether the remaining voters that answer are a majority
+   * @param keepsMajority whether the voters that are not drained and that answer still form a
+   *     majority
    */
   record Effects(boolean movesPrimary, boolean keepsStandby, boolean keepsMajority) {}
 }

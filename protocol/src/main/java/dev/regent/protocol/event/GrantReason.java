@@ -3,8 +3,8 @@ package dev.regent.protocol.event;
 /** The reason why a node was chosen as the primary. */
 public enum GrantReason {
   /**
-   * The node is the formation's first primary. It has the highest WAL position of all data nodes,
-   * or it created the database.
+   * The node is the first primary of a newly formed cluster. It has the highest WAL position of all
+   * data nodes, or it created the database.
    */
   FIRST,
   /** The node is the best of the candidates that certainly have every acknowledged write (S2). */

@@ -84,8 +84,8 @@ import java.util.SortedMap;
 })
 public sealed interface LedgerEvent {
   /**
-   * The first entry of the ledger. It depends only on the confirmed vector of the voters'
-   * incarnations and on the hash of the settings (L6).
+   * The first entry of the ledger. It depends only on the hash of the settings, and on the list of
+   * the voters' journal incarnations that all voters have confirmed (L6).
    */
   record Genesis(FormationId formation, List<Voter> voters) implements LedgerEvent {}
 
@@ -124,10 +124,18 @@ public sealed interface LedgerEvent {
       Token token, RevokeReason reason, Optional<NodeId> preferred, boolean acceptDataLoss)
       implements LedgerEvent {}
 
-  /** STONITH or a named operator confirmed that the revoked or resuming holder is off (V1, H6). */
+  /**
+   * The fence program (STONITH) or a named operator confirmed that the machine of the revoked or
+   * resuming holder is off (V1, H6).
+   */
   record PrimaryFenced(Token token, String by) implements LedgerEvent {}
 
-  /** Authorizes the stop of the primary for a switchover (R3). */
+  /**
+   * Authorizes the stop of the primary for a switchover (R3).
+   *
+   * @param immediateOnBound whether a primary that does not shut down in time is stopped in
+   *     immediate mode. Otherwise the switchover is aborted.
+   */
   record SwitchoverStarted(NodeId target, boolean immediateOnBound, String by)
       implements LedgerEvent {}
 
@@ -170,7 +178,8 @@ public sealed interface LedgerEvent {
   /**
    * Automatic role changes have stopped until a resume (H6).
    *
-   * @param running the running primary that a new formation adopts; empty for every later pause
+   * @param running the running primary that a newly formed cluster adopts; empty for every later
+   *     pause
    */
   record Paused(String by, Optional<RunningPrimary> running) implements LedgerEvent {
     /** Pauses a database that Regent already manages. */
@@ -192,7 +201,10 @@ public sealed interface LedgerEvent {
   /** The holder has the lease and an armed guard, so the pause has ended (H6). */
   record Resumed(TimelineId timeline) implements LedgerEvent {}
 
-  /** A named operator ordered another replication mode (M12). */
+  /**
+   * A named operator ordered another replication mode, or another number of synchronous standbys
+   * (M12).
+   */
   record ModeOrdered(ProtectionMode mode, int confirmations, String by) implements LedgerEvent {}
 
   /**
@@ -230,7 +242,10 @@ public sealed interface LedgerEvent {
    */
   record VoterAdded(Voter voter) implements OfMembers {}
 
-  /** The newest voter now votes and grants leases, so the former set no longer decides (M2). */
+  /**
+   * The newest voter now votes and grants leases, so a majority of the previous voter set is no
+   * longer enough (M2).
+   */
   record VotersSettled() implements OfMembers {}
 
   /**
@@ -319,7 +334,10 @@ public sealed interface LedgerEvent {
   /** The events of a major upgrade, which are declared in {@link UpgradeEvent}. */
   sealed interface OfUpgrade extends LedgerEvent permits UpgradeEvent {}
 
-  /** The events that store a signed order, which are declared in {@link OrderEvent}. */
+  /**
+   * The events that store a data node's signature of an administrator's choice, which are declared
+   * in {@link OrderEvent}.
+   */
   sealed interface OfOrders extends LedgerEvent permits OrderEvent {}
 
   /** The events of the optional services, which are listed in {@link ServiceEvent}. */
@@ -333,7 +351,7 @@ public sealed interface LedgerEvent {
       SiteState site, Optional<SystemId> systemId, @Limit(bytes = Limit.MESSAGE_BYTES) String why)
       implements LedgerEvent {}
 
-  /** An operator set the profile, whose lease lasts {@code ttl} (V8). */
+  /** An operator set the timing profile, whose lease lasts {@code ttl} (V8). */
   record ProfileChanged(ProfileName profile, Duration ttl, String by) implements LedgerEvent {}
 
   /** An operator enabled the managed pooler, or disabled it if there is no plan. */

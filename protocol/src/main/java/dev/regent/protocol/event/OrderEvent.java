@@ -3,7 +3,10 @@ package dev.regent.protocol.event;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import dev.regent.protocol.order.SignedOrder;
 
-/** Stores a data node's signature of an order (W3). */
+/**
+ * Stores a data node's signature of an {@code Order}, which is an administrator's choice that a
+ * witness must not be able to forge (W3).
+ */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = OrderEvent.Signed.class, name = "order-signed"),
   @JsonSubTypes.Type(value = OrderEvent.Restated.class, name = "order-restated")

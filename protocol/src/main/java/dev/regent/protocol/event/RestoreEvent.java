@@ -10,7 +10,10 @@ import dev.regent.protocol.restore.TablespaceMap;
 import dev.regent.protocol.text.Limit;
 import java.util.Optional;
 
-/** Records a stage of a restore. */
+/**
+ * Records a stage of a point-in-time restore. The restore builds a second data directory, the copy,
+ * from a backup.
+ */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = RestoreEvent.RestoreOrdered.class, name = "restore-ordered"),
   @JsonSubTypes.Type(value = RestoreEvent.RestoreReady.class, name = "restore-ready"),

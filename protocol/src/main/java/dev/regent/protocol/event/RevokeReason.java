@@ -2,13 +2,19 @@ package dev.regent.protocol.event;
 
 /** The reason why a primary's right to write ended. It is stored, logged and counted. */
 public enum RevokeReason {
-  /** A majority of the voters saw no lease renewal for the suspect time (R1). */
+  /**
+   * A majority of the voters saw no lease renewal for the suspect time (R1), or only the guard has
+   * renewed the lease for too long, without its daemon (G6).
+   */
   SILENT,
   /** The primary's own agent says that PostgreSQL died or stopped (R1, R5). */
   POSTGRES_DOWN,
   /** The primary's own agent says that PostgreSQL does not answer (R1). */
   POSTGRES_UNRESPONSIVE,
-  /** The primary's own agent says that WAL has not reached its disk for the suspect time (R5). */
+  /**
+   * The primary's own agent says that WAL has not reached its disk for the lease's {@code
+   * patience()}, which is at least the suspect time (R5).
+   */
   POSTGRES_STALLED,
   /**
    * The session that held the token has ended, as a report from a later session of the same node

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import dev.regent.protocol.Format;
 
 /**
- * An event of an optional service, such as the pooler or the backups. It changes neither the phase
- * nor the voters, so restores and upgrades are not in this family. Declare the events of a new
- * service in this file.
+ * An event of an optional service, such as the pooler or the backups. Such an event changes neither
+ * the phase nor the voters. Restores and upgrades change the phase, so their events are declared
+ * elsewhere. Declare the events of a new service in this file.
  */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),

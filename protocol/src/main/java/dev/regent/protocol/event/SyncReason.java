@@ -2,7 +2,10 @@ package dev.regent.protocol.event;
 
 /** The reason why the synchronous set changed. */
 public enum SyncReason {
-  /** A standby caught up with the primary's WAL position (x in S1) and joined the set. */
+  /**
+   * A standby joined the set, after it had flushed the WAL that the primary had written when the
+   * stricter rule took effect (S1).
+   */
   JOINED,
   /** Standbys were lost, and the primary continues with fewer, as availability mode allows. */
   STANDBY_LOST,

@@ -29,7 +29,8 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
   record Sealed(WalPosition end) implements UpgradeEvent {}
 
   /**
-   * The source node has converted the catalogs with pg_upgrade, and the other nodes can fetch them.
+   * The node that was the primary has converted the catalogs with pg_upgrade, and the other nodes
+   * can fetch them.
    */
   record Converted() implements UpgradeEvent {}
 
@@ -52,7 +53,10 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
    */
   record Finished(@Limit(bytes = Limit.MESSAGE_BYTES) String report) implements UpgradeEvent {}
 
-  /** Each data node is to build a copy with the new version, while the old one serves (U6). */
+  /**
+   * An online upgrade has started. Each data node is to build a copy, which is a second PostgreSQL
+   * server with the new version, while the old version serves (U6).
+   */
   record StartedOnline(UpgradePlan plan, String by) implements UpgradeEvent {}
 
   /** The copies on all data nodes receive the primary's changes. */

@@ -46,7 +46,10 @@ public record NodeHealth(
   public record Ages(long transactions, long multixacts, long memberBytes) {
     private static final double MAX_AGE = Integer.MAX_VALUE;
 
-    /** There can be 2^32 members, of five bytes each. */
+    /**
+     * The size at which pg_multixact/members is full. There can be 2^32 multixact members, of five
+     * bytes each.
+     */
     private static final double MAX_MEMBER_BYTES = 5.0 * (1L << 32);
 
     /** Returns how much of the nearest limit is used, from 0 to 1. */

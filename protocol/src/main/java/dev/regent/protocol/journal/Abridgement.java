@@ -19,8 +19,9 @@ public final class Abridgement {
   private Abridgement() {}
 
   /**
-   * The form of {@code entry} for a receiver that has the settings {@code known}. It is the entry
-   * itself unless {@link #restore} returns exactly that entry from the abridged form.
+   * Returns the form of {@code entry} to send to a receiver that has the settings {@code known}.
+   * The entry is abridged only if its settings are large, and if {@link #restore} would give back
+   * exactly the same entry.
    */
   public static Entry abridge(Entry entry, ServerSettings known) {
     if (!entry.settings().isLarge()) {

@@ -67,9 +67,9 @@ public record Entry(
   }
 
   /**
-   * Returns whether the history of this entry certainly lacks the given committed entry, because a
-   * later term continued from an earlier entry. In that case a majority had forgotten the committed
-   * one.
+   * Returns whether this entry's history certainly lacks the given committed entry, because the
+   * leader of a later term continued from an earlier entry. That can happen only if a majority has
+   * lost the committed entry.
    */
   public boolean omits(Revision committed) {
     return revision.term().isAbove(committed.term())

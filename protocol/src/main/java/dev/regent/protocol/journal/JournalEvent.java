@@ -9,8 +9,8 @@ import dev.regent.protocol.Voter;
 import java.util.List;
 
 /**
- * The events that a ledger replica persists. Each is stored before any message that depends on it
- * is sent.
+ * The events that a voter stores in its journal. Each is stored before any message that depends on
+ * it is sent.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "journal")
 @JsonSubTypes({
@@ -36,7 +36,12 @@ public sealed interface JournalEvent {
    */
   record EntryAccepted(Entry entry) implements JournalEvent {}
 
-  /** This voter confirmed a vector of incarnations in a formation exchange (L6). */
+  /**
+   * While the cluster was being formed, this voter confirmed the list of all voters with their
+   * incarnations (L6).
+   *
+   * @param exchange the number of the attempt to form the cluster
+   */
   record VectorConfirmed(long exchange, List<Voter> vector) implements JournalEvent {}
 
   /**

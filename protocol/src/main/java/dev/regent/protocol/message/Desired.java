@@ -38,8 +38,8 @@ public sealed interface Desired {
   }
 
   /**
-   * No primary has been granted yet. An existing data directory runs in recovery, and follows no
-   * server.
+   * No primary has been granted yet. If the node has a data directory, PostgreSQL runs in recovery
+   * and follows no server.
    */
   record Observe() implements Desired {}
 
@@ -74,7 +74,12 @@ public sealed interface Desired {
   record Serve(Token token, TimelineId timeline, SyncRule rule, SyncSet sync, Lsn endOfRecovery)
       implements Holding {}
 
-  /** Stop for a switchover to {@code target} (R3), and keep the lease until told to yield. */
+  /**
+   * Stop for a switchover to {@code target} (R3), and keep the lease until told to yield.
+   *
+   * @param immediateOnBound whether to stop in immediate mode if the shutdown takes too long.
+   *     Otherwise the switchover is aborted.
+   */
   record HandOff(Token token, NodeId target, boolean immediateOnBound) implements Holding {}
 
   /**

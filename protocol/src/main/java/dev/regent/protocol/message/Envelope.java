@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * A message together with its sender and its receiver.
  *
- * @param formation the sender's formation, once it has one. A receiver of another formation refuses
- *     the message (L6).
+ * @param formation identifies the sender's ledger, once it has one. A receiver with another {@link
+ *     FormationId} refuses the message (L6).
  */
 public record Envelope(
     DatabaseName database,

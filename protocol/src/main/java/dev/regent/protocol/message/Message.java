@@ -90,7 +90,8 @@ public sealed interface Message
    * Announces a node that does not vote yet, because its cluster is not formed or its journal is
    * new (L6).
    *
-   * @param lastExchange the newest formation exchange in which this voter confirmed a vector
+   * @param lastExchange the newest exchange in which this voter confirmed a vector (see {@link
+   *     ConfirmVector})
    * @param settingsHash the hash of the shared settings; if it differs, both nodes report that
    * @param machine identifies the machine, to tell whether a new journal is on the same machine as
    *     the old one
@@ -106,13 +107,19 @@ public sealed interface Message
       Optional<Member> member)
       implements Message {}
 
-  /** Asks every voter to confirm the vector of incarnations durably, in this exchange. */
+  /**
+   * Asks every voter to confirm durably the vector, which lists all voters with their journal
+   * incarnations. An exchange is one numbered attempt to form the cluster.
+   */
   record ConfirmVector(long exchange, List<Voter> vector) implements Message {}
 
   /** This voter confirmed the vector of the exchange durably (L6). */
   record VectorConfirmed(long exchange, List<Voter> vector, Voter voter) implements Message {}
 
-  /** Delivers the genesis, after every voter has confirmed its vector in this exchange. */
+  /**
+   * Delivers the genesis, which is the ledger's first entry, after every voter has confirmed the
+   * vector of this exchange.
+   */
   record Form(long exchange, Entry genesis) implements Message {}
 
   /** Asks whether the receiver would promise this term. Neither side persists anything (L8). */
@@ -214,7 +221,8 @@ public sealed interface Message
   /**
    * Grants the lease. It names the voter's voter set (L7), and the TTL that was asked for (V8).
    *
-   * @param permit empty from a voter that has no keeper (G1)
+   * @param permit lets the holder's guard renew this grant by UDP; empty from a voter that has no
+   *     keeper (G1)
    */
   record LeaseAck(
       Token token,
@@ -275,7 +283,10 @@ public sealed interface Message
       long id, NodeId node, @Limit(bytes = Limit.MESSAGE_BYTES, items = 100) List<String> problems)
       implements Message {}
 
-  /** Whether the message may carry large settings, notifications, or a change of them. */
+  /**
+   * Returns whether the message may be large, because it may carry large settings, the notification
+   * records, or a change of either.
+   */
   default boolean isBulky() {
     return switch (this) {
       case Accept(var entry) -> isBulky(entry);

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of an Instruction that concerns the witness's WAL.
+ * The part of an Instruction that concerns the WAL that a witness keeps in its WAL store.
  *
- * @param counted the witness's WAL store on which acknowledged commits depend, if this node sends
- *     WAL to it or must fetch WAL from it
+ * @param counted the store on which acknowledged commits depend, if this node sends WAL to it or
+ *     must fetch WAL from it
  * @param relay the promotion whose WAL this node sends to the witness. If it is empty, the node
- *     fetches the counted store's WAL once it has answered a report request (N5).
+ *     fetches the WAL of the {@code counted} store once it has answered a report request (N5).
  * @param synchronous the data nodes in the synchronous set
  * @param keptFor the standbys for which the store keeps all WAL that they still lack (N9)
  */

@@ -2,7 +2,7 @@ package dev.regent.protocol.notify;
 
 import dev.regent.protocol.text.Limit;
 
-/** A message without its text, as the ledger records it. */
+/** A notification without its text, as the ledger records it. */
 public record Notice(Kind kind, @Limit(bytes = Limit.CODE_BYTES) String subject, Problem problem) {
   /** What has happened. */
   public enum Kind {

@@ -14,7 +14,10 @@ public record Notifications(
     @Limit(items = MAX_WEBHOOKS) List<Webhook> webhooks, Announced announced) {
   public static final int MAX_WEBHOOKS = 8;
 
-  /** A change, which is the content of both the command and its event. */
+  /**
+   * A change of the webhooks or of what has been announced. Both the command and its ledger event
+   * carry it.
+   */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "change")
   @JsonSubTypes({
     @JsonSubTypes.Type(value = Add.class, name = "add"),

@@ -8,7 +8,8 @@ import java.util.Optional;
  * An address that receives notifications.
  *
  * @param url a secret, which no status, history or log shows
- * @param signature in a secured cluster, the proof that a data node accepted it from an admin
+ * @param signature in a secured cluster, a data node's proof that an administrator added this
+ *     webhook
  */
 public record Webhook(
     @Limit(bytes = Limit.CODE_BYTES) String name,

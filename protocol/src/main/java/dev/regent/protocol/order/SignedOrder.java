@@ -3,7 +3,7 @@ package dev.regent.protocol.order;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.ServerSettings;
 
-/** An order with a data node's confirmation that an administrator has given it. */
+/** An {@link Order} with a data node's confirmation that an administrator has given it. */
 public record SignedOrder(Order order, ServerSettings.Signature signature) {
   /**
    * The signature as the ledger stores it. The order's value is stored in other fields of the

@@ -1,4 +1,7 @@
-/** The orders that a data node accepts only with a data node's signature (W3). */
+/**
+ * The administrator's choices, such as the replication mode, that a data node accepts only with a
+ * data node's signature (W3).
+ */
 @NullMarked
 package dev.regent.protocol.order;
 

@@ -2,7 +2,10 @@ package dev.regent.protocol.permit;
 
 import dev.regent.protocol.MonotonicTime;
 
-/** The latest use of a permit. Issuing it counts as its first use. */
+/**
+ * The latest extension of a lease grant under a {@link Permit}. Issuing the permit counts as the
+ * first extension.
+ */
 public record Extension(PermitTerms terms, MonotonicTime at) {
   /** Returns the time before which the voter must not grant another token. */
   public MonotonicTime until() {

@@ -1,7 +1,7 @@
 package dev.regent.protocol.permit;
 
 /**
- * The secret that authenticates the datagrams of one permit (G3).
+ * The secret that authenticates the UDP datagrams of one {@link Permit} (G3).
  *
  * @param id names the key in a datagram, and is not secret
  */

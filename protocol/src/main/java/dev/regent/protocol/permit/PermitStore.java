@@ -4,8 +4,9 @@ import dev.regent.protocol.MonotonicTime;
 import java.util.Optional;
 
 /**
- * The one permit that a voter shares with its keeper. Every operation is atomic and none waits, so
- * a frozen or dead keeper cannot delay its voter (G2). Only the voter opens a permit.
+ * Holds the one {@link Permit} that a voter shares with its keeper. Every operation is atomic and
+ * none waits, so a frozen or dead keeper cannot delay its voter (G2). Only the voter opens a
+ * permit.
  */
 public interface PermitStore {
   /** Returns the latest use of the open permit, or nothing if none is open. */

@@ -7,8 +7,8 @@ import java.util.Optional;
  * How every data node runs PgBouncer.
  *
  * @param port the first of three consecutive ports
- * @param poolSize the server connections for each port, role and database; absent if it is to
- *     follow from {@code max_connections}
+ * @param poolSize the number of server connections for each port, role and database; absent if it
+ *     is derived from {@code max_connections}
  * @param address the virtual address that one data node holds (E1), with its prefix length
  */
 public record PoolerPlan(int port, Optional<Integer> poolSize, Optional<String> address) {

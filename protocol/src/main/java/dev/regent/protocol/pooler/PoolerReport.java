@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param drainRequest present while the node is about to stop its PostgreSQL, and wants all poolers
  *     to finish their transactions there. Each request has a new number.
  * @param ports the node's PgBouncer processes that answer
- * @param machines the application machines, if this node is the primary
+ * @param machines if this node is the primary, the application machines, which run a pooler but are
+ *     not nodes
  * @param verdict whether clients should use this pooler; empty from release 0.4.0 or older
  * @param address whether this node holds, or can take, the pooler's virtual IP address (E1); empty
  *     if none is configured, or until the node's first check of it
@@ -45,8 +46,8 @@ public record PoolerReport(
    * One PgBouncer process.
    *
    * @param target the node to which it sends statements
-   * @param answered the drain request that it has acted on
-   * @param blocker a transaction that is still open on the node that made this request
+   * @param answered the number of the {@code drainRequest} that it has acted on
+   * @param blocker a transaction that is still open on the node that made that request
    * @param refusal present while no client can log in
    */
   public record Port(

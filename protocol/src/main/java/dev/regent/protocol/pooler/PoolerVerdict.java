@@ -15,7 +15,7 @@ public enum PoolerVerdict {
   /** The node is drained or shutting down. Its pooler serves until the end of a shutdown. */
   STOPPING,
 
-  /** The node has neither a majority nor a primary, so the pooler is closed. */
+  /** The node can reach neither a majority of the voters nor a primary, so the pooler is closed. */
   CUT_OFF,
 
   /**

@@ -28,8 +28,9 @@ import java.util.Optional;
  *     its last promotion (S2)
  * @param open whether PostgreSQL admits clients
  * @param lease the token under which the node holds a live lease now
- * @param dead the newest token that is dead for this session (V7)
- * @param cut the promise of S2, in answer to a {@code ReportRequest}
+ * @param dead the newest token under which this session may never be writable again (V7)
+ * @param cut present once the node has disconnected its WAL receiver in answer to a {@code
+ *     ReportRequest} (S2)
  * @param leader the last leader that the agent heard, and how long ago (R7)
  * @param answered the voters that acknowledged the current or the previous lease round, and with
  *     which the node therefore has contact in both directions (R7); empty from an older release
@@ -42,14 +43,17 @@ import java.util.Optional;
  *     and from an older release
  * @param taskDone the revision that ordered the last completed task
  * @param copying the progress of a copy of the database that this node is making
- * @param watchdogTtl the lease for which the node's kernel watchdog is set up, if it has one (H4)
- * @param silences the node's recent silences as the primary; empty from an older release
+ * @param watchdogTtl the lease duration for which the node's kernel watchdog is set up, if it has
+ *     one (H4)
+ * @param silences how often the node was recently unresponsive as the primary; empty from an older
+ *     release
  * @param pooler empty unless the managed pooler is enabled
  * @param checksCommitLibrary empty from a release that neither loads the commit library nor warns
  *     of its absence (S6)
  * @param health empty from release 0.3.0 or older, and for openGauss
  * @param relay empty unless this node sends its WAL to the witness
- * @param step the long step that this node is in; empty from release 0.4.0 or older
+ * @param step the progress of a long operation, such as a recovery or a rewind; empty from release
+ *     0.4.0 or older
  */
 public record NodeReport(
     Session session,
@@ -86,8 +90,8 @@ public record NodeReport(
    * The answer to a report request (S2): the node has disconnected its WAL receiver, and keeps it
    * disconnected until it gets an Instruction newer than {@code revision}.
    *
-   * @param fetched the witness's WAL store, once this node has sealed it and has all of its WAL
-   *     (N5)
+   * @param fetched the witness's WAL store, once this node has sealed it against further writes and
+   *     has all of its WAL (N5)
    */
   public record Cut(Revision revision, long request, Optional<StoreId> fetched) {
     public Cut(Revision revision, long request) {

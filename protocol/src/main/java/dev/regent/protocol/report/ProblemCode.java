@@ -107,7 +107,10 @@ public enum ProblemCode {
     return text;
   }
 
-  /** Returns whether a primary that reports this code has not begun to stop (R3). */
+  /**
+   * Returns whether this code means that the primary has declined to stop for a switchover or an
+   * upgrade, and has not begun to stop (R3).
+   */
   public static boolean isDeclinedStop(String text) {
     return Stream.of(
             TARGET_UNFIT,

@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * The conditions that an operator should fix before they cause harm. {@code explanations.conf}
- * explains each. Reports carry the text, as for a {@link ProblemCode}.
+ * explains each. Reports carry a code as text, so that a node can pass on a code that only a newer
+ * release knows.
  */
 public enum WarningCode {
   ANCHOR_RESTART("anchor-restart"),

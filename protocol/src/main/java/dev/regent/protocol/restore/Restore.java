@@ -10,7 +10,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A restore that is under way, or that has failed.
+ * A point-in-time restore that is under way, or that has failed. It builds a second data directory,
+ * the copy, from a backup.
  *
  * @param id the revision of the entry that ordered the restore. Changing the target gives the
  *     restore a new ID.

@@ -6,7 +6,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.text.Limit;
 import java.time.Instant;
 
-/** What the restoring node reports when it has done the work of a stage. */
+/** What the restoring node reports when it has done the work of a stage of a {@link Restore}. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "progress")
 @JsonSubTypes({
   @JsonSubTypes.Type(value = RestoreProgress.Paused.class, name = "paused"),

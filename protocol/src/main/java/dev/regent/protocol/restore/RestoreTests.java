@@ -29,7 +29,8 @@ public record RestoreTests(
    * How a test ended.
    *
    * @param took the time of the whole test
-   * @param restoreTime the part of it until the copy had replayed all WAL; empty if the test failed
+   * @param restoreTime the part of that time until the restored server had replayed all WAL; empty
+   *     if the test failed
    * @param detail what was checked, or why the test failed
    */
   public record Result(

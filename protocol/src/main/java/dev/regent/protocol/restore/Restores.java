@@ -63,7 +63,10 @@ public record Restores(
         : Optional.empty();
   }
 
-  /** Returns whether a server on this timeline has yet to follow the last restore (B5). */
+  /**
+   * Returns whether this timeline is older than the one on which the last restore began to serve. A
+   * server on it has yet to follow the restored history (B5).
+   */
   public boolean isReplaced(TimelineId timeline) {
     return !completed.isEmpty() && timeline.compareTo(completed.getLast().promoted()) < 0;
   }

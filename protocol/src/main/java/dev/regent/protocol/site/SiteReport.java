@@ -9,7 +9,8 @@ import java.util.Optional;
  * A state that the other site's ledger has committed. It may be out of date (X2).
  *
  * @param site the number of the reporting site
- * @param primary that site's primary, if the report comes from it
+ * @param epoch says which site may have a primary (see {@link SiteState})
+ * @param primary the reporting site's primary, if the report comes from that primary
  * @param handOver the end of that site's WAL, if it has stopped so that this site can take over
  */
 public record SiteReport(

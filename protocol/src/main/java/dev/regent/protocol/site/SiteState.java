@@ -45,7 +45,10 @@ public record SiteState(
         && other.compareTo(timeline) > 0;
   }
 
-  /** Returns the state after this site's primary has stopped at {@code end} for a move (X2). */
+  /**
+   * Returns the state after this site's primary has stopped at {@code end}, so that the other site
+   * can take over (X2).
+   */
   public SiteState handingOver(WalPosition end) {
     Invariants.require(isActive(), "only the active site hands over (X1)");
     return at(epoch + 1, Optional.of(end));
@@ -65,7 +68,10 @@ public record SiteState(
     return new SiteReport(number, epoch, systemId, primary, handOver.filter(_ -> !isActive()));
   }
 
-  /** Returns the state after a report of the other site, or this state if it has nothing new. */
+  /**
+   * Returns the state after a report of the other site, or this state if the report has nothing
+   * new.
+   */
   public SiteState hearing(SiteReport other) {
     if (other.epoch() < epoch) {
       return this;

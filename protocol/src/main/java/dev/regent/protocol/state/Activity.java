@@ -12,7 +12,10 @@ import java.util.Optional;
 
 /** Something that is under way in a database cluster. It is derived from the state, not stored. */
 public sealed interface Activity {
-  /** No primary serves, and the cluster is choosing or promoting one. */
+  /**
+   * The primary role is changing: a primary is being chosen, promoted or switched over, or is
+   * taking its lease again after a pause.
+   */
   record RoleChange(Phase phase) implements Activity {}
 
   /** This site follows the primary of the other site. */
@@ -21,7 +24,10 @@ public sealed interface Activity {
   /** Automatic failover is paused. */
   record Paused() implements Activity {}
 
-  /** A node's PostgreSQL is to be restarted, reinitialized or reloaded. */
+  /**
+   * A node has a pending {@link NodeTask}, such as a restart or a reinitialization of its
+   * PostgreSQL.
+   */
   record NodeWork(NodeId node, NodeTask task) implements Activity {}
 
   /** A node is being removed. */
@@ -39,7 +45,7 @@ public sealed interface Activity {
   /** A standby is to test the backups. */
   record TestingRestore(RestoreTests.Order order) implements Activity {}
 
-  /** A node is restoring a copy, or has one. */
+  /** A node is restoring a backup beside its data directory, or still has the restored copy. */
   record Restoring(Restore restore) implements Activity {}
 
   /** PostgreSQL is being upgraded to another major version. */

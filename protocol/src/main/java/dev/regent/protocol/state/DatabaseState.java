@@ -33,16 +33,17 @@ import java.util.function.Consumer;
  * The whole state of a database at one revision, carried by every ledger entry (L2). It takes about
  * 2 KB without the settings, which are abridged when they are large (M18).
  *
- * <p>Only {@link StateChange#apply} changes it.
+ * <p>Only {@link StateChange#apply} derives the state of the next revision.
  *
  * @param mode the replication mode in force, whose rules choose a new primary
  * @param sync the synchronous set, which says where every acknowledged write is stored (S1)
- * @param plan the tightening of the synchronous set that is under way
+ * @param plan the change to a stricter synchronous set that is under way
  * @param lastPromoted the last committed promotion; its node stays a candidate (S2)
  * @param highestTimeline the highest timeline ever reserved or promoted (S5)
  * @param ttl the maximum TTL (V1, V3), regardless of what a node's file says; absent in states that
  *     were stored before this field existed
- * @param order the mode that was ordered last; absent while the formation's settings apply (M12)
+ * @param order the mode that was ordered last; absent while the mode with which the cluster was
+ *     formed applies (M12)
  * @param members all nodes of the database; absent until their first change, while the
  *     configuration files define them (M8)
  * @param serverSettings PostgreSQL's settings for all data nodes; absent until an operator sets
@@ -51,7 +52,8 @@ import java.util.function.Consumer;
  *     Format#SCHEDULE}
  * @param site absent without a second site
  * @param backups absent until backups are set up
- * @param profile absent until an operator sets one, while the timings of the files hold (V8)
+ * @param profile the timing profile; absent until an operator sets one, while the timings of the
+ *     files apply (V8)
  * @param restores absent until a restore is ordered
  * @param pooler absent unless the managed pooler is enabled
  * @param upgrade absent until an upgrade of PostgreSQL is started
@@ -128,8 +130,8 @@ public record DatabaseState(
   }
 
   /**
-   * Returns whether performance mode is ordered, but commits may still be waiting for standbys
-   * (M12).
+   * Returns whether performance mode has been ordered but is not in force yet, so that commits may
+   * still be waiting for standbys (M12).
    */
   public boolean isRelaxing() {
     return mode.isSynchronous() && !wantedMode().isSynchronous();

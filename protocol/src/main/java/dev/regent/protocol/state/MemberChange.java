@@ -18,8 +18,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Applies the events that change the nodes of a running cluster (M1, M8, M9). Nodes join and leave
- * only while a primary serves, so that a role transition ends with the same nodes as it began.
+ * Applies the events that change the nodes of a running cluster (M1, M8, M9). Except in a disaster
+ * recovery, nodes join and leave only while a primary serves, so that a role transition ends with
+ * the same nodes as it began.
  */
 final class MemberChange {
   private MemberChange() {}
@@ -158,7 +159,10 @@ final class MemberChange {
     return changed(state, ended.node(), member -> member.with(Optional.empty()));
   }
 
-  /** Adds one voter, which counts once the old voters have agreed (M1, M3). */
+  /**
+   * Adds one voter. The new voter counts only once a majority of the previous voters has committed
+   * this change (M1, M3).
+   */
   static DatabaseState joined(
       DatabaseState state, Revision revision, LedgerEvent.VoterAdded added) {
     requirePrimary(state);

@@ -17,9 +17,7 @@ import java.util.Optional;
 final class ModeChange {
   private ModeChange() {}
 
-  /**
-   * Records the ordered mode, and cancels any tightening of the synchronous set that is under way.
-   */
+  /** Records the ordered mode, and cancels any planned change to a stricter synchronous set. */
   static DatabaseState ordered(
       DatabaseState state, Revision revision, LedgerEvent.ModeOrdered ordered) {
     requirePrimary(state);

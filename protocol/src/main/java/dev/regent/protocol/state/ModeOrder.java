@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * The replication mode that an operator has ordered for a running cluster (M12). A safer mode comes
- * into force once a standby confirms writes. For a less safe mode, PostgreSQL changes first and the
- * ledger follows.
+ * into force once a standby confirms writes. A change from protection to availability applies at
+ * once. For performance mode, PostgreSQL changes first and the ledger follows.
  *
  * @param at the revision of the order
  * @param confirmations the wanted number of synchronous standbys in the synchronous modes

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the orders in a state, and applies signed ones to it (W3). */
+/**
+ * Reads the value of each {@link Order} from a state, and applies signed orders to a state (W3).
+ */
 public final class OrderChange {
   private OrderChange() {}
 

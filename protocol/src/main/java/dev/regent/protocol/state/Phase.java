@@ -44,10 +44,18 @@ public sealed interface Phase {
       Token token, Session holder, TimelineId timeline, boolean inPlace, Optional<Token> fenced)
       implements Phase {}
 
-  /** The holder has been promoted, and admits clients as far as R6 allows. */
+  /**
+   * The holder has been promoted. It admits clients once enough synchronous standbys have its new
+   * timeline's WAL (R6).
+   */
   record Primary(Token token, Session holder, TimelineId timeline) implements Phase {}
 
-  /** The holder may stop PostgreSQL so that {@code target} takes over (R3). */
+  /**
+   * The holder may stop PostgreSQL so that {@code target} takes over (R3).
+   *
+   * @param immediateOnBound whether it stops in immediate mode if the shutdown takes too long.
+   *     Otherwise the switchover is aborted.
+   */
   record SwitchingOver(
       Token token, Session holder, TimelineId timeline, NodeId target, boolean immediateOnBound)
       implements Phase {}

@@ -9,10 +9,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The profile that an operator has set for a running cluster. It overrides the nodes' files (V8).
+ * The timing profile that an operator has set for a running cluster. It overrides the nodes' files
+ * (V8).
  *
  * @param since the revision of the event that set it
- * @param formerTtl the TTL for a request that names none, because its sender knows of no profile
+ * @param formerTtl the TTL for a lease request that names none, because its sender knows of no
+ *     profile
  */
 public record ProfileOrder(ProfileName name, Revision since, Duration formerTtl) {
 

@@ -12,7 +12,7 @@ import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
 import java.util.Optional;
 
-/** How the events of a restore change the state (B1 to B5). */
+/** How the events of a {@link Restore} change the state (B1 to B5). */
 final class RestoreChange {
   private RestoreChange() {}
 

@@ -190,7 +190,10 @@ public final class StateChange {
             revoked.acceptDataLoss()));
   }
 
-  /** Fencing follows a revocation. For a resuming holder, it is also the revocation (H6). */
+  /**
+   * Records that the revoked holder's machine is off. For a resuming holder, the event also revokes
+   * it (H6).
+   */
   private static DatabaseState fenced(DatabaseState state, LedgerEvent.PrimaryFenced fenced) {
     Phase.Revoked revoked =
         state.phase() instanceof Phase.Resuming resuming
@@ -250,8 +253,8 @@ public final class StateChange {
   }
 
   /**
-   * Records a planned tightening. The planned rule must keep the promise of the current synchronous
-   * set, because PostgreSQL changes before the ledger does (S1).
+   * Records a plan for a stricter synchronous set. The planned rule must keep the promise of the
+   * current set, because PostgreSQL changes before the ledger does (S1).
    */
   private static DatabaseState planned(
       DatabaseState state, Revision revision, LedgerEvent.SyncPlanned planned) {

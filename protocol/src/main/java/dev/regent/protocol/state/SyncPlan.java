@@ -5,8 +5,9 @@ import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
 
 /**
- * A tightening of the synchronous set that is under way (S1). PostgreSQL uses {@code rule} first,
- * and the primary then reads its WAL position. The ledger moves to {@code target} when a report
- * that has obeyed {@code plannedAt} shows enough members past that position.
+ * A change to a stricter synchronous set that is under way (S1). PostgreSQL uses {@code rule}
+ * first, and the primary then reads its WAL position. The ledger moves to {@code target} when the
+ * primary reports that it has obeyed {@code plannedAt}, and that enough members are past that
+ * position.
  */
 public record SyncPlan(Revision plannedAt, SyncRule rule, SyncSet target) {}

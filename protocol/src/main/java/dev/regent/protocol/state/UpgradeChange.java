@@ -90,8 +90,8 @@ public final class UpgradeChange {
 
   private static DatabaseState committed(DatabaseState state, Revision revision) {
     Optional<OnlineProgress> online = state.upgrade().flatMap(Upgrade::online);
-    // In an online upgrade, the copies are complete as soon as the primary has stopped, so this one
-    // event both revokes the primary and commits the switch.
+    // In an online upgrade, the second servers have all the data as soon as the primary has
+    // stopped, so this one event both revokes the primary and commits the switch.
     DatabaseState revoked = online.isPresent() ? sealed(state, revision) : state;
     Invariants.require(revoked.phase() instanceof Phase.Revoked, "no old server has a token (U4)");
     Upgrade before = in(state, online.isPresent() ? Stage.STOPPING : Stage.LINKING);
@@ -104,9 +104,9 @@ public final class UpgradeChange {
   }
 
   /**
-   * Returns whether the version that served before a committed switch still has all the data (U4).
-   * In an upgrade in place, the versions share their files, so no node with the new version may
-   * have been granted the primary role.
+   * Returns whether a committed switch can be undone, because the version that served before it
+   * still has all the data (U4). In an upgrade in place, the versions share their files, so that
+   * holds only until a node with the new version is granted the primary role.
    */
   public static boolean canUndoSwitch(DatabaseState state) {
     Optional<Upgrade> upgrade = state.upgradeIn(Stage.SWITCHING);
@@ -198,8 +198,9 @@ public final class UpgradeChange {
   }
 
   /**
-   * Ends an online upgrade when another node becomes the primary. The copies may have changes that
-   * this node lacks, and it does not have their replication slots (U7).
+   * Ends an online upgrade when another node becomes the primary. The nodes' second servers, which
+   * run the other major version, may have changes that the new primary lacks, and it does not have
+   * their replication slots (U7).
    */
   static DatabaseState servedBy(DatabaseState state, Revision revision, NodeId primary) {
     return state

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * The voters, and the revision at which this set was established (L7).
  *
- * @param since the revision of the genesis, or of the change that made this set
- * @param former the voters before the newest one joined, present until that one votes. Until then a
- *     majority of either set decides, because the new voter may never appear (M2).
+ * @param since the revision of the ledger's first entry, or of the change that made this set
+ * @param former the voters before the newest voter joined, present until that voter votes. Until
+ *     then a majority of either set decides, because the new voter may never appear (M2).
  * @param left the voters that left most recently. They still vote wherever an older set counts
  *     them, and can join again only with a new journal (M3, M5).
  */
@@ -77,8 +77,9 @@ public record VoterSet(
   }
 
   /**
-   * Returns whether the voters that meet the condition are a majority. Any two majorities share a
-   * voter, even if one is of the set before a voter joined and the other of the set after.
+   * Returns whether the voters that meet the condition are a majority of this set or, while a
+   * change is open, of the former set. That is safe because the sets differ by one voter, so any
+   * two such majorities share a voter.
    */
   public boolean isMajority(Predicate<Voter> condition) {
     return isMajorityOf(voters, condition)

@@ -25,7 +25,10 @@ final class WitnessChange {
             .map(old -> new WitnessWal(old.plan(), old.enabled(), Optional.of(store))));
   }
 
-  /** Forgets a witness that was disabled or removed, as soon as no commit depends on it. */
+  /**
+   * Removes the record of a witness whose WAL store was disabled, or that is no longer a member, as
+   * soon as no commit depends on it.
+   */
   static DatabaseState tidied(DatabaseState state) {
     boolean isOver =
         state

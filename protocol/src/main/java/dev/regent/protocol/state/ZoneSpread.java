@@ -13,7 +13,10 @@ import java.util.Optional;
  */
 public record ZoneSpread(DatabaseState state, NodeId primary) {
 
-  /** Returns the lowest k that puts each commit into two zones, or nothing if no k does. */
+  /**
+   * Returns the lowest number of confirmations from these standbys that puts each commit into two
+   * zones, or nothing if no number does.
+   */
   public Optional<Integer> confirmations(List<NodeId> members) {
     List<Zone> possible = state.zone(primary).map(List::of).orElseGet(state::zones);
     return possible.stream()

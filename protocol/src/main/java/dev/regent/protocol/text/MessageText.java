@@ -12,7 +12,7 @@ public final class MessageText {
 
   private MessageText() {}
 
-  /** The text as a reader may see it: without secrets, and of a readable length. */
+  /** Returns the text with its secrets hidden, and shortened to {@link Limit#MESSAGE_BYTES}. */
   public static String forReaders(String text) {
     return shorten(Secrets.hide(text), Limit.MESSAGE_BYTES);
   }

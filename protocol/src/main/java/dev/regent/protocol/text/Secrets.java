@@ -8,15 +8,17 @@ import java.util.regex.Pattern;
  * output.
  *
  * <p>Commands, statements and pg_hba.conf lines are hidden whole, because a secret in them can have
- * any form. Elsewhere it is recognized by the name in front of it. When the end of a secret is
- * uncertain, the rest of the line is hidden. {@link TranslatedLog} covers other languages than
+ * any form. Elsewhere a secret is recognized by the name in front of it. When the end of a secret
+ * is uncertain, the rest of the line is hidden. {@link TranslatedLog} covers languages other than
  * English.
  */
 public final class Secrets {
   /** Stands in for a secret. */
   public static final String HIDDEN = "***";
 
-  /** PostgreSQL starts each further line of a log entry with a tab. */
+  /**
+   * Matches the rest of a log entry. PostgreSQL starts each further line of an entry with a tab.
+   */
   private static final String REST_OF_ENTRY = "(?:[^\\n]++|\\n\\t)*+";
 
   private static final String WORD =

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
  * uncertain counts as translated.
  */
 final class TranslatedLog {
-  /** A label and its message. A few translations have no spaces after the colon. */
+  /**
+   * Matches a log entry's label, such as ERROR, and its message. A few translations have no spaces
+   * after the colon.
+   */
   private static final Pattern ENTRY =
       Pattern.compile(
           "((?<![\\p{L}&&[^a-z]])([\\p{L}&&[^a-z]]++)\\)? ?:(?:  |(?<=AYRINTI:|SORGU:|ORTAM:|쿼리:)))"
@@ -31,7 +34,10 @@ final class TranslatedLog {
               + " KATASTROFALNY PANICO PANIK PANIKA ВАЖНО ОШИБКА ПАНИКА ПОМИЛКА ФАТАЛЬНО"
               + " შეცდომა ფატალური 致命錯誤 致命错误 錯誤 错误 오류 치명적오류");
 
-  /** Several languages also use some of these. */
+  /**
+   * The English labels. Several translations use some of them too, so a label alone does not prove
+   * that an entry is in English.
+   */
   private static final List<String> ENGLISH_LABELS =
       words("DEBUG INFO NOTICE LOG WARNING ERROR FATAL PANIC DETAIL HINT CONTEXT LOCATION");
 

@@ -7,7 +7,9 @@ import dev.regent.protocol.SystemId;
 import java.util.Optional;
 
 /**
- * The latest upgrade of PostgreSQL, whether it is under way or has ended (U1 to U9).
+ * The latest upgrade of PostgreSQL, whether it is under way or has ended (U1 to U9). In an online
+ * upgrade, each data node has a copy: a second PostgreSQL server that runs the major version that
+ * clients are not using.
  *
  * @param id the revision at which the upgrade started
  * @param previous the system identifier of the old version

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a primary reports about its stream to the witness.
+ * What a primary reports about its relay, which streams its WAL to the witness's WAL store.
  *
  * @param store present once the store has all WAL that existed when the relay connected
- * @param start where the store began when the relay connected. A standby that lacks WAL before it
- *     cannot take over from the store. Only the status uses it.
+ * @param start where the store's WAL began when the relay connected. A standby that lacks earlier
+ *     WAL cannot take over from the store. Only the status uses this value.
  */
 public record RelayReport(
     Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage, Optional<Lsn> start) {

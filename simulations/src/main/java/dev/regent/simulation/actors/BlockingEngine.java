@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Offers the engine model through the daemon's blocking interface. Only strands may call it. */
+/**
+ * Offers the {@link EngineModel} through the daemon's blocking interface. Only a {@link Strand} may
+ * call it.
+ */
 final class BlockingEngine implements Engine {
   private final DaemonProcess process;
   private final Strands strands;

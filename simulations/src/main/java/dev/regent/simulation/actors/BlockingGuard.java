@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Offers a simulated guard through the daemon's blocking interface. As in the real client, a guard
- * that does not answer in time counts as lost. Only strands may call it.
+ * that does not answer in time counts as lost. Only a {@link Strand} may call it.
  */
 final class BlockingGuard extends CommandedGuard {
   private final DaemonProcess process;

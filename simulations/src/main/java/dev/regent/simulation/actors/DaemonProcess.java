@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * The simulated process of an actor system. Its tasks and timers run as events on the simulator's
- * agenda.
+ * agenda, which is its queue of future events.
  *
  * <p>A task never runs at once, but later, in an order that depends on the seed. No task runs while
  * the process is frozen or after it has died.
@@ -43,7 +43,7 @@ final class DaemonProcess extends Setup {
     return new DaemonProcess(parts, failuresPerMille, Runnable::run);
   }
 
-  /** Returns a process whose actors may block, because each task runs on a strand. */
+  /** Returns a process whose actors may block, because each task runs on a {@link Strand}. */
   static DaemonProcess blocking(Parts parts, Strands strands) {
     return new DaemonProcess(parts, 0, strands::run);
   }

@@ -15,7 +15,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The strands of one simulated process, and the calls in which they block. */
+/**
+ * The simulated threads ({@link Strand}) of one simulated process, and the calls in which they
+ * block.
+ */
 final class Strands implements Workers {
   private final Sim sim;
   private final NodeClock clock;
@@ -118,7 +121,10 @@ final class Strands implements Workers {
       this.owner = owner;
     }
 
-    /** Stores the answer. The owner resumes a little later, because the caller may be a strand. */
+    /**
+     * Stores the answer. The waiting strand resumes a little later, because the caller may be
+     * another strand, and only the simulator may resume a strand.
+     */
     void fill(T given) {
       content = given;
       if (waiting) {
