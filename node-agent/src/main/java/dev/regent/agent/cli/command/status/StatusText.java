@@ -30,7 +30,7 @@ public final class StatusText {
   /**
    * Creates the formatter for a status.
    *
-   * @param ailing the reasons that voters give for their replicas being down
+   * @param ailing each voter whose replica of the ledger is down, with the reason
    */
   StatusText(JsonObject status, List<String> ailing) {
     this.status = status;
@@ -107,7 +107,7 @@ public final class StatusText {
     return table.lines();
   }
 
-  /** Returns the state of each voter's daemon in Akka Cluster, and when it was last downed. */
+  /** Returns the Akka Cluster state of each voter's daemon, and when Akka last marked it down. */
   private String membership() {
     return status.objects("membership").stream()
         .map(member ->
@@ -126,7 +126,7 @@ public final class StatusText {
         .collect(Collectors.joining(", "));
   }
 
-  /** Returns the profile and the length of its lease, unless an older release answered. */
+  /** Returns the timing profile and the length of its lease, unless an older release answered. */
   public static Optional<String> profile(JsonObject status) {
     return status
         .object("lease")
@@ -205,7 +205,7 @@ public final class StatusText {
     return node.is("reportFresh") ? "held" : "was held";
   }
 
-  /** Describes the progress of a node's {@code copy}. */
+  /** Describes the progress of copying files, from a {@code copy} object of the status. */
   public static String copying(JsonObject copy) {
     return "copying, %s %%%s"
         .formatted(
@@ -213,7 +213,7 @@ public final class StatusText {
             copy.number("leftMs").map(Units::time).map(" (%s left)"::formatted).orElse(""));
   }
 
-  /** Describes the long step that a node is in. Release 0.4.0 shows only a {@code copy}. */
+  /** Describes a node's long step, such as a recovery. Release 0.4.0 shows only a {@code copy}. */
   public static Optional<String> progress(JsonObject node) {
     return node.object("progress")
         .map(step -> step.shown("text"))
