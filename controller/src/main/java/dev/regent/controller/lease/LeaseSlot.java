@@ -14,15 +14,18 @@ import java.util.Optional;
  * time.
  */
 public sealed interface LeaseSlot {
-  /** The slot has never been granted, or its holder has released it. */
+  /**
+   * The slot has never been granted, its holder has released it, or the voter has cleared it after
+   * it expired.
+   */
   record Empty() implements LeaseSlot {}
 
   /** The voter has restarted, and may have granted the slot to a token before that (V3). */
   record Unknown(MonotonicTime until) implements LeaseSlot {}
 
   /**
-   * The slot is granted to a token until the given time. It keeps this value after it expires, so
-   * that a renewal can be distinguished from a first request.
+   * The slot is granted to a token until the given time. The slot may still have this value after
+   * that time, until the voter clears it.
    */
   record Held(Token token, Session session, MonotonicTime until) implements LeaseSlot {}
 

@@ -34,8 +34,9 @@ final class RoleControl {
   private RoleControl() {}
 
   static void act(Turn turn, Leadership.Leading leading) {
-    // This node has moved, and a majority has answered at the addresses in its configuration file.
-    // Those addresses are therefore right, and are recorded in the ledger (M19).
+    // This node's address has changed, and a majority has answered at the addresses in its
+    // configuration file. Those addresses are therefore right, and are recorded in the ledger
+    // (M19).
     if (turn.setup().hasMoved(leading.committed().state())) {
       Proposals.recordMembers(turn);
       return;
@@ -143,8 +144,8 @@ final class RoleControl {
   }
 
   /**
-   * Transfers the leadership. This voter stops leading first, and does not stand for three election
-   * timeouts (R7).
+   * Transfers the leadership. This voter stops leading first, and starts no election for three
+   * election timeouts (R7).
    */
   private static void handOver(Turn turn, NodeId to) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
@@ -153,7 +154,11 @@ final class RoleControl {
     turn.send(to, new Message.HandOver(leading.term()));
   }
 
-  /** Takes from a report the health of the standbys, and when the agent last heard this leader. */
+  /**
+   * Updates the leader's memory from a report: the health of the standbys, and when the agent last
+   * heard this leader. If the primary has stopped for a switchover, it also asks the target to
+   * report.
+   */
   static void reported(Turn turn, Leadership.Leading leading, NodeReport report) {
     switch (leading.committed().state().phase()) {
       case Phase.Primary primary when report.session().equals(primary.holder()) ->

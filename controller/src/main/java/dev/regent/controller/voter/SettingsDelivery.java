@@ -16,7 +16,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides when a leader sends large settings, and when it only refers to them (M18).
+ * Decides when a leader sends large PostgreSQL settings in full, and when it only refers to them
+ * (M18).
  *
  * <p>The settings are sent to a receiver that lacks them, and are sent again only after that
  * receiver has answered. They therefore do not slow a failover, do not delay lease renewals, and do
@@ -25,7 +26,10 @@ import java.util.Optional;
 final class SettingsDelivery {
   private SettingsDelivery() {}
 
-  /** The first Accept of {@code entry}, for voters that have the entry {@code before} it. */
+  /**
+   * Returns the first Accept of {@code entry}. It omits large settings that a voter already has
+   * from the entry {@code before}.
+   */
   static Message.Accept proposal(Turn turn, Entry before, Entry entry) {
     if (changesLargeSettings(entry)) {
       turn.setup().audience().forEach(node -> sentToVoter(turn, node));
@@ -43,7 +47,7 @@ final class SettingsDelivery {
     }
   }
 
-  /** Answers a voter that could not restore the newest entry. */
+  /** Sends the whole newest entry to a voter that lacks the settings to which that entry refers. */
   static void wanted(Turn turn, NodeId from, Message.EntryWanted wanted) {
     if (turn.leadership() instanceof Leadership.Leading leading
         && leading.latest().revision().equals(wanted.revision())) {

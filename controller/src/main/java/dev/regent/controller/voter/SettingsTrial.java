@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Asks every reachable data node to check new settings before they are proposed, so that an invalid
- * value never reaches a running server (M14, M16). A check ends with the leader's term.
+ * Asks every data node that reports and is not in maintenance to check new settings before they are
+ * proposed, so that an invalid value does not reach a running server (M14, M16). A check ends with
+ * the leader's term.
  */
 final class SettingsTrial {
   /**

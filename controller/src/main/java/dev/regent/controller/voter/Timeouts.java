@@ -78,7 +78,7 @@ final class Timeouts {
     }
   }
 
-  /** Sends this voter's slot to the leader without waiting for the next heartbeat. */
+  /** Reports this voter's lease slot to the leader without waiting for the next heartbeat. */
   static void tellLeader(Turn turn) {
     if (turn.leadership() instanceof Leadership.Following following
         && following.leader().isPresent()

@@ -85,7 +85,7 @@ final class Turn {
     return replica;
   }
 
-  /** Returns this voter's identity as it appears in a vector of voters. */
+  /** Returns this voter's identity, with its machine, as a list of voters records it. */
   Voter signature() {
     return new Voter(setup().self(), replica().incarnation().orElseThrow(), setup().machine());
   }
@@ -170,7 +170,10 @@ final class Turn {
     proposer = Optional.of(ask);
   }
 
-  /** Forgets the proposing command, because its event is committed or its outcome is unknown. */
+  /**
+   * Forgets the command that the pending proposal carries out, because its event is committed or
+   * its outcome is unknown.
+   */
   void proposedFor() {
     proposer = Optional.empty();
   }
@@ -181,8 +184,8 @@ final class Turn {
   }
 
   /**
-   * Adds an event to persist, and continues as if it were durable. The actor sends nothing until it
-   * is.
+   * Adds an event to persist, and continues as if it were durable. Until it is, the actor sends
+   * only the messages of {@link #sendEarly}.
    */
   void persist(JournalEvent event) {
     persist.add(event);
@@ -192,7 +195,7 @@ final class Turn {
       Duration suspectTime = setup.lease().suspectTime();
       setup = setup.by(entry.state());
       if (setup.lease().suspectTime().compareTo(suspectTime) < 0) {
-        // The holder may not have heard of the shorter profile yet, so the count of its silence
+        // The holder may not have heard of the shorter timings yet, so the count of its silence
         // restarts (V8).
         watch = watch.renewed(now);
       }

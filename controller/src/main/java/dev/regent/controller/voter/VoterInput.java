@@ -31,7 +31,10 @@ public sealed interface VoterInput {
   /** An operator gave this node a command. It is answered with {@link Effect.Answer}. */
   record Asked(long id, Command command) implements VoterInput {}
 
-  /** Akka Cluster's view of the daemons has changed. It can only delay planned changes (R8). */
+  /**
+   * Akka Cluster's view of the daemons has changed. It affects only the timing of decisions (R8,
+   * G6).
+   */
   record MembershipChanged(Map<NodeId, Membership.State> view) implements VoterInput {}
 
   /**

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  *
  * @param order all voters in the order in which they stand for election: witnesses first, then by
  *     name
- * @param settingsHash the hash of the shared settings (L6)
+ * @param settingsHash the hash of the settings that must be equal on all nodes (L6)
  * @param machine identifies this machine (L6)
  * @param members all nodes of the database, from this node's configuration file or from the ledger
- * @param overridden the timings of this node's configuration file, while the ledger's profile
- *     overrides them
+ * @param overridden the timings of this node's configuration file, while the ledger's timing
+ *     profile overrides them
  */
 public record VoterSetup(
     NodeId self,

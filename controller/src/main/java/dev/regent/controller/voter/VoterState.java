@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The complete state of a voter. Only {@code replica} is durable.
+ * The complete state of a voter. Only {@code replica}, its copy of the ledger, is durable.
  *
  * @param highestTerm the highest term promised or seen. A candidacy uses the next one (L1).
  * @param watch tracks the renewals of the current token (R1)
- * @param asks the commands that are waiting for the pending proposal to finish
- * @param formation the exchange that this voter is running before the formation (L6)
+ * @param asks the commands that are waiting for the leader's decision
+ * @param formation this voter's current attempt to form a new ledger (L6; see {@link Formation})
  * @param leaderMemory what the voter remembers while it leads
  * @param proposer the command that the pending proposal carries out
  */
@@ -94,7 +94,10 @@ public record VoterState(
       List<NodeId> asked,
       SortedMap<NodeId, List<String>> answers) {}
 
-  /** A running formation exchange, with the voters that have confirmed the vector so far. */
+  /**
+   * An attempt to form a new ledger. {@code vector} lists the founding voters, and {@code
+   * confirmed} those that have confirmed that list so far.
+   */
   public record Exchange(
       long number, List<Voter> vector, List<Voter> confirmed, MonotonicTime startedAt) {}
 
@@ -142,10 +145,10 @@ public record VoterState(
   /**
    * Returns this voter's lease slot, and how long the holder has been silent (R1, V3).
    *
-   * <p>Only a voter reports its slot as free. A learner's slot is empty, but the learner does not
-   * know what its previous incarnation granted. Suppose that a journal is lost, {@code
-   * VoterReplaced} is committed, and a revocation follows before the learner hears of its
-   * admission. A report of a free slot would then end the wait while a majority still holds the
+   * <p>Only a voter reports its slot as free. A learner, which does not vote yet, has an empty
+   * slot, but does not know what it granted under its previous journal. Suppose that a journal is
+   * lost, {@code VoterReplaced} is committed, and a revocation follows before the learner hears of
+   * its admission. A report of a free slot would then end the wait while a majority still holds the
    * token.
    */
   public SlotReport slotReport(MonotonicTime now) {
@@ -188,8 +191,8 @@ public record VoterState(
 
   /**
    * Returns what this node tells the other site, or nothing while its newest entry is only
-   * proposed. A handover that is announced and then never committed would leave both sites active
-   * (X2).
+   * proposed. A switchover between the sites that is announced and then never committed would leave
+   * both sites active (X2).
    */
   public Optional<SiteReport> siteReport() {
     return committedState().flatMap(this::siteReport);

@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The actor around one data node's agent. It reads the clock, passes inputs to the pure core and
- * carries out the resulting effects. It makes no decisions itself.
+ * The actor around one data node's agent. It reads the clock, passes inputs to the pure functions
+ * of {@link Agent} and carries out the resulting effects. It makes no decisions itself.
  *
  * <p>If the guard is lost, the daemon is told to exit. An unexpected exception stops the actor; the
  * daemon then exits, and the guard enforces the lease's deadline (H3).
@@ -36,7 +36,10 @@ public final class AgentActor {
   private AgentState state;
   private int quickProbes;
 
-  /** When the timer expires next. Most steps do not change that, and need not set it again. */
+  /**
+   * When the timer expires next. Most steps do not change that time, and then need not set the
+   * timer again.
+   */
   private Optional<MonotonicTime> alarm = Optional.empty();
 
   private AgentActor(

@@ -158,8 +158,8 @@ final class AgentEffectRunner {
 
   /**
    * Interrupts the running jobs and starts no more. To the agent, the next job then never ends, as
-   * if the engine hung. That is safe, because fencing needs no job (H2), and the guard still
-   * enforces its deadline (H3).
+   * if PostgreSQL's tools hung. That is safe, because fencing needs no job (H2), and the guard
+   * still enforces its deadline (H3).
    */
   void suspendJobs() {
     suspended = true;
@@ -181,7 +181,8 @@ final class AgentEffectRunner {
   }
 
   /**
-   * Reports the job's end even after an Error, because the agent starts no other job until then.
+   * Runs a job, and reports its end even after an Error, because the agent starts no other job
+   * until then.
    */
   private void work(Job job, Consumer<JobResult> end) {
     try {

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * What the voter on an agent's own node knows.
  *
- * @param formation the voter's formation, once it has one (L6)
+ * @param formation the ID of the voter's ledger, once that has been formed (L6)
  * @param nodes all nodes that hold the ledger, including those that this node's configuration file
  *     does not name, because one of them may have become the leader (M8)
  */

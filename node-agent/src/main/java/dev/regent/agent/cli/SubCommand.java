@@ -19,7 +19,9 @@ public interface SubCommand {
   /** Returns what {@code regent help NAME} prints. */
   String usage();
 
-  /** Returns the forms of the command that the shell completion offers. They are optional. */
+  /**
+   * Returns the forms of the command that the shell completion offers. A command need not have any.
+   */
   default List<Syntax> forms() {
     return List.of();
   }

@@ -15,7 +15,7 @@ public record ApiRevision(long term, long index) implements Comparable<ApiRevisi
     return parse(answer.shown("revision"));
   }
 
-  /** Parses the text of any field. */
+  /** Parses a revision from its text. */
   public static ApiRevision parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()

@@ -12,9 +12,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Sends a read to all nodes at once and takes the leader's answer. If that does not arrive soon, it
- * takes the answer of another node that is part of a majority. The next read goes to the same node
- * first, and to the others only if that node does not soon give a final answer.
+ * Sends requests to the nodes of a cluster. A read goes to all nodes at once, and the leader's
+ * answer is used. If that does not arrive soon, the answer of another node that is part of a
+ * majority is used. The next read goes first to the node whose answer was used, and to the others
+ * only if that node does not soon give a final answer (see {@link Read#isFinal}).
  */
 public final class ClusterClient {
   public static final String BASE = "/api/v1/databases";
@@ -185,14 +186,14 @@ public final class ClusterClient {
   }
 
   /**
-   * Leaves out the witnesses of a secured cluster, whatever role they claim. Use it to send a
-   * secret, and to read what a data node will sign or act on.
+   * Returns a client that leaves out the witnesses of a secured cluster, whatever role they claim.
+   * Use it to send a secret, and to read what a data node will sign or act on.
    */
   public ClusterClient withoutWitnesses() {
     return without(node -> node.role() == NodeRole.WITNESS);
   }
 
-  /** Leaves out these nodes of a secured cluster. */
+  /** Returns a client that leaves out these nodes of a secured cluster. */
   public ClusterClient without(Predicate<NodeSettings> unwanted) {
     return new ClusterClient(
         http,
@@ -203,7 +204,7 @@ public final class ClusterClient {
     return named.isEmpty();
   }
 
-  /** Asks only this one of the nodes. */
+  /** Returns a client that asks only this node. */
   public ClusterClient only(URI node) {
     return new ClusterClient(http, List.of(node));
   }

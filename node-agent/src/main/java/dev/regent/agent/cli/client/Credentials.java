@@ -38,7 +38,7 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
               + ENVIRONMENT
               + " names (an administrator creates one with regent token)");
     }
-    // A data node's key has every permission.
+    // A data node's key has every permission, so it needs no token.
     boolean needsToken = !isRoots || settings.local().postgres().isEmpty();
     return new Credentials(
         isRoots ? NodeKey.tls(settings, (who, key) -> {}) : Optional.empty(),

@@ -73,12 +73,18 @@ public final class HttpTransport implements AutoCloseable {
     idle.close();
   }
 
-  /** Returns whether the address may be used. In a secured cluster, its key must be known. */
+  /**
+   * Returns whether the address may be used. In a secured cluster, the key of the node at that
+   * address must be known.
+   */
   public boolean reaches(URI node) {
     return ways.isEmpty() || ways.containsKey(node);
   }
 
-  /** Returns the node whose key an address must prove. Only a secured cluster has such proof. */
+  /**
+   * Returns the node whose key the server at this address must present. The result is empty in an
+   * unsecured cluster.
+   */
   Optional<NodeSettings> proven(URI address) {
     return Optional.ofNullable(ways.get(address)).map(Way::node);
   }

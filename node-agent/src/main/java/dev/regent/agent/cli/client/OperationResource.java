@@ -6,8 +6,8 @@ import java.util.Optional;
 /** The outcome of an accepted command, as the API's {@code operations} resource reports it. */
 public record OperationResource(JsonObject json) {
   /**
-   * Reads the operation from {@code first}. If that has no record of it or shows a failure, all
-   * nodes are asked, because a node that was offline lacks part of the history.
+   * Reads the operation through the client {@code first}. If that finds no record of it or shows a
+   * failure, all nodes are asked, because a node that was offline lacks part of the history.
    */
   public static Optional<OperationResource> read(
       ClusterClient first, ClusterClient all, String databasePath, ApiRevision accepted) {

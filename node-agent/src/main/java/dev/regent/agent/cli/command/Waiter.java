@@ -65,7 +65,10 @@ public final class Waiter {
     }
   }
 
-  /** Returns whether the condition held in time. It is checked at least once, and at once. */
+  /**
+   * Polls the condition, and returns whether it held in time. The first check happens at once, even
+   * if the time is already up.
+   */
   public boolean until(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       if (!pause()) {

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A command that has subcommands and can also be run without one, as {@code plain}.
+ * A command that has subcommands, and that runs {@code plain} if none is named.
  *
  * @param isEarlierForm recognizes arguments of {@code plain} that only look like those of a
  *     subcommand
