@@ -193,9 +193,9 @@ tests:
   - name: RegentPoolerAddressNotHeld fires only while no node holds the address
     interval: 1m
     input_series:
-      - series: 'regent_pooler_address_held{database="orders",node="a",address="10.0.0.101/24"}'
+      - series: 'regent_pooler_address_held{database="orders",node="w",member="a",address="10.0.0.101/24"}'
         values: 1x4 0x16
-      - series: 'regent_pooler_address_held{database="orders",node="b",address="10.0.0.101/24"}'
+      - series: 'regent_pooler_address_held{database="orders",node="w",member="b",address="10.0.0.101/24"}'
         values: 0x4 1x6 0x9
     alert_rule_test:
       - alertname: RegentPoolerAddressNotHeld

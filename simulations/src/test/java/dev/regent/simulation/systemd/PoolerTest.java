@@ -82,7 +82,9 @@ class PoolerTest extends PooledCluster {
     assertThat(hosts.run(W, client(B, 6432, "user=shop_app dbname=shop", shop)))
         .isEqualTo(hosts.run(W, client(A, 5432, "user=shop_app dbname=shop", shop)));
     assertThat(curlWithBody("http://%s:7480/metrics".formatted(hosts.address(A))))
-        .containsPattern("regent_pooler_up\\{.*node=\"c\",kind=\"read\"} 1\n");
+        .containsPattern("regent_pooler_up\\{[^,]*,node=\"a\",member=\"c\",kind=\"read\"} 1\n")
+        .as("Prometheus rejects the whole answer if a sample repeats a label")
+        .doesNotContainPattern("[{,](\\w+)=.*,\\1=");
   }
 
   @Test

@@ -30,14 +30,14 @@ final class PoolerMetrics {
             .flatMap(pooler -> pooler.checks().stream())
             .forEach(check ->
                 metrics.checks.put(
-                    labels + "," + Exposition.label("node", check.node()), check.passes())));
+                    labels + "," + Exposition.label("member", check.node()), check.passes())));
     metrics.write();
     writeAddress(text, statuses);
   }
 
   private static void writeAddress(Exposition text, Map<String, StatusView> statuses) {
     String name = "regent_pooler_address_held";
-    text.head(name, "1 if this node holds the pooler's address.");
+    text.head(name, "1 if this member holds the pooler's address.");
     statuses.forEach((labels, status) -> {
       for (PoolerView pooler :
           status.pooler().filter(one -> one.address().isPresent()).stream().toList()) {
@@ -47,7 +47,7 @@ final class PoolerMetrics {
               String.join(
                   ",",
                   labels,
-                  Exposition.label("node", check.node()),
+                  Exposition.label("member", check.node()),
                   Exposition.label("address", pooler.address().orElseThrow())),
               Optional.of(pooler.addressHolder().equals(Optional.of(check.node())) ? 1 : 0));
         }
@@ -58,7 +58,7 @@ final class PoolerMetrics {
   private void write() {
     gauge(
         "regent_pooler_up",
-        "1 if this port of this node is serving or paused.",
+        "1 if this port of this member is serving or paused.",
         port -> port.state().matches("serving|paused") ? 1 : 0);
     gauge(
         "regent_pooler_paused",
@@ -75,7 +75,7 @@ final class PoolerMetrics {
         port -> port.longestWaitMs() / 1000.0);
     gauge("regent_pooler_servers", "Connections to PostgreSQL.", PortView::servers);
     String available = "regent_pooler_available";
-    text.head(available, "1 if this node's check /pooler passes.");
+    text.head(available, "1 if this member's check /pooler passes.");
     checks.forEach((labels, passes) -> text.sample(available, labels, Optional.of(passes ? 1 : 0)));
   }
 
@@ -86,6 +86,6 @@ final class PoolerMetrics {
 
   private static String labels(PortView port) {
     return ",%s,%s"
-        .formatted(Exposition.label("node", port.node()), Exposition.label("kind", port.kind()));
+        .formatted(Exposition.label("member", port.node()), Exposition.label("kind", port.kind()));
   }
 }
