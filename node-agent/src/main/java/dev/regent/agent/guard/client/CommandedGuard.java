@@ -19,14 +19,14 @@ import java.util.Optional;
  * provides the transport, which differs between the daemon and the simulator.
  */
 public abstract class CommandedGuard implements Guard {
-  /**
-   * The timeout of commands that the guard answers from memory. It also applies to an arming that
-   * ends a pause, although the guard writes to disk for that.
-   */
+  /** The timeout of commands that the guard answers from memory. */
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   /** The timeout of commands that write to disk, fork, change an address or kill processes. */
   private static final Duration DEED = Duration.ofSeconds(6);
+
+  /** Empty until this daemon has paused or armed the guard. */
+  private volatile Optional<Boolean> isPaused = Optional.empty();
 
   /**
    * Sends a command and waits for its answer.
@@ -54,7 +54,13 @@ public abstract class CommandedGuard implements Guard {
 
   @Override
   public Answer arm(Token token, MonotonicTime deadline) {
-    return answer(new GuardCommand.Arm(new Armed(token, deadline)), ANSWER);
+    // An arming that ends a pause waits for the disk.
+    Duration limit = isPaused.orElseGet(() -> holding().paused()) ? DEED : ANSWER;
+    Answer answer = answer(new GuardCommand.Arm(new Armed(token, deadline)), limit);
+    if (answer instanceof Answer.Done) {
+      isPaused = Optional.of(false);
+    }
+    return answer;
   }
 
   @Override
@@ -97,7 +103,9 @@ public abstract class CommandedGuard implements Guard {
 
   @Override
   public Answer pause(boolean paused) {
-    return answer(new GuardCommand.Pause(paused), DEED);
+    Answer answer = answer(new GuardCommand.Pause(paused), DEED);
+    isPaused = Optional.of(paused || !(answer instanceof Answer.Done));
+    return answer;
   }
 
   protected static Answer translate(dev.regent.agent.guard.core.Answer answer) {
