@@ -131,7 +131,8 @@ public final class AddressFilter {
   }
 
   /**
-   * Attaches the filter to a listening socket. Connections that it accepts later inherit it.
+   * Attaches the filter to a listening socket. Connections that it accepts later inherit it. An
+   * empty list admits every host.
    *
    * @return whether the kernel accepted the filter
    */
@@ -172,7 +173,7 @@ public final class AddressFilter {
       }
       program.add(new Instruction(RETURN, WHOLE, 0));
     }
-    program.add(new Instruction(RETURN, 0, 0));
+    program.add(new Instruction(RETURN, admitted.isEmpty() ? WHOLE : 0, 0));
     return program;
   }
 }

@@ -79,6 +79,9 @@ public final class PeerSockets {
   /** The addresses that the listening sockets admit. */
   private List<InetAddress> filtered = List.of();
 
+  /** Once a socket has a filter, an empty list must replace it with one that admits every host. */
+  private boolean hasFiltered;
+
   PeerSockets(Set<Integer> ports, Optional<AddressFilter> filter) {
     this.ports = ports;
     this.filter = filter;
@@ -171,6 +174,7 @@ public final class PeerSockets {
     if (!admitted.equals(filtered)) {
       settled = Map.of();
       filtered = admitted;
+      hasFiltered = true;
     }
     int found = 0;
     try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(DESCRIPTORS)) {
@@ -186,7 +190,7 @@ public final class PeerSockets {
           if (isPeers && setUp(socket)) {
             found++;
           }
-          if (isPeers && far == 0 && !admitted.isEmpty()) {
+          if (isPeers && far == 0 && hasFiltered) {
             admit(socket, admitted);
           }
           if (isPeers || far != 0) {

@@ -38,6 +38,33 @@ class AddressFilterTest {
   }
 
   @Test
+  void aNewNameThatDoesNotResolveLiftsTheFilter() throws IOException {
+    List<String> hosts = new ArrayList<>(List.of("127.0.77.2"));
+    AddressFilter filter =
+        new AddressFilter(
+            () -> hosts,
+            host -> {
+              if (host.equals("b")) {
+                throw new UnknownHostException(host);
+              }
+              return new InetAddress[] {InetAddress.ofLiteral(host)};
+            });
+    try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName("127.0.77.1"))) {
+      PeerSockets sockets = new PeerSockets(Set.of(server.getLocalPort()), Optional.of(filter));
+      filter.resolve();
+      sockets.look();
+      assertThatThrownBy(() -> call(server, "127.0.77.9"))
+          .isInstanceOf(SocketTimeoutException.class);
+
+      hosts.add("b");
+      filter.resolve();
+      sockets.look();
+
+      call(server, "127.0.77.9");
+    }
+  }
+
+  @Test
   void ipv6AddressesAreFilteredToo() throws IOException {
     assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null);
     List<String> hosts = new ArrayList<>(List.of("127.0.77.2", "::2", "1::1"));
