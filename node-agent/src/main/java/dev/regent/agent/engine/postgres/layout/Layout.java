@@ -113,6 +113,11 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return directory.resolveSibling(directory.getFileName() + ".regent_" + suffix);
   }
 
+  /** Returns the file that records whether the data directory has damaged pages (Q1). */
+  public Path pageRecord() {
+    return beside(data(), "pages");
+  }
+
   /** Returns the suffix of the directories that an online upgrade makes for a major version. */
   public static String versionSuffix(int major) {
     return "version_" + major;

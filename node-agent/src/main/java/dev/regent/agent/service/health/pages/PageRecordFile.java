@@ -21,7 +21,12 @@ record PageRecordFile(Layout layout) {
   private static final Logger LOG = LoggerFactory.getLogger(PageRecordFile.class);
 
   private Path file() {
-    return Layout.beside(layout.data(), "pages");
+    return layout.pageRecord();
+  }
+
+  /** Returns false after the data directory has been overwritten in place. */
+  boolean exists() throws IOException {
+    return layout.files().exists(file());
   }
 
   /**

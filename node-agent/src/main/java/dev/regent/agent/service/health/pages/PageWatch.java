@@ -95,6 +95,10 @@ public final class PageWatch {
   }
 
   public synchronized void observe(Facts now) throws IOException {
+    if (stored.isPresent() && !file.exists()) {
+      stored = Optional.empty();
+      known = Optional.empty();
+    }
     String directory = file.currentDirectory();
     boolean verifiable = now.checksums() && !server.layout().mayHaveEncryptedPages();
     facts = Optional.of(new Facts(verifiable, now.lastFailure(), now.megabytesPerSecond()));

@@ -9,12 +9,14 @@ import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.TestVolumes;
 import dev.regent.agent.engine.postgres.VolumeLayouts;
 import dev.regent.agent.linux.files.TestFiles;
+import dev.regent.agent.service.health.pages.PageWatch;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -166,10 +168,15 @@ class InPlaceCopyTest {
     assertThat(b.warning(WarningCode.MOUNT_POINT)).contains("regent reinit --in-place");
     StandbyTest.assertRefused(b.run(copy(false)), "mount-point");
     a.insert(2);
+    PageWatch pages = new PageWatch(b.engine.server(), List::of);
+    pages.observe(new PageWatch.Facts(true, Instant.now().plusSeconds(1), 0));
+    assertThat(pages.report().orElseThrow().damaged()).isTrue();
     volumes.leaveFree(point, LITTLE);
 
     b.must(copy(true));
 
+    pages.observe(new PageWatch.Facts(true, Instant.EPOCH, 0));
+    assertThat(pages.report().orElseThrow().damaged()).as("the mark of the old files").isFalse();
     assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("2");
     assertThat(b.observe().directoryIntact()).isTrue();
     assertThat(point.resolve("own.crt")).hasContent("certificate");
