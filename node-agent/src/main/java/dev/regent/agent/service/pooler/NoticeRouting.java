@@ -52,8 +52,9 @@ record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Route
   @Override
   public Optional<Drain> drain() {
     return notices.entrySet().stream()
+        .sorted(Comparator.comparing(one -> one.getValue().offer() != RouteNotice.Offer.WRITES))
         .flatMap(one -> one.getValue().drain().map(id -> new Drain(one.getKey(), id)).stream())
-        .min(Comparator.comparingLong(Drain::id));
+        .findFirst();
   }
 
   /** Returns the primary's notice, whose settings and list of servers are the ones that count. */

@@ -41,8 +41,8 @@ interface Routes {
   boolean isDeposed(NodeId node);
 
   /**
-   * Returns the request of a node that is about to stop its server. If there are several, a data
-   * node prefers the primary's, and an {@link ApplicationPooler} takes the one with the lowest ID.
+   * Returns the request of a node that is about to stop its server. If there are several, the
+   * primary's comes first.
    */
   Optional<Drain> drain();
 }

@@ -63,6 +63,14 @@ class ApplicationMachineTest {
   }
 
   @Test
+  void thePrimarysDrainRequestComesBeforeThatOfAStandby() {
+    var notices = new LinkedHashMap<>(Map.of(B, notice(Offer.READS, Optional.of(1L))));
+    notices.put(A, notice(Offer.WRITES, Optional.of(7L)));
+
+    assertThat(new NoticeRouting(notices).drain()).contains(new Routes.Drain(A, 7));
+  }
+
+  @Test
   void readersUseThePrimaryWhenNoStandbyOffers() {
     var notices = new LinkedHashMap<>(Map.of(B, notice(Offer.NOTHING, Optional.empty())));
     notices.put(A, notice(Offer.WRITES, Optional.empty()));
