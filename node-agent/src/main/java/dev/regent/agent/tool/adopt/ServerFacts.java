@@ -43,7 +43,11 @@ record ServerFacts(
     sql.rows(SETTINGS).forEach(row -> settings.put(row.get(0), row.get(1)));
     List<String> self =
         sql.rows(
-                "SELECT pg_is_in_recovery(), s.system_identifier, c.timeline_id"
+                "SELECT pg_is_in_recovery(), s.system_identifier,"
+                    // The control file has a new primary's timeline only after its first
+                    // checkpoint.
+                    + " CASE WHEN pg_is_in_recovery() THEN c.timeline_id ELSE"
+                    + " ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END"
                     + " FROM pg_control_system() s, pg_control_checkpoint() c")
             .getFirst();
     return new ServerFacts(

@@ -33,7 +33,9 @@ final class TopologyCheck {
               .endedBy("stop the one whose writes you want to discard: pg_ctl stop -m fast"));
     }
     boolean foreign =
-        own.standby() ? own.timeline() > other.timeline() : other.timeline() > own.timeline();
+        own.standby()
+            ? other.writable() && own.timeline() > other.timeline()
+            : other.timeline() > own.timeline();
     return foreign
         ? Optional.of(
             Finding.obstacle(

@@ -20,6 +20,11 @@ class TopologyCheckTest {
   }
 
   @Test
+  void anotherStandbyMayStillBeOnAnOlderTimeline() {
+    assertThat(of(facts(true, 3), writable(false, "7", 2))).isEmpty();
+  }
+
+  @Test
   void twoPrimariesStandInTheWay() {
     assertObstacle(of(facts(false, 3), writable(true, "7", 3)), "two primaries");
   }
