@@ -15,6 +15,10 @@ public final class ReplacementWait {
   private static final Duration CONNECT_LIMIT = Duration.ofMinutes(2);
   private static final Duration RETRY = Duration.ofMillis(500);
 
+  /** The reasons that name no failing node, and that only another command can end. */
+  private static final String NEEDS_OPERATOR =
+      "\\S+ is drained|no other node may become the primary|the cluster has only .*";
+
   private final OutcomeReporter outcome;
   private final String path;
   private final String node;
@@ -85,15 +89,7 @@ public final class ReplacementWait {
       nextAttempt = outcome.elapsed().plus(RETRY);
     }
     String reasons = String.join("; ", status.texts("notRedundantBecause"));
-    List<String> blamed =
-        Pattern.compile("\\b(?:standby|voter|PostgreSQL on) (\\S+)")
-            .matcher(reasons)
-            .results()
-            .map(one -> one.group(1))
-            .toList();
-    boolean isInMaintenance =
-        blamed.size() == 1 && reasons.contains(" %s is in maintenance".formatted(node));
-    if (isInMaintenance || (!blamed.isEmpty() && !blamed.contains(node))) {
+    if (isFinished(node, status.texts("notRedundantBecause"))) {
       return new CompletionCondition.Progress.Reached(
           "%s has been replaced, but the cluster is not redundant: %s".formatted(node, reasons));
     }
@@ -109,5 +105,23 @@ public final class ReplacementWait {
             "%s makes no progress (%s); check regent status and its log, and run this command again"
                 .formatted(node, reasons))
         : new CompletionCondition.Progress.Going();
+  }
+
+  /**
+   * Returns whether none of the reasons for missing redundancy would end by waiting for the node.
+   */
+  static boolean isFinished(String node, List<String> reasons) {
+    String text = String.join("; ", reasons);
+    List<String> blamed =
+        Pattern.compile("\\b(?:standby|voter|PostgreSQL on) (\\S+)")
+            .matcher(text)
+            .results()
+            .map(one -> one.group(1))
+            .toList();
+    if (blamed.isEmpty()) {
+      return reasons.stream().anyMatch(reason -> reason.matches(NEEDS_OPERATOR));
+    }
+    return !blamed.contains(node)
+        || (blamed.size() == 1 && text.contains(" %s is in maintenance".formatted(node)));
   }
 }
