@@ -72,6 +72,10 @@ record JournalSchema(String journal, String script) {
       }
       statement.execute("INSERT INTO regent_schema (version) VALUES (" + VERSION + ")");
       connection.commit();
+    } catch (SQLException failed) {
+      // Restoring auto-commit would otherwise commit half of the schema.
+      connection.rollback();
+      throw failed;
     } finally {
       connection.setAutoCommit(before);
     }

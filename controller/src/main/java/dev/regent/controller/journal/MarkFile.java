@@ -94,6 +94,8 @@ public final class MarkFile implements HighWaterMarkStore {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       channel.write(line, 0);
+      // A damaged file may be longer than the line.
+      channel.truncate(line.limit());
     }
   }
 

@@ -29,7 +29,7 @@ class MarkFileTest {
 
   @Test
   void anotherTextIsNoMarkAndIsReplaced() throws IOException {
-    Files.writeString(directory.resolve("voter.mark"), "incarnation=1\n");
+    Files.writeString(directory.resolve("voter.mark"), "incarnation=1\n".repeat(100));
     MarkFile file = new MarkFile(directory);
     assertThat(file.read()).isEmpty();
     file.keep(MARK);
