@@ -126,7 +126,7 @@ public final class HttpTransport implements AutoCloseable {
     Socket plain = new Socket();
     Connection connection = new Connection(plain, plain);
     try {
-      plain.connect(new InetSocketAddress(node.getHost(), node.getPort()), CONNECT_MILLIS);
+      plain.connect(new InetSocketAddress(host(node), port(node)), CONNECT_MILLIS);
       plain.setSoTimeout(request.patienceMillis());
       if (node.getScheme().equals("https")) {
         connection = new Connection(plain, encrypted(plain, node));
@@ -177,10 +177,22 @@ public final class HttpTransport implements AutoCloseable {
         .orElse("");
   }
 
+  /** {@link URI} finds no host or port if the name's last label begins with a digit. */
+  public static String host(URI node) {
+    return Optional.ofNullable(node.getHost())
+        .orElseGet(() -> node.getAuthority().replaceFirst(":\\d+$", ""));
+  }
+
+  private static int port(URI node) {
+    return node.getHost() != null
+        ? node.getPort()
+        : Integer.parseInt(node.getAuthority().replaceFirst(".*:", ""));
+  }
+
   private Socket encrypted(Socket plain, URI node) throws IOException {
     Optional<SSLSocketFactory> member = Optional.ofNullable(ways.get(node)).map(Way::sockets);
     SSLSocketFactory way = member.orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault());
-    SSLSocket socket = (SSLSocket) way.createSocket(plain, node.getHost(), node.getPort(), true);
+    SSLSocket socket = (SSLSocket) way.createSocket(plain, host(node), port(node), true);
     if (member.isEmpty()) {
       // This is a proxy, whose certificate must match the host name. A node is identified by its
       // key instead, and the name in its certificate is not checked.

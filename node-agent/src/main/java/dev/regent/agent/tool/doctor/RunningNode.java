@@ -18,9 +18,10 @@ public final class RunningNode {
    * could make a starting daemon fail.
    */
   public static Optional<Long> daemon(Path state, Path root) {
-    Path lock = state.resolve(LOCK);
     try (DirectoryStream<Path> processes =
         Files.newDirectoryStream(root.resolve("proc"), "[0-9]*")) {
+      // The kernel shows an open file without symbolic links in its path.
+      Path lock = state.toRealPath().resolve(LOCK);
       for (Path process : processes) {
         if (isJava(process) && hasOpen(process, lock)) {
           return Optional.of(Long.valueOf(process.getFileName().toString()));

@@ -48,6 +48,11 @@ class HttpTransportTest {
     assertThat(JsonObject.parse("{\"a\":[" + "{},".repeat(500_000) + "{}]}")).isEmpty();
   }
 
+  @Test
+  void aHostNameMayEndInALabelThatBeginsWithADigit() {
+    assertThat(HttpTransport.host(URI.create("http://db.1dc:7480"))).isEqualTo("db.1dc");
+  }
+
   private static String why(String bytes) throws IOException {
     return ((NodeReply.Silent) answer(bytes)).why();
   }

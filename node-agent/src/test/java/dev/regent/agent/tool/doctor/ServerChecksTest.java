@@ -72,7 +72,7 @@ class ServerChecksTest {
 
   @Test
   void aDaemonIsFoundByItsLock() throws IOException {
-    Path state = root.resolve("state");
+    Path state = Files.createDirectories(root.resolve("state"));
     Path process = root.resolve("proc/42");
     Files.createDirectories(process.resolve("fd"));
     Files.writeString(process.resolve("comm"), "java\n");
@@ -81,6 +81,8 @@ class ServerChecksTest {
     assertThat(RunningNode.manages(state, root)).isFalse();
     Files.createSymbolicLink(process.resolve("fd/8"), state.resolve(".regent-lock"));
     assertThat(RunningNode.manages(state, root)).isTrue();
+    Path link = Files.createSymbolicLink(root.resolve("link"), state);
+    assertThat(RunningNode.manages(link, root)).isTrue();
     assertThat(RunningNode.manages(root.resolve("other"), root)).isFalse();
   }
 

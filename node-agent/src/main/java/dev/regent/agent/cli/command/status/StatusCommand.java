@@ -4,6 +4,7 @@ import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.Terminal;
 import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.DatabaseSelection;
+import dev.regent.agent.cli.client.HttpTransport;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -58,7 +59,8 @@ public final class StatusCommand extends DatabaseCommand {
    * status over plain HTTP, and on a loopback address that needs no warning.
    */
   static boolean isOpen(URI node) {
-    return "http".equals(node.getScheme()) && !node.getHost().matches("127\\..*|\\[::1]|localhost");
+    return "http".equals(node.getScheme())
+        && !HttpTransport.host(node).matches("127\\..*|\\[::1]|localhost");
   }
 
   /**
