@@ -8,8 +8,9 @@ import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.state.OrderChange;
 
 /**
- * Decides a command with a signed order (W3). The order states a change that the data nodes carry
- * out only if its signature is valid, and each data node verifies the signature itself.
+ * Decides a command with a signed order (W3). An order is a setting, such as the replication mode,
+ * that a data node uses only if the cluster's certificate authority has signed it. Each data node
+ * verifies the signature itself.
  */
 final class OrderRules {
   private OrderRules() {}

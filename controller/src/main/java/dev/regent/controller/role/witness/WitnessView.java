@@ -91,7 +91,7 @@ public record WitnessView(RoleView view, WitnessWal witness) {
 
   /**
    * Returns whether the report's node has sealed the witness's store that the ledger records, so
-   * that the store takes no more WAL, and has fetched its WAL (N5).
+   * that the store refuses WAL from the old primary, and has fetched that store's WAL (N5).
    */
   public static boolean hasFetched(DatabaseState state, NodeReport report) {
     return state

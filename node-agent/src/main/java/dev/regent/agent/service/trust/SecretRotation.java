@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings this data node's passwords and certificate authority to the {@link RotationStage} that the
+ * Brings this data node's passwords and certificate authority to the {@code RotationStage} that the
  * trust list names (A4).
  */
 final class SecretRotation {

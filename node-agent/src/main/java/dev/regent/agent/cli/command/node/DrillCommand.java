@@ -11,7 +11,6 @@ import dev.regent.agent.cli.client.NodeAddresses;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.LocalServers;
 import dev.regent.agent.cli.command.Prompt;
-import dev.regent.agent.cli.command.change.ChangeDefinition;
 import dev.regent.agent.cli.command.change.Patience;
 import dev.regent.agent.cli.syntax.Arguments;
 import dev.regent.agent.cli.syntax.CommonOptions;
@@ -45,6 +44,8 @@ public final class DrillCommand extends DatabaseCommand {
       Option.value("--user", "ROLE", "Connect as this role, which must be able to create a table.");
   private static final Option DBNAME =
       Option.value("--dbname", "NAME", "Connect to this database. The default is the role's name.");
+  private static final Option YES =
+      Option.flag("--yes", "Do not ask for confirmation. A script needs this option.");
   private static final Option ACCEPT_LOSS =
       Option.flag("--accept-data-loss", "Run although replication is asynchronous.");
 
@@ -63,7 +64,7 @@ public final class DrillCommand extends DatabaseCommand {
                 takes its password from PGPASSWORD or ~/.pgpass. The command prints that client's
                 outage, errors and lost rows, and exits with 1 if a row was lost.
                 """,
-                CommonOptions.with(USER, DBNAME, ChangeDefinition.YES, ACCEPT_LOSS))
+                CommonOptions.with(USER, DBNAME, YES, ACCEPT_LOSS))
             .withExamples("regent drill --user app"),
         "Measure a switchover and two failovers on this cluster");
     this.prompt = prompt;
@@ -112,7 +113,7 @@ public final class DrillCommand extends DatabaseCommand {
     String question =
         "The drill interrupts all clients of %s up to six times, for some seconds each. Run it?"
             .formatted(api.database().name());
-    if (!request.arguments().has(ChangeDefinition.YES.name())
+    if (!request.arguments().has(YES.name())
         && (request.json() || !prompt.confirm(question, request.terminal()))) {
       throw new DrillFailed("the drill was not confirmed, so nothing was changed; see --yes");
     }
