@@ -110,7 +110,7 @@ final class AkkaConfig {
     return at;
   }
 
-  /** Returns all TCP ports on which the nodes accept connections from each other. */
+  /** Returns the TCP ports of the actor systems: each node's cluster port and membership port. */
   static Set<Integer> peerPorts(ClusterSettings cluster) {
     return cluster.nodes().stream()
         .flatMap(node -> Stream.of(node.clusterPort(), membershipEndpoint(cluster, node).port()))

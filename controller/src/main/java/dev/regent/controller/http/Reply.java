@@ -35,7 +35,7 @@ final class Reply {
   private Reply() {}
 
   /**
-   * The body of every error.
+   * The body of an error, unless the client asks for {@link ProblemDetails}.
    *
    * @param error a stable code for programs
    * @param message what was wrong, what was expected, and what to do

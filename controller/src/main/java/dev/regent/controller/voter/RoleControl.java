@@ -155,9 +155,9 @@ final class RoleControl {
   }
 
   /**
-   * Updates the leader's memory from a report: the health of the standbys, and when the agent last
-   * heard this leader. If the primary has stopped for a switchover, it also asks the target to
-   * report.
+   * Updates the leader's memory from a report: the health of the standbys, and when the primary's
+   * agent last heard this leader. If the primary has stopped for a switchover, it also asks the
+   * target to report.
    */
   static void reported(Turn turn, Leadership.Leading leading, NodeReport report) {
     switch (leading.committed().state().phase()) {

@@ -146,10 +146,10 @@ public record VoterState(
    * Returns this voter's lease slot, and how long the holder has been silent (R1, V3).
    *
    * <p>Only a voter reports its slot as free. A learner, which does not vote yet, has an empty
-   * slot, but does not know what it granted under its previous journal. Suppose that a journal is
-   * lost, {@code VoterReplaced} is committed, and a revocation follows before the learner hears of
-   * its admission. A report of a free slot would then end the wait while a majority still holds the
-   * token.
+   * slot, but does not know what it granted under its previous journal. Suppose that a node loses
+   * its journal, {@code VoterReplaced} makes it a voter again, and the primary is revoked before
+   * the node learns that it votes. If the node reported a free slot, the leader could conclude that
+   * the old primary's lease has ended while it is still valid.
    */
   public SlotReport slotReport(MonotonicTime now) {
     return new SlotReport(
@@ -219,8 +219,9 @@ public record VoterState(
   }
 
   /**
-   * Returns the ledger's state if it is known to be committed (L5). A follower learns that only
-   * with the heartbeat after each entry, so an empty result never proves that something is absent.
+   * Returns the ledger's state if this voter knows that its newest entry is committed (L5). A
+   * follower learns of a commit only from the next heartbeat, so the result is briefly empty after
+   * each new entry. An empty result therefore means that the state is not known yet.
    */
   public Optional<DatabaseState> committedState() {
     return replica

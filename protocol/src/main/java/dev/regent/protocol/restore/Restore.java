@@ -53,7 +53,8 @@ public record Restore(
   /**
    * The primary is revoked, and the copy takes the place of the node's data directory (B3).
    *
-   * @param until when the history that is being replaced ended
+   * @param until when the copy was ready for promotion, which is recorded as the end of the
+   *     replaced timeline
    */
   public record Switching(RestorePoint point, Instant until) implements Stage {}
 

@@ -24,7 +24,7 @@ final class ModeChange {
     Invariants.require(ordered.confirmations() > 0, "at least one confirmation is ordered");
     Invariants.require(
         !state.isRelaxing(),
-        "PostgreSQL may wait for nobody by now: first the ledger follows (M12)");
+        "the change to performance mode must be committed before another one (M12)");
     SyncSet sync = ordered.mode().isSynchronous() ? atMost(state, ordered) : state.sync();
     var order =
         new ModeOrder(
@@ -62,7 +62,7 @@ final class ModeChange {
    */
   static DatabaseState relaxed(DatabaseState state, LedgerEvent.ModeRelaxed relaxed) {
     requirePrimary(state);
-    Invariants.require(state.isRelaxing(), "performance follows its order, once (M12)");
+    Invariants.require(state.isRelaxing(), "no change to performance mode is in progress (M12)");
     return state
         .with(SyncSet.ALONE, Optional.empty())
         .with(

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  * Advice on the choice of a timing profile, based on the primary's observed silences (gaps in its
  * lease renewals or in PostgreSQL's responses) and on its round-trip times.
  *
- * @param observedMs how long the reporting nodes were the primary during the last days
- * @param shortestSafe the profile with the shortest lease that would have caused no more failovers
- *     than the one with the longest, and suits the round trip; {@code lan} qualifies only in a
- *     synchronous mode. It is absent if its lease is shorter than the one in force and the primary
- *     has been observed for less than a day, or if no profile suits the round trip.
+ * @param observedMs how long the reporting nodes were the primary during the last seven days
+ * @param shortestSafe the recommended profile. It has the shortest lease among the profiles that
+ *     suit the round trip and would have caused no more failovers than the longest lease. {@code
+ *     lan} qualifies only in a synchronous mode. The value is absent if no profile suits the round
+ *     trip, or if it would shorten the current lease after less than a day of observation.
  * @param text the conclusion, in a sentence or two
  * @param silences the longest silences, the longest first
  * @param roundTrip from the primary to the farthest voter, once it has been measured

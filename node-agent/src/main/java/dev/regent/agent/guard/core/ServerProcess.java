@@ -4,7 +4,10 @@ import java.util.Optional;
 
 /** The state of the PostgreSQL server that the guard started, as far as the guard knows. */
 public sealed interface ServerProcess {
-  /** This guard has no server. A scan finds any server that was running before the guard. */
+  /**
+   * This guard has no server of its own. Its scan for the data directory's processes finds any
+   * server that it did not start.
+   */
   record None() implements ServerProcess {}
 
   /** This guard started the server in recovery and has not promoted it. It is not writable (H1). */

@@ -53,7 +53,12 @@ record TakeoverCheck(
     list(found, "follows %s", texts(facts.upstream()));
     list(found, "tablespaces: %s", texts(facts.tablespaces()));
     if (!facts.setting("archive_mode").equals("off")) {
-      found.add(Finding.found("archives by %s".formatted(facts.setting("archive_command"))));
+      String command = facts.setting("archive_command");
+      found.add(
+          Finding.found(
+              command.isEmpty()
+                  ? "archive_mode is on, without an archive_command"
+                  : "archives by " + command));
     }
     if (facts.setting("ssl").equals("on")) {
       found.add(Finding.found("TLS with %s".formatted(facts.setting("ssl_cert_file"))));

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
- * The server's connection to a machine that asks to join. The server sends requests, and the
- * machine answers them.
+ * The {@link JoinServer}'s connection to a machine that asks to join. The server sends requests,
+ * and the machine answers them.
  *
  * @param secret the secret of the machine's join token
  */

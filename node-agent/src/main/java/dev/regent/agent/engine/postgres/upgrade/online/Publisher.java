@@ -21,6 +21,9 @@ import java.util.UUID;
  * values and markers to the copy ({@link CopyServer}). A marker is a random value whose arrival
  * shows that the copy has all earlier commits. The copy inherits all of these objects, so either
  * version can publish.
+ *
+ * <p>A switch moves the clients from one major version to the other. Switches are numbered, and
+ * each has its own replication slots.
  */
 record Publisher(ServerContext server) {
   /**
