@@ -38,7 +38,7 @@ public final class SecretStore {
     if (!missing.isEmpty()) {
       throw new Refused(
           "password files are missing or empty: %s; create them once (for example with: umask 077;"
-                  .formatted(missing)
+                  .formatted(String.join(", ", missing))
               + " head -c 24 /dev/urandom | base64 > FILE) and copy them, the same on all data"
               + " nodes");
     }
