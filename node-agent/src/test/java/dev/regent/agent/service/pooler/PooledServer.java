@@ -35,6 +35,10 @@ import java.util.stream.Stream;
  */
 final class PooledServer implements PortController.Surroundings, AutoCloseable {
   static final Share SHARE = new Share(3, 12);
+
+  /** The lock that a test class must hold, because all instances use the same ports. */
+  static final String PORTS = "the pooler's ports";
+
   static final String RULES = "host all all 127.0.0.1/32 scram-sha-256";
 
   /** Each tenant has a role and a database of this name. */

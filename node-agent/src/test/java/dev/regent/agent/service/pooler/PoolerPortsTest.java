@@ -45,11 +45,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The pooler without its daemon, in front of a server that has only 20 connections. */
 @Tag("process")
 @Tag("pgbouncer")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@ResourceLock(PooledServer.PORTS)
 class PoolerPortsTest {
   private static PooledServer server;
 

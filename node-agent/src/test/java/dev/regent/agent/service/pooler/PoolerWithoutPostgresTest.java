@@ -13,10 +13,12 @@ import java.sql.Connection;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The poolers look up password verifiers in whichever maintenance database Regent uses. */
 @Tag("process")
 @Tag("pgbouncer")
+@ResourceLock(PooledServer.PORTS)
 class PoolerWithoutPostgresTest {
   @Test
   void clientsAndMachinesLogInWhileThatDatabaseIsClosed() throws Exception {
