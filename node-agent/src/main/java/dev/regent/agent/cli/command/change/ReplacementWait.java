@@ -107,9 +107,7 @@ public final class ReplacementWait {
         : new CompletionCondition.Progress.Going();
   }
 
-  /**
-   * Returns whether none of the reasons for missing redundancy would end by waiting for the node.
-   */
+  /** Returns whether the node works, and waiting for it cannot make the cluster redundant. */
   static boolean isFinished(String node, List<String> reasons) {
     String text = String.join("; ", reasons);
     List<String> blamed =
@@ -119,7 +117,9 @@ public final class ReplacementWait {
             .map(one -> one.group(1))
             .toList();
     if (blamed.isEmpty()) {
-      return reasons.stream().anyMatch(reason -> reason.matches(NEEDS_OPERATOR));
+      // The lost machine is still called the primary until the failover has begun.
+      return !text.contains("the primary %s ".formatted(node))
+          && reasons.stream().anyMatch(reason -> reason.matches(NEEDS_OPERATOR));
     }
     return !blamed.contains(node)
         || (blamed.size() == 1 && text.contains(" %s is in maintenance".formatted(node)));

@@ -136,7 +136,7 @@ final class SlotCopies {
   /**
    * Returns whether the server has the slot with all changes that its consumer needs. A slot that
    * is ahead of the consumer's position counts only if PostgreSQL synchronized it. Otherwise a
-   * client has created it anew, and it lacks changes.
+   * client has recreated it, and it lacks changes.
    */
   static boolean isUsable(SqlSession session, UserSlot slot) throws JobFailed {
     return session.isTrue(

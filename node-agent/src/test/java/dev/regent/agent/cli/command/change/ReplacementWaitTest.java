@@ -14,6 +14,7 @@ class ReplacementWaitTest {
     "standby c is silent, true",
     "standby b is in maintenance, true",
     "standby b is silent; b is drained, false",
+    "the primary b is silent; c is drained, false",
     "no primary is serving under automatic failover, false"
   })
   void theWaitEndsWhenWaitingCannotMakeTheClusterRedundant(String reasons, boolean ends) {
