@@ -6,7 +6,7 @@ import dev.regent.agent.cli.client.DatabaseSelection;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.command.DatabaseCommand;
 import dev.regent.agent.cli.command.Waiter;
-import dev.regent.agent.cli.command.status.StatusText;
+import dev.regent.agent.cli.command.status.ProgressText;
 import dev.regent.agent.cli.syntax.CommonOptions;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.cli.terminal.Table;
@@ -82,7 +82,7 @@ final class BackupListCommand extends DatabaseCommand {
         "repository", "%s (stanza %s)".formatted(plan.shown("repository"), plan.shown("stanza")));
     facts.row("schedule", ScheduleOptions.text(ScheduleOptions.present(plan)));
     facts.row("next backup", list.shown("nextAt"));
-    list.object("progress").ifPresent(it -> facts.row("running", StatusText.copying(it)));
+    list.object("progress").ifPresent(it -> facts.row("running", ProgressText.copying(it)));
     Text text = addContents(facts.lines(), list);
     list.object("second")
         .filter(second -> second.text("error").isEmpty())

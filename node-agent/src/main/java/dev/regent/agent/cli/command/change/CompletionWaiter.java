@@ -5,7 +5,7 @@ import dev.regent.agent.cli.client.ClusterClient;
 import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.client.OperationResource;
 import dev.regent.agent.cli.command.Waiter;
-import dev.regent.agent.cli.command.status.StatusText;
+import dev.regent.agent.cli.command.status.ProgressText;
 import dev.regent.agent.cli.terminal.Units;
 import java.net.URI;
 import java.time.Duration;
@@ -195,7 +195,7 @@ final class CompletionWaiter {
 
   private void tellStage(JsonObject work) {
     String stage = work.shown("stage");
-    String text = StatusText.stage(work);
+    String text = ProgressText.stage(work);
     boolean isDue =
         !stage.equals(phase) || outcome.elapsed().minus(phaseSince).compareTo(LONG) >= 0;
     if (isDue
@@ -219,7 +219,7 @@ final class CompletionWaiter {
     }
     stepsToldAt = outcome.elapsed();
     for (JsonObject node : status.objects("nodes")) {
-      StatusText.progress(node)
+      ProgressText.of(node)
           .ifPresent(
               text -> outcome.step(status.shown("phase"), node.shown("node") + " is " + text));
     }

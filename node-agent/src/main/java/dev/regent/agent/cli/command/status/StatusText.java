@@ -6,9 +6,6 @@ import dev.regent.agent.cli.terminal.Styled;
 import dev.regent.agent.cli.terminal.Table;
 import dev.regent.agent.cli.terminal.Text;
 import dev.regent.agent.cli.terminal.Units;
-import dev.regent.protocol.report.WarningCode;
-import dev.regent.protocol.text.ByteFormat;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -16,14 +13,6 @@ import java.util.stream.Stream;
 
 /** Formats the status of a database cluster. Stale information is always marked as stale. */
 public final class StatusText {
-  /**
-   * The age from which the report of a lease grant is shown as stale. Voters report their grants to
-   * the coordinator with every heartbeat.
-   */
-  private static final long OLD_MILLIS = 3_000;
-
-  private static final long BACKLOG_SHOWN_BYTES = 16L << 20;
-
   private final JsonObject status;
   private final List<String> ailing;
 
@@ -39,13 +28,16 @@ public final class StatusText {
 
   /** Returns the whole status. The table of nodes drops columns to fit into {@code columns}. */
   public Text text(int columns) {
-    Table nodes = nodes().within(columns, "ENDPOINT", "LSN", "LEASE", "TL", "LAST SEEN");
+    Table nodes =
+        new NodeTable(status)
+            .table()
+            .within(columns, "ENDPOINT", "LSN", "LEASE", "TL", "LAST SEEN");
     return headline()
         .add(facts())
         .blankLine()
         .add(nodes.lines())
         .blankLine()
-        .add(voters().lines())
+        .add(new VoterTable(status).table().lines())
         .add(ZoneTable.of(status).table())
         .add(HealthTable.summary(status))
         .add(status.object("pooler").map(PoolerTable::of).orElseGet(Text::new))
@@ -80,7 +72,8 @@ public final class StatusText {
         .filter(node -> node.text("node").equals(status.text("primary")))
         .filter(_ -> status.shown("phase").equals("primary"))
         .findFirst()
-        .flatMap(node -> node.is("reportFresh") ? hindrance(node) : Optional.of("is not reporting"))
+        .flatMap(node ->
+            node.is("reportFresh") ? NodeTable.hindrance(node) : Optional.of("is not reporting"))
         .map(" but "::concat)
         .orElse("");
   }
@@ -140,178 +133,6 @@ public final class StatusText {
     return rule.isEmpty() ? "none" : rule;
   }
 
-  private Table nodes() {
-    Table table =
-        Table.withHeader(
-            "NODE",
-            "ROLE",
-            "POSTGRESQL",
-            "TL",
-            "LSN",
-            "LAG",
-            "SYNC",
-            "LEASE",
-            "LAST SEEN",
-            "ENDPOINT");
-    for (JsonObject node : status.objects("nodes")) {
-      if (!node.shown("role").equals("witness")) {
-        table.row(node(node));
-      }
-    }
-    return table;
-  }
-
-  /** Returns the node's role, its options and its current task. */
-  private String role(JsonObject node) {
-    List<String> words = new ArrayList<>(List.of(node.shown("role")));
-    if (node.text("node").equals(status.text("readersAt"))) {
-      words.add("for readers");
-    }
-    words.addAll(node.texts("tags"));
-    node.text("task").ifPresent(words::add);
-    return String.join(", ", words);
-  }
-
-  private List<Styled> node(JsonObject node) {
-    boolean primary = node.shown("role").equals("primary");
-    return List.of(
-        Styled.plain(node.shown("node")),
-        new Styled(role(node), primary ? Colour.BOLD : Colour.PLAIN),
-        postgres(node),
-        Styled.plain(node.shown("timeline")),
-        Styled.plain(node.shown("flushed")),
-        Styled.plain(primary ? "-" : lag(node)),
-        Styled.plain(node.is("syncMember") ? "yes" : "-"),
-        Styled.plain(lease(node)),
-        Styled.plain(node.number("reportAgeMs").map(Units::ago).orElse("never")),
-        Styled.plain(node.shown("endpoint")));
-  }
-
-  static String lag(JsonObject node) {
-    return node.number("lagBytes")
-        .filter(_ -> node.is("reportFresh"))
-        .map(ByteFormat::of)
-        .orElse("-");
-  }
-
-  /**
-   * Describes the node's lease. For a node that no longer reports, the text is "was held", because
-   * the lease expires by itself and may be gone.
-   */
-  private static String lease(JsonObject node) {
-    if (node.text("leaseToken").isEmpty()) {
-      return "-";
-    }
-    return node.is("reportFresh") ? "held" : "was held";
-  }
-
-  /** Describes the progress of copying files, from a {@code copy} object of the status. */
-  public static String copying(JsonObject copy) {
-    return "copying, %s %%%s"
-        .formatted(
-            copy.shown("percent"),
-            copy.number("leftMs").map(Units::time).map(" (%s left)"::formatted).orElse(""));
-  }
-
-  /** Describes a node's long step, such as a recovery. Release 0.4.0 shows only a {@code copy}. */
-  public static Optional<String> progress(JsonObject node) {
-    return node.object("progress")
-        .map(step -> step.shown("text"))
-        .or(() -> node.object("copy").map(StatusText::copying))
-        .filter(_ -> node.is("reportFresh"));
-  }
-
-  /**
-   * Returns whether the node is a streaming standby that is catching up. The table shows such a
-   * standby's source and backlog, so its progress gets a line below the table.
-   */
-  private static boolean isCatchingUpByStream(JsonObject node) {
-    return node.is("streaming")
-        && node.object("progress").filter(it -> it.shown("step").equals("catch-up")).isPresent();
-  }
-
-  static Styled postgres(JsonObject node) {
-    if (!node.is("reportFresh")) {
-      return new Styled("not reporting (was %s)".formatted(node.shown("postgres")), Colour.BAD);
-    }
-    Optional<String> step = progress(node).filter(_ -> !isCatchingUpByStream(node));
-    if (step.isPresent()) {
-      return new Styled(step.get(), Colour.WARN);
-    }
-    return switch (node.shown("postgres")) {
-      case "primary" ->
-          node.is("writable") && node.is("open")
-              ? serving(node)
-              : new Styled(
-                  node.is("agentPaused") ? "writable (paused)" : "not accepting clients",
-                  Colour.WARN);
-      case "standby" -> standby(node);
-      case "starting" -> new Styled("starting", Colour.WARN);
-      default -> new Styled(node.shown("postgres"), Colour.BAD);
-    };
-  }
-
-  /**
-   * Describes a standby, with its replay backlog if that would delay a promotion. A delayed standby
-   * always has a backlog, and may not stream until it has applied it.
-   */
-  private static Styled standby(JsonObject node) {
-    boolean streams = node.is("streaming");
-    boolean isDelayed = node.number("delayMs").isPresent();
-    String text =
-        streams ? "streaming from " + node.shown("streamsFrom") : "standby, not streaming";
-    Optional<String> backlog =
-        node.number("backlogBytes")
-            .filter(bytes -> bytes > BACKLOG_SHOWN_BYTES && !isDelayed)
-            .map(bytes ->
-                ", %s to replay (%s)"
-                    .formatted(
-                        ByteFormat.of(bytes),
-                        node.number("backlogMs").map(Units::time).orElse("time unknown")));
-    boolean isWell = (streams || isDelayed) && backlog.isEmpty() && progress(node).isEmpty();
-    return new Styled(text + backlog.orElse(""), isWell ? Colour.GOOD : Colour.WARN);
-  }
-
-  private Table voters() {
-    Table table = Table.withHeader("VOTER", "ROLE", "LAST CONTACT", "REVISION", "LEASE GRANT");
-    for (JsonObject voter : status.objects("voters")) {
-      table.row(
-          voter.shown("node"),
-          (voter.is("witness") ? "witness" : "data") + (voter.is("leader") ? ", coordinator" : ""),
-          contact(voter),
-          voter.shown("acceptedRevision"),
-          voter.object("slot").filter(_ -> isTold(voter)).map(StatusText::slot).orElse("-"));
-    }
-    return table;
-  }
-
-  /**
-   * Returns whether the answering node knows this voter's current lease grant. Only the coordinator
-   * knows those of other voters.
-   */
-  private boolean isTold(JsonObject voter) {
-    return isSelf(voter) || status.text("leader").equals(status.text("answeredBy"));
-  }
-
-  private boolean isSelf(JsonObject voter) {
-    return voter.text("node").equals(status.text("answeredBy"));
-  }
-
-  private String contact(JsonObject voter) {
-    return isSelf(voter) ? "this node" : voter.number("contactAgeMs").map(Units::ago).orElse("-");
-  }
-
-  private static String slot(JsonObject slot) {
-    long age = slot.number("ageMs").orElse(0L);
-    if (age > OLD_MILLIS) {
-      return "no report for " + Units.time(age);
-    }
-    long remaining = slot.number("remainingMs").orElse(0L) - age;
-    return slot.is("free") || remaining <= 0
-        ? "free"
-        : "%s for %s".formatted(slot.text("token").orElse("unknown token"), Units.time(remaining));
-  }
-
   Text remarks() {
     Text text = new Text();
     if (!status.is("quorum")) {
@@ -327,11 +148,11 @@ public final class StatusText {
         text,
         "scheduled",
         status.objects("scheduled").stream().map(StatusText::scheduled).toList());
-    lines(text, "restore", status.object("restore").map(StatusText::stage).stream().toList());
+    lines(text, "restore", status.object("restore").map(ProgressText::stage).stream().toList());
     lines(
         text,
         "upgrade",
-        status.object("upgrade").filter(one -> one.is("running")).map(StatusText::stage).stream()
+        status.object("upgrade").filter(one -> one.is("running")).map(ProgressText::stage).stream()
             .toList());
     lines(text, "under way", otherActivities());
     lines(text, "not redundant", status.texts("notRedundantBecause"));
@@ -351,15 +172,10 @@ public final class StatusText {
                     !one.shown("kind").matches("role-change|following|pause|restore|upgrade"))
                 .map(one -> one.shown("text")),
             status.objects("nodes").stream()
-                .filter(StatusText::isCatchingUpByStream)
-                .flatMap(
-                    node -> progress(node).map(it -> node.shown("node") + " is " + it).stream()))
+                .filter(NodeTable::isCatchingUpByStream)
+                .flatMap(node ->
+                    ProgressText.of(node).map(it -> node.shown("node") + " is " + it).stream()))
         .toList();
-  }
-
-  /** Describes a restore or an upgrade, with its progress while files are being copied. */
-  public static String stage(JsonObject work) {
-    return work.shown("text") + work.object("copy").map(copy -> "; " + copying(copy)).orElse("");
   }
 
   private static String scheduled(JsonObject one) {
@@ -377,18 +193,5 @@ public final class StatusText {
       text.blankLine();
     }
     lines.forEach(line -> text.labelled(label, line));
-  }
-
-  private static Styled serving(JsonObject primary) {
-    return hindrance(primary)
-        .map(text -> new Styled(text, Colour.BAD))
-        .orElse(new Styled("writable", Colour.GOOD));
-  }
-
-  /** Returns what keeps the clients of a writable primary from working. */
-  private static Optional<String> hindrance(JsonObject primary) {
-    return primary.objects("warnings").stream()
-        .flatMap(one -> WarningCode.hindrance(one.shown("code")).stream())
-        .findFirst();
   }
 }

@@ -55,8 +55,8 @@ public final class TopologyCommand extends DatabaseCommand {
         List.of(
             Styled.plain(indent + node.shown("node")),
             Styled.plain(role),
-            role.equals("witness") ? Styled.plain("-") : StatusText.postgres(node),
-            Styled.plain(role.equals("standby") ? StatusText.lag(node) : "-"),
+            role.equals("witness") ? Styled.plain("-") : NodeTable.postgres(node),
+            Styled.plain(role.equals("standby") ? NodeTable.lag(node) : "-"),
             Styled.plain(node.is("syncMember") ? "yes" : "-"),
             Styled.plain(node.shown("endpoint"))));
     for (JsonObject next :

@@ -5,23 +5,18 @@ import static dev.regent.agent.engine.postgres.backup.BackupFailed.require;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
-import dev.regent.agent.engine.postgres.layout.RolePasswords;
 import dev.regent.agent.engine.postgres.server.Sessions;
 import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
-import dev.regent.agent.engine.sql.Quote;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.backup.BackupType;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -73,14 +68,8 @@ public final class PgBackRest {
   /** Configures the repository that this node archives into, from its next reload on. */
   public static PgBackRest inForce(PostgresSettings settings, Repository repository)
       throws BackupFailed {
-    Layout layout = Layout.of(settings);
-    PgBackRest tool = configured(settings, repository, layout.run().resolve(CONFIG));
-    // Use a script: up to version 15, PostgreSQL silently truncates a command after 1023 bytes.
-    Path script = layout.run().resolve("pgbackrest-archive.sh");
-    tool.write(script, ShellCommands.archive(tool, layout));
-    String command = ShellCommands.forSetting(List.of("exec", "sh", script.toString())) + " %p %f";
-    tool.write(layout.archiveSettings(), "archive_command = " + Quote.setting(command) + "\n");
-    tool.write(layout.repository(), repository.stored());
+    PgBackRest tool = configured(settings, repository, settings.runDirectory().resolve(CONFIG));
+    new PgBackRestFiles(settings).archiveWith(tool);
     return tool;
   }
 
@@ -98,33 +87,8 @@ public final class PgBackRest {
 
   private static PgBackRest configured(PostgresSettings settings, Repository repository, Path file)
       throws BackupFailed {
-    Map<String, String> global = repository.configuration();
-    global.putIfAbsent("compress-type", "zst");
-    global.put("log-level-file", "off");
-    global.put("log-level-console", "off");
-    global.put("log-level-stderr", "warn");
-    global.put("log-timestamp", "n");
-    global.put("lock-path", settings.runDirectory().resolve("pgbackrest-lock").toString());
-    global.put("spool-path", settings.runDirectory().resolve("pgbackrest-spool").toString());
-    Map<String, String> server = new TreeMap<>();
-    server.put("pg1-path", settings.dataDirectory().toString());
-    server.put("pg1-port", Integer.toString(settings.endpoint().port()));
-    server.put("pg1-user", RolePasswords.SUPERUSER_ROLE);
-    PgBackRest tool = new PgBackRest(settings, repository, file);
-    tool.write(
-        file,
-        "# Written by Regent; change it with regent backup setup.\n[global]\n%s\n[%s]\n%s"
-            .formatted(Repository.lines(global), repository.stanza(), Repository.lines(server)));
-    return tool;
-  }
-
-  private void write(Path file, String text) throws BackupFailed {
-    try {
-      settings.files().makeDirectory(settings.runDirectory());
-      settings.files().writeIfDifferent(file, text);
-    } catch (IOException failed) {
-      throw new BackupFailed(Failure.describe(failed), failed);
-    }
+    new PgBackRestFiles(settings).configure(repository, file);
+    return new PgBackRest(settings, repository, file);
   }
 
   /** Deletes the configuration that {@link #beside} wrote. */
@@ -251,7 +215,7 @@ public final class PgBackRest {
     List<String> command = restoring(label, directory);
     command.addAll(moreOptions);
     copy(command, progress);
-    removeRecoverySettings(directory);
+    new PgBackRestFiles(settings).removeRecoverySettings(directory);
   }
 
   List<String> restoring(String label, Path directory) {
@@ -267,22 +231,6 @@ public final class PgBackRest {
         "--set=" + label,
         "--pg1-path=" + directory,
         "--lock-path=" + lock);
-  }
-
-  private void removeRecoverySettings(Path directory) throws BackupFailed {
-    Path file = directory.resolve("postgresql.auto.conf");
-    try {
-      String text =
-          new String(settings.files().readBytes(file), StandardCharsets.ISO_8859_1)
-              .replaceAll(
-                  "(?md)^(restore_command =|recovery_target_timeline ="
-                      + "|# Recovery settings gen).*\n",
-                  "");
-      settings.files().write(file, text.getBytes(StandardCharsets.ISO_8859_1));
-      settings.files().delete(Layout.recoverySignal(directory));
-    } catch (IOException failed) {
-      throw new BackupFailed(Failure.describe(failed), failed);
-    }
   }
 
   private void copy(List<String> command, DoubleConsumer progress) throws BackupFailed {
