@@ -1,5 +1,6 @@
 package dev.regent.agent.service;
 
+import dev.regent.controller.task.BackgroundThreads;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
@@ -70,26 +71,16 @@ public final class Services implements AutoCloseable {
 
   private void stop(List<Started> services) {
     started.removeAll(services);
-    await(services.stream().flatMap(one -> one.tasks().stop().stream()).toList());
+    List<Thread> threads = services.stream().flatMap(one -> one.tasks().stop().stream()).toList();
+    for (Thread thread : BackgroundThreads.await(threads, STOP_LIMIT)) {
+      LOG.debug("The background task {} has not ended yet", thread.getName());
+    }
     for (Started one : services) {
       try {
         one.service().close();
       } catch (RuntimeException failed) {
         LOG.error("A service of the daemon was not closed cleanly", failed);
       }
-    }
-  }
-
-  private static void await(List<Thread> threads) {
-    long start = System.nanoTime();
-    try {
-      for (Thread thread : threads) {
-        if (!thread.join(STOP_LIMIT.minusNanos(System.nanoTime() - start))) {
-          LOG.debug("The background task {} has not ended yet", thread.getName());
-        }
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.regent.agent.service;
 
 import dev.regent.controller.actor.voter.VoterView;
+import dev.regent.controller.task.BackgroundThreads;
 import dev.regent.controller.task.Periodic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
  * thread. Once the service has been stopped, no further task starts.
  */
 public final class Tasks {
-  private final List<Thread> threads = new ArrayList<>();
+  private final BackgroundThreads threads = new BackgroundThreads();
   private final List<VoterView.Subscription> subscriptions = new ArrayList<>();
   private boolean stopped;
 
@@ -36,12 +37,12 @@ public final class Tasks {
 
   /** Runs a loop that ends when its thread is interrupted, and returns that thread. */
   public Thread run(String name, Runnable loop) {
-    return start(Thread.ofPlatform().daemon().name(name).unstarted(loop));
+    return threads.start(Thread.ofPlatform().daemon().name(name).unstarted(loop));
   }
 
   /** Runs a loop on a virtual thread. It may wait, but must not block in a file or native call. */
   public void runVirtual(String name, Runnable loop) {
-    start(Thread.ofVirtual().name(name).unstarted(loop));
+    threads.start(Thread.ofVirtual().name(name).unstarted(loop));
   }
 
   /**
@@ -54,20 +55,12 @@ public final class Tasks {
     }
   }
 
-  private synchronized Thread start(Thread thread) {
-    if (!stopped) {
-      threads.removeIf(earlier -> !earlier.isAlive());
-      threads.add(thread);
-      thread.start();
-    }
-    return thread;
-  }
-
   /** Ends the subscriptions, and returns the threads after interrupting them. */
   synchronized List<Thread> stop() {
     stopped = true;
     subscriptions.forEach(VoterView.Subscription::close);
-    threads.forEach(Thread::interrupt);
-    return List.copyOf(threads);
+    List<Thread> running = threads.close();
+    running.forEach(Thread::interrupt);
+    return running;
   }
 }

@@ -1,9 +1,8 @@
 package dev.regent.agent.engine.postgres.job;
 
+import dev.regent.controller.task.BackgroundThreads;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,18 +19,11 @@ public final class FileWriters implements AutoCloseable {
    */
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
-  private final List<Thread> threads = new ArrayList<>();
-  private boolean closed;
+  private final BackgroundThreads threads = new BackgroundThreads();
 
   /** Starts the work and returns its thread. If the engine is closed, the thread is not started. */
-  public synchronized Thread start(String name, Runnable work) {
-    Thread thread = Thread.ofPlatform().daemon().name(name).unstarted(work);
-    if (!closed) {
-      threads.removeIf(earlier -> !earlier.isAlive());
-      threads.add(thread);
-      thread.start();
-    }
-    return thread;
+  public Thread start(String name, Runnable work) {
+    return threads.start(Thread.ofPlatform().daemon().name(name).unstarted(work));
   }
 
   /**
@@ -40,23 +32,9 @@ public final class FileWriters implements AutoCloseable {
    */
   @Override
   public void close() {
-    long start = System.nanoTime();
-    try {
-      for (Thread thread : refuseNewWork()) {
-        if (!thread.join(CLOSE_LIMIT.minusNanos(System.nanoTime() - start))) {
-          LOG.info(
-              "The task {} did not end within {}",
-              thread.getName(),
-              DurationFormat.of(CLOSE_LIMIT));
-        }
-      }
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
+    for (Thread thread : BackgroundThreads.await(threads.close(), CLOSE_LIMIT)) {
+      LOG.info(
+          "The task {} did not end within {}", thread.getName(), DurationFormat.of(CLOSE_LIMIT));
     }
-  }
-
-  private synchronized List<Thread> refuseNewWork() {
-    closed = true;
-    return List.copyOf(threads);
   }
 }
