@@ -110,6 +110,10 @@ public final class ReplacementWait {
   /** Returns whether the node works, and waiting for it cannot make the cluster redundant. */
   static boolean isFinished(String node, List<String> reasons) {
     String text = String.join("; ", reasons);
+    // The lost machine is still called the primary until the failover has begun.
+    if (text.contains("the primary %s ".formatted(node))) {
+      return false;
+    }
     List<String> blamed =
         Pattern.compile("\\b(?:standby|voter|PostgreSQL on) (\\S+)")
             .matcher(text)
@@ -117,9 +121,7 @@ public final class ReplacementWait {
             .map(one -> one.group(1))
             .toList();
     if (blamed.isEmpty()) {
-      // The lost machine is still called the primary until the failover has begun.
-      return !text.contains("the primary %s ".formatted(node))
-          && reasons.stream().anyMatch(reason -> reason.matches(NEEDS_OPERATOR));
+      return reasons.stream().anyMatch(reason -> reason.matches(NEEDS_OPERATOR));
     }
     return !blamed.contains(node)
         || (blamed.size() == 1 && text.contains(" %s is in maintenance".formatted(node)));

@@ -15,6 +15,7 @@ class ReplacementWaitTest {
     "standby b is in maintenance, true",
     "standby b is silent; b is drained, false",
     "the primary b is silent; c is drained, false",
+    "the primary b is silent; standby c is silent, false",
     "no primary is serving under automatic failover, false"
   })
   void theWaitEndsWhenWaitingCannotMakeTheClusterRedundant(String reasons, boolean ends) {
