@@ -183,7 +183,7 @@ public final class HttpTransport implements AutoCloseable {
         .orElseGet(() -> node.getAuthority().replaceFirst(":\\d+$", ""));
   }
 
-  private static int port(URI node) {
+  static int port(URI node) {
     return node.getHost() != null
         ? node.getPort()
         : Integer.parseInt(node.getAuthority().replaceFirst(".*:", ""));

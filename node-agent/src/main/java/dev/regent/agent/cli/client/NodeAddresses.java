@@ -31,6 +31,9 @@ public final class NodeAddresses {
   static final String ENVIRONMENT = "REGENT_URL";
   private static final String DEFAULT = "http://127.0.0.1:7480";
 
+  /** Matches a name such as {@code db.1dc} with its port, in which {@link URI} finds no host. */
+  private static final String NAME_AND_PORT = "[A-Za-z0-9.-]*[A-Za-z][A-Za-z0-9.-]*:\\d{1,5}";
+
   private NodeAddresses() {}
 
   /** The addresses to contact, or the reason why they are unknown. */
@@ -184,9 +187,10 @@ public final class NodeAddresses {
       URI uri = new URI(word.contains("://") ? word : "http://" + word);
       boolean whole =
           List.of("http", "https").contains(uri.getScheme())
-              && uri.getHost() != null
-              && uri.getPort() > 0
-              && uri.getPort() < 65536
+              && (uri.getHost() != null
+                  || String.valueOf(uri.getAuthority()).matches(NAME_AND_PORT))
+              && HttpTransport.port(uri) > 0
+              && HttpTransport.port(uri) < 65536
               && List.of("", "/").contains(uri.getPath())
               && uri.getQuery() == null
               && uri.getUserInfo() == null;

@@ -51,6 +51,9 @@ class HttpTransportTest {
   @Test
   void aHostNameMayEndInALabelThatBeginsWithADigit() {
     assertThat(HttpTransport.host(URI.create("http://db.1dc:7480"))).isEqualTo("db.1dc");
+    assertThat(NodeAddresses.node("db.1dc:7480")).contains(URI.create("http://db.1dc:7480"));
+    assertThat(NodeAddresses.node("db.1dc:70000")).isEmpty();
+    assertThat(NodeAddresses.node("ann@db.1dc:7480")).isEmpty();
   }
 
   private static String why(String bytes) throws IOException {
