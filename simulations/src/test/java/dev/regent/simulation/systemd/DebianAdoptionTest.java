@@ -97,6 +97,7 @@ class DebianAdoptionTest extends PackagedCluster {
   void adoptNamesWhatTheNextStartWillLack() {
     assertThat(hosts.run(A, "regent adopt").replaceAll("\\s+", " "))
         .contains("command line: work_mem ", "variables: ARCHIVE_KEY ", "service.d/stack.conf ")
+        .contains(" at %s (streaming, async) ".formatted(hosts.address(B)))
         .doesNotContain("not-to-be-shown");
     hosts.run(B, "regent adopt");
     assertThat(hosts.run(B, "regent adopt --dry-run")).doesNotContain("will start PostgreSQL");

@@ -55,7 +55,9 @@ record ServerFacts(
         self.get(1),
         Integer.parseInt(self.get(2)),
         settings,
-        sql.rows("SELECT slot_name, slot_type, active FROM pg_replication_slots ORDER BY 1"),
+        sql.rows(
+            "SELECT slot_name, slot_type, CASE WHEN active THEN 'active' ELSE 'inactive' END"
+                + " FROM pg_replication_slots ORDER BY 1"),
         sql.rows(
             "SELECT application_name, coalesce(host(client_addr), 'socket'), state, sync_state,"
                 + " CASE WHEN pg_is_in_recovery() THEN 0 ELSE"

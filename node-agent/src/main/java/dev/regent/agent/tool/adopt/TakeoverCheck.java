@@ -48,10 +48,10 @@ record TakeoverCheck(
     found.add(Finding.found("settings from %s".formatted(String.join(", ", facts.files()))));
     found.add(Finding.found("pg_hba.conf rules from %s".formatted(facts.setting("hba_file"))));
     list(found, "by ALTER SYSTEM: %s", facts.altered());
-    list(found, "replication slots: %s", texts(facts.slots()));
-    list(found, "standbys: %s", texts(facts.standbys()));
-    list(found, "follows %s", texts(facts.upstream()));
-    list(found, "tablespaces: %s", texts(facts.tablespaces()));
+    list(found, "replication slots: %s", texts("%s (%s, %s)", facts.slots()));
+    list(found, "standbys: %s", texts("%s at %s (%s, %s)", facts.standbys()));
+    list(found, "follows %s", texts("%s (%s)", facts.upstream()));
+    list(found, "tablespaces: %s", texts("%s in %s", facts.tablespaces()));
     if (!facts.setting("archive_mode").equals("off")) {
       String command = facts.setting("archive_command");
       found.add(
@@ -72,8 +72,9 @@ record TakeoverCheck(
     }
   }
 
-  private static List<String> texts(List<List<String>> rows) {
-    return rows.stream().map(row -> String.join(" ", row)).toList();
+  /** Formats the first columns of each row, as many as the format has placeholders. */
+  private static List<String> texts(String format, List<List<String>> rows) {
+    return rows.stream().map(row -> format.formatted(row.toArray())).toList();
   }
 
   private List<Finding> changes() {

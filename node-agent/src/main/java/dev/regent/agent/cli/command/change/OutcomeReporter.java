@@ -125,10 +125,18 @@ public final class OutcomeReporter {
                   .objects("steps", steps)
                   .end());
     } else if (end.code == ExitCodes.OK) {
-      terminal.out().printf("%s (%s)%n", message, Units.time(elapsed().toMillis()));
+      terminal.out().println(withDuration(message, elapsed()));
     } else {
       terminal.err().printf("%s: %s%n", end.text, message);
     }
     return end.code;
+  }
+
+  /** Adds the duration to the first line, because later lines may be commands to copy. */
+  static String withDuration(String message, Duration elapsed) {
+    int end = message.contains("\n") ? message.indexOf('\n') : message.length();
+    return "%s (%s)%s"
+        .formatted(
+            message.substring(0, end), Units.time(elapsed.toMillis()), message.substring(end));
   }
 }
