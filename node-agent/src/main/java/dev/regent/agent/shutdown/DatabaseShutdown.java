@@ -12,9 +12,10 @@ import org.slf4j.LoggerFactory;
 /**
  * What a daemon does for one database before it exits.
  *
- * <p>Safety depends on none of this. To the other nodes, the stop is a fast shutdown by hand (R5),
- * and the lease and the guard apply until it is complete. The order and the waits only decide
- * whether clients notice the stop, and whether PostgreSQL needs crash recovery afterwards.
+ * <p>Safety depends on none of this. The other nodes treat the stop as if an administrator had shut
+ * PostgreSQL down by hand (R5), and the lease and the guard apply until the stop is complete. The
+ * order of the steps and the waits only decide whether clients notice the stop, and whether
+ * PostgreSQL needs crash recovery afterwards.
  *
  * @param server empty on a witness
  */
@@ -113,7 +114,8 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
   private boolean leave(StoppableServer postgres) throws InterruptedException {
     if (cluster.isPrimary()) {
       postgres.announceStop(true);
-      // Give standbys that were told to stop at the same moment time to announce that.
+      // Standbys may have been told to stop at the same moment. Wait, so that their announcements
+      // can arrive before a switchover target is chosen.
       Thread.sleep(reportDelay().multipliedBy(3));
     } else {
       leaveSynchronousSet(postgres);

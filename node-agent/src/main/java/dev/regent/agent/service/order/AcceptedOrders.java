@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * @param protecting whether the accepted mode is protection, and has come into force
  */
 public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
-  /** An order with the number of its signature, or with 0 if it dates from before signatures. */
+  /**
+   * An order with the sequence number of its signature, which is higher for a newer order. The
+   * number is 0 if this node took the order from the ledger without a signature.
+   */
   public record Numbered(Order order, long number) {}
 
   /**

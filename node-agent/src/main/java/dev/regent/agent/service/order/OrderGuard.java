@@ -171,7 +171,10 @@ public final class OrderGuard implements Service {
         .orElse(command);
   }
 
-  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  /**
+   * Returns the commands that sign the orders again after a rotation of secrets, so that signatures
+   * of the current certificate authority replace those of the old one.
+   */
   public List<Command> signAgain(String by) {
     return orders
         .flatMap(own -> context.accepted().map(state -> own.signAgain(state, by, Instant.now())))

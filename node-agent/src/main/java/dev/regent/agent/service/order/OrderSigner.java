@@ -53,8 +53,9 @@ record OrderSigner(
   }
 
   /**
-   * Signs a command that takes effect at once. If the result equals an order in the ledger that
-   * this node has refused, the command becomes a Restate, which only adds the signature.
+   * Signs a command that takes effect at once. If the resulting order equals one that is already in
+   * the ledger but that this node has refused, the command becomes an {@link OrderCommand.Restate},
+   * which only adds the signature.
    */
   private Command immediate(Command change, Optional<Instant> time) {
     SignedOrder signed = sign(result(change), time);

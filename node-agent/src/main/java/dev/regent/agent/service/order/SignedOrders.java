@@ -131,7 +131,11 @@ public final class SignedOrders {
     OLDER_DATA_NODE
   }
 
-  /** Returns the command with a signature, if it needs one and the cluster can store it. */
+  /**
+   * Returns the command with a signature, if it needs one. The command stays unsigned until this
+   * node has stored its accepted orders, because until then some nodes may run a release that
+   * cannot read signatures.
+   */
   public Command signed(Command command, DatabaseState state, Instant now) {
     return accepted(Optional.of(state))
         .map(accepted ->
@@ -139,7 +143,10 @@ public final class SignedOrders {
         .orElse(command);
   }
 
-  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  /**
+   * Returns the commands that sign the orders again after a rotation of secrets, so that signatures
+   * of the current certificate authority replace those of the old one.
+   */
   public List<Command> signAgain(DatabaseState state, String by, Instant now) {
     Authority current = authorities.current();
     return accepted(Optional.of(state)).stream()

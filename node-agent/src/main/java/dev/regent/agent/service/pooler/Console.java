@@ -79,9 +79,10 @@ final class Console implements AutoCloseable {
   }
 
   /**
-   * Attempts a login that makes PgBouncer look up a role, and that it then refuses. After a failed
-   * lookup, PgBouncer refuses the next client before it tries again. This login takes that refusal,
-   * so that a real client does not.
+   * Attempts a login with an unknown role, so that PgBouncer looks up that role's password verifier
+   * in PostgreSQL and then refuses the login. After a lookup has failed, PgBouncer refuses the next
+   * client before it tries another lookup. This login receives that refusal, so that a real client
+   * does not.
    *
    * @return PgBouncer's reason for the refusal, or nothing if it gave none in time
    */

@@ -54,7 +54,8 @@ final class DrainRequests implements ManagedPoolers {
 
   /**
    * Ends the request when it has expired, or when the server has closed to clients or stopped
-   * answering. The poolers then keep their clients waiting without a request.
+   * answering. The poolers do not use a closed or stopped server anyway, so they need no request to
+   * keep their clients waiting.
    */
   synchronized void observe(NodeReport own) {
     boolean expired =

@@ -56,8 +56,8 @@ final class MachineSessions implements AutoCloseable {
   }
 
   /**
-   * Lists the machines that have joined. The result is empty if the server does not answer, which
-   * the agent reports separately.
+   * Lists the machines that have joined. Returns an empty {@code Optional} if the server does not
+   * answer, which the agent reports separately.
    */
   synchronized Optional<List<Machine>> list() {
     try {

@@ -135,8 +135,8 @@ final class PgBouncerProcess implements AutoCloseable {
   }
 
   /**
-   * Loads the code that {@link #abortTransactions} needs in advance, because that would take most
-   * of a second during a failover.
+   * Loads the code that {@link #abortTransactions} needs. It is loaded in advance, because loading
+   * it during a failover would take most of a second.
    */
   static void prepareToAbort() {
     try {

@@ -63,7 +63,7 @@ sealed interface PgBouncerSupervisor {
 
     /**
      * Queues the stop without waiting. During a system shutdown, systemd stops this unit only after
-     * the daemon has ended.
+     * the daemon has ended, so the daemon would wait in vain.
      */
     @Override
     public void stop(PoolerPort kind) throws IOException {

@@ -13,9 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 
 /**
- * Reads the pools of one PgBouncer process. It keeps them within the port's allowance, which is its
- * part of the machine's {@link Share} of server connections. It also notices when the process
- * cannot log in to the server.
+ * Keeps the pools of one PgBouncer process within the port's allowance, which is its part of the
+ * machine's {@link Share} of server connections. It also notices when the process cannot log in to
+ * the server.
+ *
+ * <p>A <em>reading</em> is one run of SHOW POOLS. A <em>lookup</em> is the query with which
+ * PgBouncer fetches a client's password verifier from the server. A <em>probe</em> is a test login
+ * that causes a lookup.
  */
 final class PoolWatch {
   private static final Duration WHILE_OVERCOMMITTED = Duration.ofMillis(5);
@@ -45,7 +49,7 @@ final class PoolWatch {
   private volatile boolean isFailing;
   private volatile String lastAnswer = "no answer";
 
-  /** {@code serversInUse} returns the server connections of each port of this machine. */
+  /** {@code serversInUse} returns how many server connections a port of this machine has. */
   PoolWatch(PortFiles files, ToIntFunction<PoolerPort> serversInUse) {
     this.files = files;
     this.serversInUse = serversInUse;

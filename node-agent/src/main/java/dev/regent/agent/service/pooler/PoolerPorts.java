@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** The three ports of a machine's pooler: their processes, and the controller of each. */
+/**
+ * The three ports of a machine's pooler (see {@link PoolerPort}). Each has its own PgBouncer
+ * process and its own {@link PortController}.
+ */
 final class PoolerPorts implements AutoCloseable {
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(2);
   private static final Duration DRAIN_STEP = Duration.ofMillis(5);

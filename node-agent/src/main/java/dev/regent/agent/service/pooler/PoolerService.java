@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The managed pooler of one data node. Once a second it compares the node with the ledger's plan,
- * and {@link PoolerSetup} does the slow work. Each {@link PortController} does the urgent work for
- * one port. Nothing else in the daemon waits for either, except a planned stop of the server, for a
- * bounded time.
+ * The managed pooler of one data node. Once a second, this service compares the node with the
+ * ledger's plan for the pooler, and has {@link PoolerSetup} do the slow work. Each {@link
+ * PortController} does the urgent work for one port. Nothing else in the daemon waits for the setup
+ * or the controllers, except that a planned stop of the server waits for a bounded time.
  */
 public final class PoolerService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
@@ -79,8 +79,9 @@ public final class PoolerService implements Service {
 
   /**
    * Pauses the PgBouncer processes that point at this node's server, if that server is stopped.
-   * Call this before the agent starts. The server restarts closed to clients, before the ports
-   * learn of their new target, and PgBouncer would pass its refusals on to the clients.
+   * Call this before the agent starts. The agent restarts the server closed to clients, possibly
+   * before the ports have learned of their new target. An unpaused PgBouncer would then pass the
+   * server's login refusals on to its clients.
    */
   public void holdClientsOfStoppedServer() {
     try {

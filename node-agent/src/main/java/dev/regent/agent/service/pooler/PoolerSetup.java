@@ -158,8 +158,8 @@ final class PoolerSetup implements DrainRequests.Machines {
   }
 
   /**
-   * Returns the current application machines. The server is queried only if the last round found
-   * any.
+   * Returns the current application machines. The server is queried only if the last {@link #run}
+   * found any.
    */
   @Override
   public List<MachineSessions.Machine> now() {

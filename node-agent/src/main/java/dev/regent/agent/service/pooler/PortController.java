@@ -179,8 +179,8 @@ final class PortController implements AutoCloseable {
     }
     target.watchFormerTarget(pgbouncer, routing);
     Optional<Routes.Drain> drain = routing.drain();
-    // Skip the reading while paused for a drain request: paused pools cannot grow, and it would
-    // delay the answer that clients are waiting for.
+    // Do not read the pools while paused for a drain request. Paused pools cannot grow, and reading
+    // them would delay this port's answer to the request, which prolongs the clients' pause.
     if (drain.isEmpty() || !pgbouncer.isPaused()) {
       pools.checkIfDue(pgbouncer, node.settings());
     }

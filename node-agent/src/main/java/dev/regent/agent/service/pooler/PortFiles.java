@@ -103,7 +103,7 @@ record PortFiles(
             directory);
   }
 
-  /** Returns the name of the node at whose server the existing configuration file points. */
+  /** Returns the name of the node that the existing configuration file names as the target. */
   Optional<String> lastTarget() throws IOException {
     return written(TARGET);
   }

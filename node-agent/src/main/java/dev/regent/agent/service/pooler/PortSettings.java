@@ -25,7 +25,7 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     /** Whether the rules that PgBouncer applies admit any client. */
     boolean admitsClients();
 
-    /** The files that the settings name, by their names. */
+    /** The content of each file to which the lines of {@link #settings} refer, by file name. */
     Map<String, String> files();
 
     /** Returns the lines for pgbouncer.ini. */

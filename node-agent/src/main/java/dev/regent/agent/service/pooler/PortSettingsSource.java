@@ -68,7 +68,10 @@ final class PortSettingsSource {
             server.sessions().maintenanceDatabase()));
   }
 
-  /** Makes the next call translate the rules again, and repeat its warning. */
+  /**
+   * Makes the next call of {@link #settings} translate the pg_hba.conf rules again, and repeat any
+   * warning about them.
+   */
   void forgetRules() {
     rules = Optional.empty();
   }

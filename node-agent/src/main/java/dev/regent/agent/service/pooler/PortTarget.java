@@ -124,8 +124,8 @@ final class PortTarget {
   /**
    * Returns whether a server counts as alive, which it does while its daemon reports. For the read
    * port it is enough that PostgreSQL answers, because it can finish queries without its daemon.
-   * Other daemons' reports are also missing for a moment after this daemon has started or was
-   * frozen.
+   * Missing reports are not even proof that the other daemon has failed: they are also missing for
+   * a moment after this daemon has started or was frozen.
    */
   private boolean isAlive(NodeId server, Routes routing) {
     return routing.isHeard(server) || (files.kind() == PoolerPort.READ && answers(server));
@@ -196,9 +196,10 @@ final class PortTarget {
   }
 
   /**
-   * Returns whether a server whose daemon has stopped reporting can be this port's target. A former
-   * primary comes back as a standby, so a closed port reopens only if the server confirms that it
-   * is the primary.
+   * Returns whether a server whose daemon has stopped reporting can be this port's target. If the
+   * port's PgBouncer was stopped to send its clients elsewhere, the server must also confirm that
+   * it is the primary, because a former primary accepts connections again when it comes back as a
+   * standby.
    */
   private boolean answers(NodeId silent) {
     boolean stopped = isStopped.getAsBoolean();

@@ -102,8 +102,8 @@ record RouteNotice(
   }
 
   /**
-   * Reads the machine's share of connections. It is derived from the pool size for a node of
-   * release 0.3.0, which publishes only that.
+   * Reads the machine's share of connections. A node of release 0.3.0 publishes only the pool size,
+   * so in that case the share is derived from the pool size.
    */
   private static Share share(Properties fields) {
     int poolSize = Integer.parseInt(fields.getProperty("pool-size"));

@@ -92,7 +92,8 @@ record Routing(
       return primary()
           .or(() -> silent.filter(node -> paused || holder.equals(current)).filter(answers));
     }
-    // A node that has just started has no reports yet, not even its own.
+    // If no primary has reported, the target's silence may only mean that this daemon has just
+    // started, and has no reports yet, not even its own.
     boolean uninformed = paused || recent.stream().noneMatch(Routing::isPrimary);
     return standby(current)
         .or(() -> silent.filter(_ -> uninformed).filter(answers))
@@ -127,7 +128,10 @@ record Routing(
         .findFirst();
   }
 
-  /** Returns whether this node is drained, and another one's pooler can have its clients (Z6). */
+  /**
+   * Returns whether this node is drained, and the pooler of a node that is not drained can take
+   * over its clients (Z6).
+   */
   boolean yieldsClients() {
     return tags.apply(self).drain().isPresent()
         && recent.stream()

@@ -170,8 +170,8 @@ public final class RestoreService implements Service {
       case Restore.Switching _, Restore.Abandoned _ -> {}
       case Restore.Failed _ -> {
         swap.tidy();
-        // Keep the copy if it can be stopped, so that a mistyped target does not waste hours of
-        // restoring.
+        // Stop the copy, and keep its files if they can be reused for another target, so that a
+        // mistyped target does not waste hours of restoring.
         if (copy.isEmpty() || !copy.get().stop()) {
           discard();
         }

@@ -91,7 +91,11 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
     return sources;
   }
 
-  /** Runs doctor in its own process, because closing a lock file here would release the lock. */
+  /**
+   * Runs {@code regent doctor} in a separate process. A process loses its lock on a file when it
+   * closes any descriptor of that file, so a check that opened a lock file inside the daemon would
+   * release the daemon's lock.
+   */
   private String doctor() throws IOException {
     return Commands.output(
         List.of(

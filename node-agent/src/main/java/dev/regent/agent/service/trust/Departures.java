@@ -22,8 +22,9 @@ import java.util.TreeSet;
 
 /**
  * Notices that a node has left the ledger, by {@code remove-node} or {@code recover}, and marks it
- * as removed in the trust list, which records the nodes' keys (K2). A file remembers the members,
- * because a node that has been invited but not added yet is missing from the ledger too.
+ * as removed in the trust list, which records the nodes' keys (K2). A node that has been invited
+ * but not added yet is missing from the ledger too. A file therefore remembers the members, and
+ * only a node that is listed in it can count as having left.
  */
 final class Departures {
   private final TrustStore store;

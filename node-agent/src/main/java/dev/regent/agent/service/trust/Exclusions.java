@@ -50,9 +50,12 @@ public final class Exclusions {
     /** The node is running, but the trust list has not reached it. */
     BEHIND,
     UNREACHABLE,
-    /** The node refuses the key, but its release ends only the connections between daemons. */
+    /**
+     * The node refuses the excluded node's key. However, it runs an older release of Regent, which
+     * ends only the connections between daemons and not those of PostgreSQL.
+     */
     OLDER_RELEASE,
-    /** The node refuses the key, but cannot end the sessions of openGauss. */
+    /** The node refuses the excluded node's key, but cannot end the sessions of openGauss. */
     OTHER_ENGINE
   }
 
@@ -115,9 +118,9 @@ public final class Exclusions {
 
   /**
    * Returns the trust list entries that exclude a node, and that withdraw the keys of all nodes
-   * that are not members. An attacker who controls the excluded node may have listed those keys,
-   * and could use them to list more. They are only marked as removed, which {@code add-node}
-   * reverses, because this node's ledger may be out of date.
+   * that are not members. An attacker who controls the excluded node may have added those keys to
+   * the trust list, and could use them to add more. This node's ledger may be out of date, so those
+   * other nodes are only marked as removed, which {@code add-node} reverses.
    */
   List<TrustEntry> entries(NodeId node, List<NodeId> withoutMember) {
     List<TrustEntry> entries = new ArrayList<>(overlay().exclusion(node));

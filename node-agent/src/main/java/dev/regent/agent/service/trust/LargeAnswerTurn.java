@@ -12,7 +12,10 @@ final class LargeAnswerTurn implements AutoCloseable {
 
   private boolean isTaken;
 
-  /** Returns whether this call has the turn. It never waits. */
+  /**
+   * Takes the permission if no other call holds it, and returns whether this call holds it. It
+   * never waits.
+   */
   boolean take() {
     isTaken = isTaken || TURN.tryAcquire();
     return isTaken;

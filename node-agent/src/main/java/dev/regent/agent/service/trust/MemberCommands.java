@@ -79,8 +79,8 @@ public final class MemberCommands {
       isAccepted = !(result instanceof CommandResult.Refused);
       return result;
     } finally {
-      // Unless the node has become a member, refuse its key again. If the ledger merely did not
-      // answer, the command must be repeated.
+      // Unless the node has become a member, refuse its key again. This also happens if the ledger
+      // merely did not answer, and the operator must then repeat the command.
       if (!isAccepted && members.get().filter(all -> all.contains(add.node())).isEmpty()) {
         setRemoved(add.node(), true);
       }

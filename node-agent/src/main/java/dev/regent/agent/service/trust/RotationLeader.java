@@ -92,10 +92,10 @@ final class RotationLeader {
   }
 
   /**
-   * Returns whether a rotation must wait for this node's daemon, because its standby could replay
-   * the new passwords. A standby that does so before its daemon has them could not be promoted.
-   * While the witness's WAL counts for commits, even a disconnected standby may replay them from
-   * the witness.
+   * Returns whether a rotation must wait for the daemon of {@code node}, because that node's
+   * standby could replay the change of passwords. A standby that replays it before its daemon has
+   * the new passwords could not be promoted. While commits may depend on the witness's WAL, even a
+   * disconnected standby may replay the change, from the WAL that it fetches from the witness.
    */
   private static boolean reliesOn(ServiceContext server, NodeId node) {
     return server.committed().stream()
@@ -161,8 +161,8 @@ final class RotationLeader {
   }
 
   /**
-   * Has the settings and the signed commands in the ledger signed again by the new certificate
-   * authority, and returns whether that is complete. The signing must finish while the old
+   * Asks for new signatures, by the new certificate authority, on the settings and the signed
+   * orders in the ledger. Returns whether that is complete. The signing must finish while the old
    * authority's signatures are still accepted.
    */
   private boolean hasSignedAgain(TrustEntry.Rotation rotation) throws IOException {

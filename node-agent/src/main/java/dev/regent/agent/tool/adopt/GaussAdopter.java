@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes over an openGauss server. Its own files stay unchanged until {@code resume}. */
+/**
+ * Takes over an openGauss server. The server's own files stay unchanged until {@code regent
+ * resume}.
+ */
 record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover {
   @Override
   public List<Finding> survey() throws IOException {

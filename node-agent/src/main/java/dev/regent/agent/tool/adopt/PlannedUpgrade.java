@@ -35,8 +35,8 @@ public record PlannedUpgrade(int to, Optional<Path> binaries) {
           Finding.obstacle("PostgreSQL in a container cannot be upgraded in place")
               .endedBy("upgrade it with a dump and a restore"));
     }
-    // The libpq of version 12 has no channel binding, which the TLS modes require and verify-full
-    // demand.
+    // The postgres-tls values "require" and "verify-full" need channel binding, which the libpq of
+    // version 12 does not have.
     if (major < Versions.OLDEST
         && settings
             .security()

@@ -59,7 +59,8 @@ public final class Releaser {
   }
 
   /**
-   * Returns whether the server must be started again, because it is down or ends with its guard.
+   * Returns whether the release must start the server again. That is the case if the server is
+   * down, or if it would end together with Regent's guard, which the release stops.
    */
   public boolean needsRestart() throws IOException {
     return local.postgres().engine() == EngineKind.OPENGAUSS

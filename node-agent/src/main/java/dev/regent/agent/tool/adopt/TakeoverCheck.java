@@ -240,7 +240,8 @@ record TakeoverCheck(
 
   private boolean isSameProgram() {
     try {
-      // Equal paths match without a lookup, so paths inside a container pass.
+      // isSameFile accepts two equal paths without accessing the files, so a path that exists only
+      // inside a container passes too.
       return Files.isSameFile(wanted.binDirectory(), server.programs());
     } catch (IOException missing) {
       return false;

@@ -13,7 +13,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Checks that pgBackRest can back up a server. A node runs without it, so nothing here is fatal.
+ * Checks that pgBackRest can back up a server. A node can run without pgBackRest, so no finding
+ * here is fatal.
  */
 final class BackupChecks {
   private static final String ABOUT = "pgbackrest";

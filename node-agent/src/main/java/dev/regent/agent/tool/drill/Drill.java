@@ -26,7 +26,8 @@ public record Drill(NodeId self, Cluster cluster, DrillClient client, LocalFault
 
     /**
      * Begins a wait, and returns a predicate that takes the time waited and says whether to give
-     * up. It does not give up while a long step, such as a recovery, is making progress.
+     * up. The limit starts again whenever the status shows that a long operation on a node, such as
+     * a recovery or a base backup, is making progress.
      */
     Predicate<Duration> giveUpAfter(Duration limit);
 

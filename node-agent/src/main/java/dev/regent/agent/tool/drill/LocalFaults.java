@@ -34,7 +34,7 @@ public final class LocalFaults {
 
   /**
    * Kills the guard, and PostgreSQL with it. The daemon is frozen first, so that it can neither
-   * report the loss nor be restarted: the other nodes have to wait for the lease.
+   * report the loss nor be restarted. The other nodes then have to wait for the lease to expire.
    */
   synchronized void loseDaemonAndGuard() throws DrillFailed {
     frozenDaemon = daemon();

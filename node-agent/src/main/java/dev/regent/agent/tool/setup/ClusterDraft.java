@@ -26,9 +26,9 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
   }
 
   /**
-   * Returns why the other machine's zone does not fit. A draft of a running cluster, which has
-   * PostgreSQL version 0, does not require a zone here; the cluster checks that when it adds the
-   * node.
+   * Returns why the other machine's zone does not fit. In the draft of a cluster that is already
+   * running, the first machine's PostgreSQL version is given as 0. Such a draft does not require a
+   * zone, because the cluster checks that itself when it adds the node.
    */
   private Optional<String> wrongZone(ClusterMachine another) {
     ClusterMachine first = machines.getFirst();
@@ -66,8 +66,8 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
     if (another.role() == NodeRole.WITNESS) {
       return Optional.empty();
     }
-    // A draft of a running cluster has version 0. The invited machine then checks the version
-    // itself, with the other Requirements.
+    // In the draft of a cluster that is already running, the version is given as 0. The invited
+    // machine then checks the version itself, together with the cluster's other requirements.
     if (first.postgres() != 0 && another.postgres() != first.postgres()) {
       return Optional.of(
           ("this machine has PostgreSQL %d, but the version is %d on"

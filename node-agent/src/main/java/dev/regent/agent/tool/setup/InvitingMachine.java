@@ -205,8 +205,8 @@ public record InvitingMachine(
           case LoadResult.Loaded loaded -> loaded.cluster();
         };
     TrustList list = TrustFile.read(TrustFile.of(settings.local()));
-    // Give these entries the lowest possible number, so that those which the daemon adds later
-    // replace them.
+    // Give these entries the lowest possible sequence number. The daemon adds the same entries when
+    // it admits the machine, and its higher number then wins when the lists are merged.
     TrustList next =
         list.with(invited.entries(new TrustOverlay(files, list, self().id())), Instant.EPOCH);
     Offer offer = offer(vacancy.role(), SharedFileName.beside(node).toOffered(shared.text()));

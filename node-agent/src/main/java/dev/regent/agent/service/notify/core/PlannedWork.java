@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tells the expected effects of planned work from faults. An expected effect is announced only if
- * it lasts much longer than such work takes.
+ * Distinguishes faults from the expected effects of planned work. An expected effect is announced
+ * only if it lasts much longer than such work takes.
  *
  * @param seenAt when each node was last seen to be the subject of planned work
  */

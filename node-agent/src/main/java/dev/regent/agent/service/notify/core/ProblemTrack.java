@@ -12,11 +12,12 @@ import java.util.stream.Stream;
 /**
  * The state and recent history of one problem.
  *
- * @param since when it last appeared or disappeared
- * @param subject the ID of its messages; present from the message about its beginning until that
- *     about its end
+ * @param since when the problem last appeared or disappeared
+ * @param subject the ID of its messages; present from the message about its beginning until the
+ *     message about its end
  * @param beginnings its recent announced beginnings
- * @param unrecorded how many beginnings were announced since the ledger's last record
+ * @param unrecorded how many beginnings were announced since the {@link Announcer}'s state was last
+ *     stored in the ledger. The count is part of the next message ID, which makes that ID unique.
  */
 record ProblemTrack(
     Problem problem,

@@ -37,7 +37,8 @@ record AddressViews(
     Phase phase = state.phase();
     NodeId self = voter.setup().self();
     boolean majority = Quorum.of(voter, now).held();
-    // The pooler of a node that was removed can still reach the primary, but will not follow it.
+    // The pooler of a node that was removed can still reach the primary, but would not follow a
+    // change of primary.
     boolean isMember =
         !state.isLeaving(self) && voter.setup().database().dataNode(self).isPresent();
     PoolerVerdict ofLeavingNode = majority ? PoolerVerdict.STOPPING : PoolerVerdict.CUT_OFF;

@@ -74,8 +74,9 @@ public record PoolLimits(
   }
 
   /**
-   * Returns the size to which all pools could grow at once, or what a pool with waiting clients
-   * needs if that is more. Quiet pools would otherwise all take the same free connections.
+   * Returns the size to which all pools could grow at once without exceeding the allowance, or what
+   * a pool with waiting clients needs if that is more. Without this limit, several quiet pools
+   * could all grow before the next reading, and together open more connections than are free.
    */
   private static int growthLimit(List<Pool> pools, int allowance, int poolSize) {
     int forAll = largestSize(pools, allowance, poolSize, Pool::afterBurst);
@@ -86,13 +87,14 @@ public record PoolLimits(
   }
 
   /**
-   * Returns the connection limit for each database or role: what the largest one has now, plus the
-   * free connections. If the limit were the whole allowance, a burst could add that many to the
-   * other groups' connections before the next reading. A port that is exactly full gets one more,
-   * so that a lookup can still connect.
+   * Returns the connection limit for each group of pools, where a group is one database or one
+   * role. The limit is what the largest group has now, plus the port's free connections. If the
+   * limit were the whole allowance, a burst in one group could open that many connections before
+   * the next reading, in addition to those of the other groups. A port that is exactly full counts
+   * as having one free connection, so that PgBouncer can still look up a password verifier.
    *
-   * <p>A new database or role gets the same limit. To keep it low, a pool without clients counts
-   * with at most the growth limit.
+   * <p>A new database or role gets the same limit. To keep that limit low, a pool without clients
+   * counts with at most {@code growthLimit} connections.
    */
   private static int groupLimit(
       List<Pool> pools, Function<Pool, String> group, int allowance, int growthLimit) {
@@ -151,8 +153,10 @@ public record PoolLimits(
   }
 
   /**
-   * Returns settings that also close idle connections, whose backends would otherwise all exit
-   * while the clients are paused. The minimum size stays, so that the pause interrupts no login.
+   * Returns the settings for the time before a planned stop of the server. They also close idle
+   * connections, whose backends would otherwise all exit while the clients are paused. The minimum
+   * pool size is kept, so that a pool does not lose its last connection, and is not in the middle
+   * of a new login when the pause begins.
    */
   public SortedMap<String, String> settingsBeforeStop() {
     SortedMap<String, String> settings = settings();

@@ -10,7 +10,10 @@ import java.util.function.ToIntFunction;
  * @param connections the most connections for all ports, roles and databases together
  */
 public record Share(int poolSize, int connections) {
-  /** A port cannot serve without one connection for lookups and one for its clients. */
+  /**
+   * A port cannot serve without one connection for looking up password verifiers and one for its
+   * clients.
+   */
   private static final int FEWEST = 2;
 
   /** Returns the share in which each port has room for one full pool and for its lookups. */
@@ -19,9 +22,10 @@ public record Share(int poolSize, int connections) {
   }
 
   /**
-   * Returns how many connections a port may have, given those that each port has now. Sessions
-   * cannot be made to give theirs back, so they get at most half. Each other port is entitled to
-   * half of the rest, and may borrow what the other one does not use.
+   * Returns how many connections a port may have, given those that each port has now. The session
+   * port gets at most half of the share, because its clients cannot be made to give their
+   * connections back. Each of the other two ports is entitled to half of the rest, and may borrow
+   * what the other one does not use.
    */
   public int allowance(PoolerPort port, ToIntFunction<PoolerPort> inUse) {
     int rest = connections - Math.min(connections / 2, inUse.applyAsInt(PoolerPort.SESSION));

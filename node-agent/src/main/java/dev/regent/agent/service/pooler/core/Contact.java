@@ -25,10 +25,12 @@ public record Contact(
   public static final Contact FULL = new Contact(true, false, Duration.ZERO, Duration.ZERO);
 
   /**
-   * Derives the contact and its limits from a voter's state. A node needs one election timeout to
-   * notice that it has lost its majority. That time is subtracted from the election limit, so that
-   * the node counts as cut off when the others suspect it. The revocation limit allows for voters
-   * that have just started, which revoke a primary later (V3).
+   * Derives the contact and its limits from a voter's state.
+   *
+   * <p>The node should count as cut off at about the time when the other voters suspect it. It
+   * needs one election timeout to notice that it has lost its majority, so the election limit is
+   * shorter by that time. The revocation limit allows for voters that have just started, which wait
+   * longer before they revoke a primary (V3).
    */
   public static Contact of(VoterState voter, boolean hasMajority, Predicate<NodeId> isHeard) {
     LeaseTimings lease = voter.setup().lease();

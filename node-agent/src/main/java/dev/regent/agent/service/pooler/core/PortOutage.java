@@ -57,7 +57,10 @@ public record PortOutage(
         isCutOff || isLeftOut || (isClosed && !hasServer));
   }
 
-  /** Returns the verdict on a port whose PgBouncer works, or was stopped by this rule. */
+  /**
+   * Returns the port's verdict, assuming that its PgBouncer either works or was stopped because
+   * {@link #isClosed} is true.
+   */
   public PoolerVerdict verdict(MonotonicTime now) {
     if (!isClosed && noServerSince.isEmpty()) {
       return PoolerVerdict.SERVING;

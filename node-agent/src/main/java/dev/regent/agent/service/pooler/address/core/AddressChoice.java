@@ -42,7 +42,7 @@ public record AddressChoice(
    */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  /** Steps that are further apart mean that the daemon was frozen. */
+  /** If two calls of {@link #observe} are further apart than this, the daemon was frozen. */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(1);
 
   /** A node that held the address, and when that was last known. */
@@ -232,8 +232,9 @@ public record AddressChoice(
   }
 
   /**
-   * Returns whether this node can take the address. A waiting pooler is not ready if this node
-   * cannot hear the ledger's primary, because that pooler is about to fail.
+   * Returns whether this node can take the address. A pooler that keeps its clients waiting is not
+   * ready if this node gets no reports from the ledger's primary, because that pooler is likely to
+   * close its ports soon.
    */
   private static boolean isReady(AddressView view) {
     boolean hearsPrimary =
