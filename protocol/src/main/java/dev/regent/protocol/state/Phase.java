@@ -64,8 +64,8 @@ public sealed interface Phase {
    * The holder's right to write has ended. The voters stop renewing its lease (V6), and the holder
    * makes PostgreSQL unwritable and releases the lease (V4).
    *
-   * @param preferred the target of a switchover or a failover command, which is granted if it is a
-   *     safe candidate
+   * @param preferred the target of a switchover or a failover command, which gets the primary role
+   *     if it is a safe candidate
    * @param fenced whether STONITH or a named operator has confirmed that the old holder is off
    * @param acceptDataLoss whether a named operator has accepted the loss of acknowledged writes
    *     (S3)
@@ -113,7 +113,10 @@ public sealed interface Phase {
     };
   }
 
-  /** Returns the session that holds, or last held, the token of this phase. */
+  /**
+   * Returns the session that holds, or last held, the token of this phase. The result is empty in
+   * {@link Paused} and {@link Standby}, which record no session, and before the first grant.
+   */
   default Optional<Session> lastHolder() {
     return switch (this) {
       case Vacant() -> Optional.empty();

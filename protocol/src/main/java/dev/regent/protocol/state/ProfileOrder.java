@@ -9,8 +9,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The timing profile that an operator has set for a running cluster. It overrides the nodes' files
- * (V8).
+ * The timing profile that an operator has set for a running cluster. It overrides the timings in
+ * the nodes' configuration files (V8).
  *
  * @param since the revision of the event that set it
  * @param formerTtl the TTL for a lease request that names none, because its sender knows of no

@@ -130,7 +130,8 @@ final class RestoreChange {
   }
 
   /**
-   * Advances a restore to its next stage. The copy must still be beside the node's data directory.
+   * Advances a restore to its next stage. The switch must not have begun, so that the restored copy
+   * is still beside the node's data directory and not in its place.
    */
   private static DatabaseState beside(DatabaseState state, Restore.Stage next, Revision revision) {
     requireBeside(state);

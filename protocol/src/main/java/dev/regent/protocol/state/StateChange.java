@@ -66,7 +66,9 @@ public final class StateChange {
       case RestoreEvent change -> RestoreChange.changed(state, revision, change);
       case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
       case BackupEvent change -> BackupChange.changed(state, revision, change);
-      // Storing even an empty schedule raises the state's format to the one that this event needs.
+      // This event needs the ledger format Format.SCHEDULE (M17). A state's format follows from its
+      // contents, so the schedule is stored, even if it is empty, to raise the state to that
+      // format.
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };
@@ -253,8 +255,9 @@ public final class StateChange {
   }
 
   /**
-   * Records a plan for a stricter synchronous set. The planned rule must keep the promise of the
-   * current set, because PostgreSQL changes before the ledger does (S1).
+   * Records a plan for a stricter synchronous set. PostgreSQL gets the planned
+   * synchronous_standby_names before the ledger gets the new set. That setting must therefore still
+   * guarantee that k members of the current set have each acknowledged write (S1).
    */
   private static DatabaseState planned(
       DatabaseState state, Revision revision, LedgerEvent.SyncPlanned planned) {
@@ -272,8 +275,9 @@ public final class StateChange {
   }
 
   /**
-   * Changes the synchronous set. PostgreSQL's current rule must keep the new set's promise, unless
-   * k = 0, which promises nothing (S1).
+   * Changes the synchronous set. The synchronous_standby_names that is in force must already
+   * guarantee that k members of the new set have each acknowledged write. A set with k = 0 needs no
+   * such guarantee (S1).
    */
   private static DatabaseState changed(DatabaseState state, LedgerEvent.SyncSetChanged changed) {
     requireStandbys(state, changed.sync());
@@ -293,8 +297,9 @@ public final class StateChange {
   }
 
   /**
-   * Pauses a serving or resuming primary, or adopts a running one. A pause in other phases would
-   * interrupt a role transition, so it is refused (H6, R4).
+   * Begins a pause under a primary that is serving or resuming, or in a new cluster that is formed
+   * around a running primary. A pause in other phases would interrupt a role transition, so it is
+   * refused (H6, R4).
    */
   private static DatabaseState paused(DatabaseState state, LedgerEvent.Paused paused) {
     return paused

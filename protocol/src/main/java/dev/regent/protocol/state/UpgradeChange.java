@@ -198,9 +198,10 @@ public final class UpgradeChange {
   }
 
   /**
-   * Ends an online upgrade when another node becomes the primary. The nodes' second servers, which
-   * run the other major version, may have changes that the new primary lacks, and it does not have
-   * their replication slots (U7).
+   * Ends an online upgrade when the new primary is not the node that was primary at the upgrade's
+   * start (U7). The nodes' second servers, which run the other major version, may have changes that
+   * the new primary lacks. The new primary also lacks the replication slots that feed those
+   * servers.
    */
   static DatabaseState servedBy(DatabaseState state, Revision revision, NodeId primary) {
     return state

@@ -71,7 +71,10 @@ public record VoterSet(
     return isAmong(voter, left.orElse(List.of()));
   }
 
-  /** Returns whether the voters are a majority. Each counts once, and only if this set names it. */
+  /**
+   * Returns whether the given voters are a majority. Each counts once, and only if this set names
+   * it.
+   */
   public boolean isMajority(Collection<Voter> some) {
     return isMajority(voter -> isAmong(voter, some));
   }

@@ -25,7 +25,7 @@ public record ZoneSpread(DatabaseState state, NodeId primary) {
         .filter(needed -> needed <= members.size());
   }
 
-  /** Returns whether this set promises that each commit is in two zones. */
+  /** Returns whether the given synchronous set guarantees that each commit is in two zones. */
   public boolean isKeptBy(SyncSet sync) {
     return confirmations(sync.members()).filter(k -> k <= sync.confirmations()).isPresent();
   }

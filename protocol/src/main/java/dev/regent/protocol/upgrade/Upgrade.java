@@ -95,7 +95,9 @@ public record Upgrade(
   }
 
   /**
-   * Returns whether a node's data directory may have the version that the ledger has not chosen.
+   * Returns whether a node may have exchanged its data directory, and so may have the version that
+   * the ledger has not chosen. That is possible after any switch. It is also possible after an
+   * upgrade in place was aborted, because the abort may have undone a committed switch (U4).
    */
   public boolean mayHaveSwitched() {
     return switches() > 0 || (online.isEmpty() && stage == Stage.ABORTED);
@@ -110,7 +112,8 @@ public record Upgrade(
   }
 
   /**
-   * Returns whether the primary stops or has stopped for a change that is not committed yet (U3).
+   * Returns whether the primary is stopping or has stopped for the upgrade, and the ledger has not
+   * committed the change of version yet (U3).
    */
   public boolean isUndecided() {
     return stage == Stage.STOPPING || stage == Stage.CONVERTING || stage == Stage.LINKING;
@@ -121,7 +124,7 @@ public record Upgrade(
     return stage == Stage.SYNCHRONIZING || stage == Stage.REPLICATING;
   }
 
-  /** Returns the format that a reader of this record must know (M17). */
+  /** Returns the ledger {@link Format} that a node must know to read this record (M17). */
   public int format() {
     return online.isPresent() ? Format.ONLINE_UPGRADES : Format.UPGRADES;
   }

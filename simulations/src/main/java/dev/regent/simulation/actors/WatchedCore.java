@@ -18,10 +18,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Wraps the real voter logic inside the real actor. It writes inputs and outputs to the world's
- * trace, and records which journal events each message must wait for. A step's messages must not be
- * sent before that step's events are durable. Its early messages wait only for the events of the
- * previous step.
+ * Wraps the real voter logic inside the real actor. It writes inputs and outputs to the
+ * simulation's trace, and records which journal events each message must wait for. A step's
+ * messages must not be sent before that step's events are durable. The exception is the messages in
+ * {@link VoterStep#early}, which wait only for the events of earlier steps.
  */
 final class WatchedCore implements VoterLogic {
   private final NodeId self;

@@ -42,8 +42,8 @@ public final class BenchCommand implements SubCommand {
 
   @Override
   public int run(List<String> arguments, Terminal terminal) {
-    // The same address belongs to another server in the next lab, so connections must not be
-    // reused.
+    // Each new set of test hosts gives the same addresses to new servers, so HTTP connections must
+    // not be reused.
     System.setProperty("http.keepAlive", "false");
     try {
       return run(arguments.isEmpty() ? "" : arguments.getFirst(), arguments, terminal);

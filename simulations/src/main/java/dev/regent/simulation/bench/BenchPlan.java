@@ -81,7 +81,10 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
     return entries;
   }
 
-  /** Applies {@code --systems}. Other systems can be measured separately and joined later. */
+  /**
+   * Returns the products that {@code --systems} selects, or all of them without that option. The
+   * other products can be measured separately, and {@code bench join} then combines the results.
+   */
   private static List<Product> chosen(CommandWords words, List<Product> takingPart)
       throws CommandWords.Wrong {
     return some(words, "--systems", takingPart, Product::id);

@@ -82,8 +82,9 @@ final class PageSession {
   }
 
   /**
-   * Returns the faults to inject into one system, in order. To keep the benchmark short, a fault
-   * that lasts a minute is repeated only for Regent, and only in the rows of {@link #REPEATED}.
+   * Returns the faults to inject into one system, in order. A system with shortened timings gets
+   * only the faults in {@link #TIMED_OUT}. To keep the benchmark short, a fault that lasts a minute
+   * is repeated only for Regent, and only in the rows of {@link #REPEATED}.
    */
   static List<FaultUnderLoad> strikes(ComparedSystem system, List<String> faults, long runs) {
     boolean shortest = system.level() != Level.DEFAULT;

@@ -10,7 +10,10 @@ import java.util.List;
 
 /** Measures how long PostgreSQL itself takes to promote a standby. */
 final class PromotionBaseline {
-  /** These ports are free, because nothing else runs on this thread's host. */
+  /**
+   * These ports are free, because the calling thread is in the network namespace of a client's
+   * host, where no other server runs.
+   */
   private static final List<Integer> PORTS = List.of(5432, 5433);
 
   private PromotionBaseline() {}

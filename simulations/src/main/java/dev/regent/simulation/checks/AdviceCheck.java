@@ -35,8 +35,8 @@ public final class AdviceCheck implements Inspector {
   private static final long INTERVAL = 2 * Nanos.SECOND;
 
   /**
-   * The target version of a switch when no upgrade exists. The value does not matter, because the
-   * switch is then refused for any version.
+   * The target version for {@code upgrade-postgres --switch} when no upgrade exists. The value does
+   * not matter, because the command is then refused for any version.
    */
   private static final int ANY_VERSION = 17;
 

@@ -26,11 +26,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks the durability rules of the ledger. A voter sends no answer before it is on disk (L1, L2).
- * An entry that a leader considers committed is on the disks of a majority of its voters, which are
- * the old set for a change of voters. Every voter that a genesis names has confirmed it on disk
- * (L3, L6). Two changes of voters are at least one maximum TTL apart (L7). A recovery needs only
- * the disk of the one surviving node (L9).
+ * Checks the durability rules of the ledger. A voter sends no promise or acknowledgment before it
+ * has stored the corresponding record (L1, L2). An entry that a leader considers committed is on
+ * the disks of a majority of the voters; for a change of voters, the old set counts. Every voter
+ * that a genesis names has confirmed it on disk (L3, L6). Two changes of voters are at least one
+ * maximum TTL apart (L7). A recovery needs only the disk of the one surviving node (L9).
  */
 public final class DurabilityCheck implements WorldProbe {
   private final World world;
@@ -135,7 +135,10 @@ public final class DurabilityCheck implements WorldProbe {
     }
   }
 
-  /** Checks the wait of L7, allowing for a leader's clock that is faster than virtual time. */
+  /**
+   * Checks that two changes of voters are one TTL apart (L7), allowing for a leader's clock that is
+   * faster than virtual time.
+   */
   private void requirePause(Entry entry) {
     long pause = world.now() - votersChanged;
     LeaseTimings lease =

@@ -98,9 +98,9 @@ public final class LinearLedgerCheck implements WorldProbe {
   }
 
   /**
-   * Returns whether the mode was asynchronous when this timeline was last granted or primary. The
-   * current mode is not used, because a machine that wakes up from a freeze knows nothing of later
-   * changes of the mode.
+   * Returns whether the mode was asynchronous in the last committed state whose primary, promoted
+   * or only granted, had this timeline. The current mode is not used, because a machine that wakes
+   * up from a freeze knows nothing of later changes of the mode.
    */
   boolean isAsynchronousOn(TimelineId timeline) {
     return committed.descendingMap().values().stream()

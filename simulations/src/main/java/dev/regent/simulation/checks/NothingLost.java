@@ -22,7 +22,9 @@ public final class NothingLost implements WorldProbe {
   private final BitSet promised = new BitSet();
 
   /**
-   * The rows acknowledged in performance mode. They count as promised once a safer mode applies.
+   * The rows acknowledged in performance mode, which a failover may lose. With the first write that
+   * is acknowledged in a synchronous mode, they move to {@link #promised}, the rows that must not
+   * be lost.
    */
   private final BitSet loose = new BitSet();
 

@@ -37,7 +37,9 @@ public final class OnePrimary implements Inspector {
     }
   }
 
-  /** Returns whether a server is writable that I1 counts. */
+  /**
+   * Returns whether any server is writable, apart from those that the two exceptions to I1 cover.
+   */
   boolean hasPrimary() {
     return world.servers().stream().anyMatch(this::counts);
   }

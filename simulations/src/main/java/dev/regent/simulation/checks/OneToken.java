@@ -67,7 +67,10 @@ public final class OneToken implements Inspector {
     this.seats = world.nodes().stream().map(Seat::new).toList();
   }
 
-  /** Notes the time of a decision. A lease grant runs from then, even if a write delays it. */
+  /**
+   * Notes the time at which the voter begins a step. A lease grant made in that step runs from this
+   * time, even if a journal write delays the answer.
+   */
   @Override
   public void deciding(NodeId node) {
     decisions.put(node, world.node(node).clock().now());

@@ -56,7 +56,10 @@ public final class SitesCheck implements Inspector {
     isForced = true;
   }
 
-  /** Checks the primary that both sites follow, and counts the rows that a forced move gave up. */
+  /**
+   * Checks that the primary has every acknowledged row, once one site follows the other. Rows that
+   * a forced move gave up are only counted.
+   */
   public void settledOn(Postgres primary) {
     BitSet rows = primary.facts().rowsHere();
     if (isForced) {

@@ -158,10 +158,14 @@ public final class SynchronousCommitCheck implements Inspector {
   }
 
   /**
-   * Returns whether the server may open to clients in this phase. An opening that has begun
-   * continues in three cases: when the primary is revoked or switches over, because the stop comes
-   * after it; across a pause, whose end grants the same node k = 0; and on the old timeline, when
-   * the agent has not yet heard of a restart in place.
+   * Returns whether the server may open to clients in this phase. An agent that has begun to open
+   * its server finishes doing so, even if the phase has changed. Three later phases are therefore
+   * accepted too.
+   *
+   * <p>In a revocation or a switchover, the agent stops the server only after it has opened it. In
+   * a resume after a pause, the same node is granted the primary role again, with k = 0. In a
+   * restart in place, the agent may not have heard of the restart yet, and opens the server on the
+   * old timeline.
    */
   private static boolean isServedBy(DatabaseState state, Postgres server) {
     NodeId node = server.node();
@@ -201,7 +205,8 @@ public final class SynchronousCommitCheck implements Inspector {
     if (!isServedBy(state, server)) {
       throw new Violation("S4: " + server.node() + " opens in " + state.phase());
     }
-    // The simulated end of recovery writes no record, so a member may still be on the old timeline.
+    // Compare only the LSN. The simulated end of recovery writes no record, so a member that has
+    // all WAL may still be on the old timeline.
     Lsn end = state.lastPromoted().orElseThrow().endOfRecovery();
     long confirmed =
         state.sync().members().stream()

@@ -22,10 +22,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks each rule for the use of a token separately, although another rule would mask its failure.
- * H1: a promotion begins only under a live lease. H3: only an armed guard signals it, and a session
- * begins without a writable server. V4: a node that releases a token is not writable. V7: a
- * released token is dead in the guard, and a dead token is never requested.
+ * Checks each rule for the use of a token separately, because the rules overlap, and one could
+ * otherwise hide that another is broken. H1: a promotion begins only under a live lease. H3: only
+ * an armed guard signals the promotion, and a session begins without a writable server. V4: a node
+ * that releases a token is not writable. V7: a released token is dead in the guard, and a dead
+ * token is never requested.
  */
 public final class TokenUseCheck implements Inspector {
   private final World world;
@@ -120,8 +121,9 @@ public final class TokenUseCheck implements Inspector {
   }
 
   /**
-   * Also accepts the lease from before the event. A daemon that wakes up handles all waiting inputs
-   * in one event, so it may begin a promotion and then learn that its lease has ended.
+   * Checks that a promotion begins under a live lease (H1). The lease that the agent had before the
+   * simulator's last event counts too. A daemon that wakes up handles all waiting inputs in one
+   * event, so it may begin a promotion and then learn that its lease has ended.
    */
   private static void beginsUnderLease(Seat seat, AgentState agent) {
     Optional<AgentState.Running> running = agent.work().running();

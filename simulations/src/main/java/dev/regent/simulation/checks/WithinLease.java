@@ -68,9 +68,9 @@ public final class WithinLease implements Inspector {
   }
 
   /**
-   * Returns whether the node's VIP counts. It does not while the machine or the guard is frozen, or
-   * just afterward. Nor does it just after a guard's start, when the guard removes what a killed
-   * guard left behind.
+   * Returns whether the node has the VIP, for the purposes of I3. The VIP is ignored while the
+   * machine or the guard is frozen, and for a moment afterward. It is also ignored just after a
+   * guard's start, while that guard removes what a killed guard left behind.
    */
   private boolean holdsVip(Node node) {
     return node.hasVip() && node.watchesVip() && !isStill(node, world.now() - WAKING);
@@ -97,8 +97,9 @@ public final class WithinLease implements Inspector {
   }
 
   /**
-   * Returns whether the guard is armed with a deadline that has passed. A VIP that a former guard
-   * left behind is not covered, because the kernel removes it.
+   * Returns whether the guard is armed with a deadline that has passed. This does not detect a VIP
+   * that a former guard left behind; the kernel removes such an address when its lifetime ends
+   * (P1).
    */
   private static boolean hasLapsed(Node node) {
     return node.guard()

@@ -1,6 +1,6 @@
 /**
- * The invariants of docs/internals/safety.md, one class each. The simulator checks them after every
- * event.
+ * The checks of the invariants and rules in docs/internals/safety.md. The simulator runs them as
+ * its events occur.
  */
 @NullMarked
 package dev.regent.simulation.checks;

@@ -29,7 +29,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
-/** Runs many seeds in parallel. The result of a seed never depends on the others. */
+/**
+ * Runs many simulations in parallel, each with the random cluster and faults that its seed
+ * determines. The result of a seed never depends on the others.
+ */
 final class FuzzRun {
   private final Terminal terminal;
   private final long first;
@@ -154,7 +157,10 @@ final class FuzzRun {
     }
   }
 
-  /** Prints the failure, and writes a shrunken scenario that reproduces it. */
+  /**
+   * Prints the failure, and writes a scenario with only those steps that are needed to reproduce
+   * it.
+   */
   private void report(Done done, String text) {
     bar.clear();
     terminal.out().println(text.lines().findFirst().orElse(""));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class HtmlFile {
   private final List<Panel> panels = new ArrayList<>();
 
-  /** Adds a run on the model of another deployment. */
+  /** Adds a run on the simulator's model of another HA setup, such as keepalived or Patroni. */
   void scheme(String model, boolean shown, Recording recording, List<Judge.Finding> findings) {
     panels.add(
         new Panel(

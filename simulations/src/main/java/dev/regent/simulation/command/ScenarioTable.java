@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Prints a Markdown table of scenarios with their outcomes on Regent and on other deployments. */
+/**
+ * Prints a Markdown table of scenarios with their outcomes on Regent and on the simulator's models
+ * of other deployments, such as keepalived or Patroni.
+ */
 public final class ScenarioTable {
   private ScenarioTable() {}
 

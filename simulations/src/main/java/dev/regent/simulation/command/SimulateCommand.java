@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** {@code regent simulate}: runs scenarios and thousands of seeds with Regent's rules. */
+/**
+ * {@code regent simulate}: runs Regent's decision code in virtual time, in written scenarios or
+ * under random faults.
+ */
 public final class SimulateCommand implements SubCommand {
   @Override
   public String name() {

@@ -13,10 +13,11 @@ import java.util.Optional;
  * @param fault see {@link Fault#name}
  * @param variant see {@link Fault#variant}
  * @param load see {@link Load#name}
- * @param run the round, counted from 1
+ * @param run the number of the pass through all faults, counted from 1
  * @param outageMs see {@link Outage}
  * @param dualWritableMs see {@link DualWrites}
- * @param lostAckedWrites rows acknowledged in this or an earlier drill that the primary lacks now
+ * @param lostAckedWrites the number of rows acknowledged in this or an earlier drill that the
+ *     primary lacks now, or -1 if that could not be checked
  * @param redundantAfterMs the time from the fault until redundancy; empty if that took too long
  * @param ackedWrites how many rows were acknowledged during this drill
  * @param problems other problems, as sentences; none in a drill that passed

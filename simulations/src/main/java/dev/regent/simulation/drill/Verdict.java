@@ -38,7 +38,7 @@ final class Verdict {
   /**
    * Judges a drill, and adds its acknowledged rows to those that later drills must find.
    *
-   * @param run the round, counted from 1
+   * @param run the number of the pass through all faults, counted from 1
    */
   static DrillResult of(Drill.Observed observed, AcknowledgedRows promised, int run) {
     promised.add(observed.allCommits());

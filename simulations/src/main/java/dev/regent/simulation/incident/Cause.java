@@ -4,10 +4,11 @@ import dev.regent.simulation.scenario.Step;
 import java.util.List;
 
 /**
- * The translation of one recorded transition.
+ * The steps of a scenario that are meant to reproduce one transition of a recorded history.
  *
- * @param steps the steps that cause it; none if it follows from other transitions
- * @param remark why it has no exact translation; empty if it has one
+ * @param steps the steps that cause the transition; none if it follows from other transitions or
+ *     cannot be reproduced
+ * @param remark why the transition cannot be reproduced exactly; empty if it can
  */
 record Cause(Recorded.Moment moment, List<Step> steps, String remark) {
   Cause {

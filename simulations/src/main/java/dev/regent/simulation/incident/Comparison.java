@@ -48,7 +48,10 @@ public final class Comparison {
         .toList();
   }
 
-  /** Parses a mark in the recorder's format, {@code event node: why}. */
+  /**
+   * Parses the text with which the replay recorded a decision, which has the form {@code event
+   * node: why}.
+   */
   private static Key key(Mark mark) {
     String[] parts = mark.text().split(": ", 2);
     return new Key(parts[0], parts[parts.length - 1], false);

@@ -33,8 +33,8 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
   /**
    * Selects the part of a history that can be replayed.
    *
-   * @param lead the time of the first transition in the replay, late enough for the fault that
-   *     causes it to be injected before
+   * @param lead the time of the first transition in the replay. It must leave enough time before it
+   *     to inject the fault that causes that transition.
    */
   static Recorded of(Dump dump, Duration lead, IncidentCluster cluster) {
     List<Transition> all = dump.transitions();

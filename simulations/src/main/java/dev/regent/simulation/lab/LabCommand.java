@@ -170,7 +170,8 @@ public final class LabCommand implements SubCommand {
               "process %d of lab %s exits".formatted(running.owner(), site.id()),
               () -> !running.isOwnerAlive());
         });
-    // The process releases its lock shortly after its first thread has exited.
+    // The process counts as dead once its first thread has exited, but it holds its lock until its
+    // last thread has exited too.
     Await.holds(LOCK_LIMIT, () -> isFree(site));
     try (DirectoryLock _ = lock(site)) {
       boolean found = Lab.clean(site);

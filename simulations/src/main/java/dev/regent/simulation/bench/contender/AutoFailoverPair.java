@@ -21,7 +21,10 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
-/** pg_auto_failover, with its monitor on the witness's host and a keeper on each data node. */
+/**
+ * pg_auto_failover, with its monitor on the witness's host and its agent, pg_autoctl, on each data
+ * node.
+ */
 final class AutoFailoverPair implements Contender {
   private static final int FAST_PARTITION_SECONDS = 5;
 

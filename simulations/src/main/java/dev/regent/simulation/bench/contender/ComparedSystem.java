@@ -12,7 +12,10 @@ import java.util.SortedMap;
 public record ComparedSystem(
     Product product, Level level, Replicated mode, SortedMap<String, String> serverSettings) {
 
-  /** Creates an entry whose servers have the small settings of a lab. */
+  /**
+   * Creates an entry whose servers have the benchmark's usual settings, {@link
+   * LabHosts#serverSettings}.
+   */
   public ComparedSystem(Product product, Level level, Replicated mode) {
     this(product, level, mode, LabHosts.serverSettings());
   }

@@ -22,9 +22,10 @@ public enum Level {
   }
 
   /**
-   * Returns how long the measuring client waits for an answer before it gives up a session. No
-   * outage after a lost link can measure less than this, so with {@code lan} the timeout is shorter
-   * than the lease.
+   * Returns how long the measuring client waits for an answer before it gives up a session. After a
+   * lost link, the client cannot measure an outage that is shorter than this timeout. With {@code
+   * lan}, the usual timeout would hide a fast failover, so a timeout shorter than the lease is
+   * used.
    */
   public Duration clientTimeout() {
     return this == LAN ? Duration.ofMillis(500) : Writer.ANSWER_TIMEOUT;

@@ -8,8 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The configuration of Patroni and etcd. Patroni has its defaults, except for pg_rewind, which it
- * needs to rejoin a former primary. etcd runs with its defaults on three hosts.
+ * The configuration of Patroni and etcd. Patroni gets the timers and the replication mode that are
+ * being measured, and uses pg_rewind, which it needs to rejoin a former primary. Otherwise it has
+ * its defaults. etcd runs with its defaults on three hosts.
  */
 final class PatroniFiles {
   static final String SCOPE = "bench";

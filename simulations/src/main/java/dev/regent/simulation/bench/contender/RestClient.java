@@ -6,7 +6,10 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/** Sends requests to a compared product's HTTP API, from the calling thread's host. */
+/**
+ * Sends requests to a compared product's HTTP API, from the network namespace of the calling
+ * thread.
+ */
 final class RestClient {
   static final int OK = 200;
   private static final int CONNECT_MILLIS = 1000;

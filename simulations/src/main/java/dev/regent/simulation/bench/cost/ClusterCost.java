@@ -74,7 +74,10 @@ public record ClusterCost(
    * @param replicationOut the part of {@code out} on PostgreSQL's port
    */
   public record WireCost(long in, long out, long replicationIn, long replicationOut) {
-    /** Returns the controllers' traffic, with each other and with their monitors. */
+    /**
+     * Returns the bytes of all traffic that is not on PostgreSQL's port, in both directions. This
+     * counts as the traffic of the HA software itself.
+     */
     public long control() {
       return in + out - replicationIn - replicationOut;
     }

@@ -43,7 +43,10 @@ public final class FleetMeasurement {
    */
   private static final int WORTH_COMPILING = 50;
 
-  /** An unused address, which host a gets in addition to its own. */
+  /**
+   * The address of the simulated node b. The lab's host a gets it in addition to its own address,
+   * because that host runs both simulated data nodes.
+   */
   private static final String SECOND_ADDRESS = "192.0.2.13";
 
   private final LabHosts stage;

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  * @param moved the number of database clusters whose new primary has acknowledged a write
  * @param firstMs the time from the fault until the first of those writes, or 0 if there is none;
  *     {@code medianMs} and {@code lastMs} are analogous
- * @param lagMs the simulation's highest lag since the fault, or before it since the last line
+ * @param lagMs the most by which the simulation fell behind real time. Before the fault, it covers
+ *     the time since the previous line, and afterward the time since the fault.
  */
 record FleetProgress(int ready, int moved, long firstMs, long medianMs, long lastMs, long lagMs) {
   private static final Pattern LINE =

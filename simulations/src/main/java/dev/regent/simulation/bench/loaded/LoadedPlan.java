@@ -13,8 +13,8 @@ import java.util.SortedMap;
  * A series of faults under load.
  *
  * @param scale the scale of pgbench
- * @param seconds the least time under load between redundancy and the next fault, and the period in
- *     which transactions are counted
+ * @param seconds how long the cluster must have been redundant under load before the next fault is
+ *     injected. Transactions are also counted for this long before and after each fault.
  * @param faults the faults of each run, in order
  */
 public record LoadedPlan(int scale, int seconds, int runs, List<LoadedFault> faults) {

@@ -22,7 +22,8 @@ public record LoadedRound(
    * The measurements of a round that ended in a redundant cluster.
    *
    * @param redundantMs the time from the fault until the cluster was redundant
-   * @param rejoinMs the part of that time after the client wrote again and the machine was started
+   * @param rejoinMs the time from the repair of the fault until the cluster was redundant. The
+   *     repair, such as the start of a lost machine, begins when the client can write again.
    * @param tpsBefore pgbench's transactions per second in the period before the fault
    * @param tpsAfter the same for the period that begins with the fault
    * @param rows the number of rows that were acknowledged in this round and all earlier ones

@@ -71,8 +71,8 @@ public record Report(
   }
 
   /**
-   * Joins several reports, ordered by run number. If several files have the same run, the first one
-   * that was measured counts.
+   * Joins several reports, ordered by run number. A run is left out if an earlier file already has
+   * a measurement of the same run. Runs that failed to be measured are otherwise kept.
    *
    * @throws CannotStart if a file is not a report, or the versions or settings differ
    */

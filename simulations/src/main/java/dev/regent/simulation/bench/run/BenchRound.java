@@ -29,9 +29,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Injects one fault into a ready system while writers measure its effect. The procedure is the same
- * for every system. It relies on the system's own status only for {@link Contender#missing} before
- * the fault.
+ * One round of the benchmark: it injects one fault into a ready system, while clients that write
+ * rows measure the effect. The procedure is the same for every system. It relies on the system's
+ * own status only for {@link Contender#missing} before the fault.
  */
 public final class BenchRound {
   private static final Duration BEAT = Duration.ofMillis(20);
@@ -41,7 +41,10 @@ public final class BenchRound {
   /** A base backup may have to wait this long for a spread checkpoint. */
   private static final Duration REDUNDANCY_LIMIT = Duration.ofMinutes(5);
 
-  /** A session that was just killed may still deliver a response within this time. */
+  /**
+   * The wait after a fault before the client's writes count as a sign of recovery. Within this
+   * time, a session that was just killed may still deliver a response.
+   */
   private static final Duration SETTLED = Duration.ofSeconds(1);
 
   private static final int NOT_CHECKED = -1;

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
  */
 public final class Benchmark {
   /**
-   * Limits how often a system is set up, which happens again for the remaining faults whenever a
-   * fault has left it broken.
+   * The most starts of a system for each fault of a run. A system is set up and started again for
+   * the remaining faults whenever a fault has left it broken.
    */
   private static final int STARTS_MAX_PER_FAULT = 2;
 
@@ -99,7 +99,8 @@ public final class Benchmark {
       turn.contender().start();
       started.on(stage, entry, turn.contender());
     } catch (CannotStart | DrillFailed | IOException failed) {
-      // A system that fails to start twice in a row is not started again for each remaining fault.
+      // After the first failed start, only one fault is reported as failed. After the second in a
+      // row, all remaining faults are, so that the system is not started again for each of them.
       int lost = failedLastStart.add(entry) ? 1 : strikes.size();
       String problem = "it did not start: " + failed.getMessage();
       strikes.subList(0, lost).forEach(strike -> failed(turn, strike, problem));

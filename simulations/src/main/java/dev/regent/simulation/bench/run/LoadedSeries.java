@@ -56,7 +56,8 @@ public final class LoadedSeries {
   }
 
   /**
-   * Starts the system in a new lab, reports each round as soon as it has ended, and keeps the logs.
+   * Starts the system in a new lab, reports the result of each fault as soon as it is known, and
+   * keeps the logs.
    *
    * @throws CannotStart if the system or its load cannot be started
    */

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.ObjDoubleConsumer;
 
 /**
- * Takes the measurements of one running system. A round that loses a row, has two primaries or has
- * any other problem ends the benchmark.
+ * Takes the measurements of one running system. The benchmark ends if a fault leads to a lost row,
+ * two primaries or any other problem.
  */
 public final class SpeedRun {
   private static final Duration WARM_UP = Duration.ofMinutes(2);

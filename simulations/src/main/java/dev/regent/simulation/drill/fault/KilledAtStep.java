@@ -24,8 +24,8 @@ record KilledAtStep(Step step, Part part) implements Fault {
   private static final Duration STEP_LIMIT = Duration.ofSeconds(30);
 
   /**
-   * How long the killed node stays down. This is shorter than the lease, so that only the node's
-   * return can end the drill.
+   * How long the killed node stays down. This is shorter than the default lease, so the node is
+   * started again before a lease that it held has expired.
    */
   private static final Duration DOWN = Duration.ofSeconds(2);
 

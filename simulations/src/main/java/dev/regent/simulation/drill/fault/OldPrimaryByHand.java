@@ -13,7 +13,7 @@ import java.time.Duration;
 /**
  * Kills the primary's node. After the failover, its server is started with pg_ctl while Regent is
  * still down there, and runs for a while before Regent returns. The server must never be writable
- * in that time, which the local writer tests continuously.
+ * in that time. The drill's client on that node tests this by trying to write continuously.
  */
 record OldPrimaryByHand() implements Fault {
   private static final Duration START_LIMIT = Duration.ofSeconds(30);

@@ -29,8 +29,8 @@ public final class ClusterFiles {
   private static final String OWN = "rwx------";
 
   /**
-   * The name of the shared configuration file. It uses the section {@code regent.cell}, because the
-   * upgrade test runs older releases with this file.
+   * The name of the shared configuration file. Its settings are in the section {@code regent.cell}
+   * instead of {@code regent.cluster}, because the upgrade test runs older releases with this file.
    */
   static final String CLUSTER = "cluster.conf";
 

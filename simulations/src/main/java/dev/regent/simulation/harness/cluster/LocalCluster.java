@@ -35,7 +35,7 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
 
   private static final Duration REHEARSAL_LIMIT = Duration.ofSeconds(30);
 
-  /** The recording daemon needs this time to write the class-data archive before it exits. */
+  /** The time that a daemon gets to exit if it writes the class-data archive at its shutdown. */
   private static final Duration RECORD_LIMIT = Duration.ofSeconds(90);
 
   private final ClusterPlan plan;
@@ -111,9 +111,10 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * Performs a switchover, and then a failover without the witness, so that the recording node is
-   * demoted, is promoted and leads a failover. The archive then has the classes for those steps,
-   * which a daemon would otherwise have to load in the middle of an outage.
+   * Performs a switchover, and then a failover without the witness. The node that records the
+   * class-data archive is thereby demoted, leads a failover and is promoted. The archive then has
+   * the classes for those steps, which a daemon would otherwise have to load in the middle of an
+   * outage.
    */
   private void rehearse() {
     NodeId other = plan.firstServers().getLast().node();
@@ -325,7 +326,8 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   /** Stops all processes. It may be called at any time, and more than once. */
   @Override
   public void close() {
-    // All nodes stop, so there is no point in waiting for a switchover.
+    // A primary's daemon switches over before it exits. All nodes are stopping here, so the daemons
+    // get no time for that.
     close(Duration.ZERO);
   }
 

@@ -65,7 +65,8 @@ public final class NodeProcesses {
         .map(ProcessStat::pid)
         .forEach(pid -> Libc.kill(pid, Signals.INTERRUPT));
     Await.holds(STOP_LIMIT, () -> Processes.in(node.data()).isEmpty());
-    // Kill what remains, including tools that copy or rewind. They run outside the data directory.
+    // Kill what remains. Tools that copy or rewind run outside the data directory, so the server's
+    // run directory is searched too.
     Killer.killAll(node.data(), Killer.Manner.AT_ONCE, KILL_LIMIT);
     Killer.killAll(node.serverRun(), Killer.Manner.AT_ONCE, KILL_LIMIT);
     return !found.isEmpty();

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param dataNodes the data nodes according to the ledger, without spare nodes
  * @param voters the voters, including witnesses
  * @param missing the reasons why the cluster is not redundant, as sentences
- * @param unsettled the voters that are silent, or that started too recently to vote a primary down
- *     (V3); while there are any, a failover takes longer than usual
+ * @param unsettled a sentence for each voter that has not reported, or that started too recently to
+ *     declare a primary silent (V3); while there are any, a failover takes longer than usual
  */
 public record ClusterStatus(
     Optional<NodeId> primary,

@@ -47,8 +47,8 @@ public final class RedundancyWatch implements AutoCloseable {
   }
 
   /**
-   * Returns when the cluster is redundant and no voter is still in the waiting period after its
-   * start, which would slow down the next failover.
+   * Returns when the cluster is redundant and every voter has finished the wait that follows its
+   * start (V3). A voter that is still waiting would slow down the next failover.
    *
    * @throws DrillFailed if that takes too long
    */

@@ -33,7 +33,10 @@ public interface RunningCluster {
 
   NodeControl control(NodeId node);
 
-  /** Returns a factory of threads whose sockets are on the given node. */
+  /**
+   * Returns a factory of threads that run in the given node's network namespace, so that their
+   * connections come from that node.
+   */
   ThreadFactory threadsOn(NodeId node);
 
   /** Returns the status from the leader or another node with a quorum, or empty without one. */

@@ -145,8 +145,9 @@ public record ClusterShape(
   }
 
   /**
-   * Returns the settings for a node's own file. That file overrides the ledger, so it omits {@code
-   * max_connections} in a cluster with spare nodes, which may change the setting.
+   * Returns the settings for a node's own file, which override those in the ledger. In a cluster
+   * with spare nodes, {@code max_connections} is left out, because {@code regent lab change} uses
+   * such a cluster and changes that setting through the ledger.
    */
   private SortedMap<String, String> ownSettings() {
     SortedMap<String, String> own = settings();

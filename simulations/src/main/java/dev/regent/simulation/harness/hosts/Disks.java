@@ -105,7 +105,10 @@ public final class Disks {
     mountsUnder(root).forEach(mount -> Shell.run(List.of("umount", mount)));
   }
 
-  /** Returns the mount points in a mount table that a lab created under the directory. */
+  /**
+   * Returns the mount points of the lab's disks under a directory, given the lines of a mount
+   * table.
+   */
   public static List<String> under(Path root, List<String> mounts) {
     return mounts.stream()
         .map(line -> line.split(" ", -1))

@@ -19,8 +19,9 @@ import java.util.stream.Stream;
  * Hosts that each have their own Debian system, on which dpkg has installed Regent. A daemon is
  * started with the command from the package's systemd unit.
  *
- * <p>A host's files are an overlay on a {@link HostImage}. Only the files that the lab must access
- * are at the same paths as in other labs: the node's own directories and the passwords.
+ * <p>A host's files are an overlay on a {@link HostImage}. The node's own directories and the
+ * passwords are shared with this machine, at the same paths inside and outside the host, because
+ * the lab must access them.
  */
 public final class InstalledHosts implements DaemonStart {
   private static final String ROOT = "root";

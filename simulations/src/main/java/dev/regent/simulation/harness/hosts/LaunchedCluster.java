@@ -33,9 +33,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The cluster on a launcher's machines, as faults and probes see it. Its database cluster is named
- * {@code orders} and has the default timings. It trusts the roles {@code postgres} and {@code app}
- * from the lab's network.
+ * The cluster on the machines of a {@link Launcher}, as faults and probes see it. Its database
+ * cluster is named {@code orders} and has the default timings. It trusts the roles {@code postgres}
+ * and {@code app} from the lab's network.
  */
 public final class LaunchedCluster implements ManagedCluster {
   public static final String DAEMON = "dev\\.regent\\.agent\\.cli\\.Main node";
@@ -126,7 +126,10 @@ public final class LaunchedCluster implements ManagedCluster {
     return NetworkNamespaces.call(hosts.threads(Topology.CLIENT_BY_HOSTS), work);
   }
 
-  /** Returns the server that holds the VIP. */
+  /**
+   * Returns a placeholder server with the VIP as its address. Connections to it reach whichever
+   * node has the VIP.
+   */
   public Server vip() {
     String address = hosts.network().topology().subnet().vip();
     return new Server(new NodeId("vip"), new Endpoint(address, layout.port()), Path.of(""));

@@ -55,7 +55,10 @@ public final class Router {
     this.topology = topology;
   }
 
-  /** Connects the subnets, whose hosts and bridges must exist. A witness is far away. */
+  /**
+   * Connects the subnets, whose hosts and bridges must exist. The witness starts at the distance
+   * {@link Distance#FAR} from the other zones.
+   */
   void build() {
     // Disable reverse path filtering, because a packet from the end of a line does not arrive on
     // the interface of its sender's subnet.
@@ -133,7 +136,8 @@ public final class Router {
               + " apt-get install vde-wirefilter");
     }
     try {
-      // The option -v ends at the first colon, so the first interface's URL must come from a file.
+      // The option -v splits its value at the first colon, and a URL contains one, so the first
+      // interface's URL must come from a file.
       Path url = Files.writeString(Files.createTempFile("regent-line", ""), "tap://" + line + "\n");
       try {
         // Run it at the highest priority, so that a busy machine does not lengthen the delay.

@@ -3,7 +3,7 @@ package dev.regent.simulation.harness.hosts;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The kind of packets that a cut drops. */
+/** The kind of packets that the firewall drops in a network fault. */
 public enum Traffic {
   ALL(""),
   /** The daemons' messages, their membership, and the guards' renewals. */

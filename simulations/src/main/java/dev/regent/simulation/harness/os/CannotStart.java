@@ -1,6 +1,6 @@
 package dev.regent.simulation.harness.os;
 
-/** The demo cannot start; the message says why and what to do. */
+/** A demo, a lab or a benchmark cannot start; the message says why and what to do. */
 public final class CannotStart extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

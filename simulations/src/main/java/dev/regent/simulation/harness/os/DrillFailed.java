@@ -1,6 +1,9 @@
 package dev.regent.simulation.harness.os;
 
-/** A drill could not be carried out or judged; the message says what was waited for. */
+/**
+ * A drill or another step on real processes could not be carried out or judged. The message says
+ * what failed, or what did not happen in time.
+ */
 public final class DrillFailed extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -15,7 +15,8 @@ public final class Logs {
   private Logs() {}
 
   /**
-   * Copies all logs under a directory into another one, without subdirectories.
+   * Copies all logs under a directory into another directory. It creates no subdirectories there;
+   * each file's relative path becomes part of its name instead.
    *
    * @throws UncheckedIOException if the logs cannot be copied
    */

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 public final class StallDetector implements Runnable {
   public static final Duration BEAT = Duration.ofMillis(10);
 
-  /** A run with a stall this long counts as disturbed. */
+  /** A run with a stall this long is reported as disturbed, because its times are unreliable. */
   public static final Duration LONG = Duration.ofMillis(200);
 
   private final Supplier<MonotonicTime> clock;

@@ -22,7 +22,10 @@ public final class AcknowledgedRows {
     return promised.values().stream().mapToInt(BitSet::cardinality).sum();
   }
 
-  /** Forgets all rows but the given ones, after an operator has explicitly accepted their loss. */
+  /**
+   * Forgets the acknowledged rows that are not in {@code found}, after an operator has explicitly
+   * accepted their loss.
+   */
   public void forgetAllBut(Map<Integer, BitSet> found) {
     promised.forEach((writer, rows) -> rows.and(found.getOrDefault(writer, new BitSet())));
   }

@@ -86,7 +86,10 @@ public final class Probes implements AutoCloseable {
     return client.commits();
   }
 
-  /** Returns whether the client has written steadily since then, to the given node or to any. */
+  /**
+   * Returns whether more than {@link #STEADY_COMMITS} of the writes that the client sent since
+   * {@code after} were acknowledged, by the given node or by any.
+   */
   public boolean hasWritten(MonotonicTime after, Optional<NodeId> node) {
     return clientCommits().since(after, node) > STEADY_COMMITS;
   }

@@ -65,7 +65,7 @@ public final class Writer implements AutoCloseable {
     }
   }
 
-  /** Starts a writer on the calling thread's host. */
+  /** Starts a writer in the network namespace of the calling thread. */
   public static Writer start(Plan plan, Login login) {
     return start(plan, login, Thread::new);
   }

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A client of the list-append workload. Each run appends to one of a few lists or reads it, on
- * whichever server is writable. The client regularly moves on to new lists, so that none grows
- * long. It runs on one thread.
+ * A client of the list-append workload. Each call of {@link #run} appends to one of a few lists or
+ * reads it, on whichever server is writable. The client regularly moves on to new lists, so that
+ * none grows long. It runs on one thread.
  */
 final class AppendClient implements Runnable {
   static final String TABLE =
