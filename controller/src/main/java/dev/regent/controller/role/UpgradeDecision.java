@@ -130,8 +130,9 @@ final class UpgradeDecision {
   }
 
   /**
-   * Grants the primary role to a node that runs the chosen version. Every such node has every
-   * write, because no write is acknowledged before the first promotion is committed (U5).
+   * Grants the primary role to a node that runs the major version to which the upgrade is
+   * switching. Every such node has every write, because no write is acknowledged until the next
+   * promotion is committed (U5).
    */
   static RoleDecision grant(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     List<NodeReport> eligible =
@@ -156,7 +157,10 @@ final class UpgradeDecision {
             0));
   }
 
-  /** Waits for nodes that are still starting, so that the synchronous standbys stay in S. */
+  /**
+   * Returns whether the grant should wait for nodes whose servers are still starting. A standby
+   * that is not running soon after the promotion would count as lost, and would have to leave S.
+   */
   private static boolean isWorthWaiting(RoleView view, List<NodeReport> answers) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());
     return waited.compareTo(view.settings().timings().switchoverStopTimeout()) < 0

@@ -84,9 +84,10 @@ public record Authority(MemberKey key) {
   }
 
   /**
-   * Replaces what {@link #issueForEver} wrote if its certificate starts before 1970.
+   * Replaces the key and certificate that {@link #issueForEver} wrote if the certificate's validity
+   * starts before 1970, which some clients reject.
    *
-   * @return whether it was replaced
+   * @return whether they were replaced
    */
   public boolean correctIssued(Path file, List<String> names) throws IOException {
     boolean isWrong = MemberKey.parse(Files.readString(file)).startsTooEarly();

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 /**
  * The certificates that browsers and other clients see on a node's HTTPS port.
  *
- * <p>Under its configured host, a node always presents its own key, by which the command line
- * recognizes it regardless of the certificate's dates. If a certificate cannot be read or issued,
- * the previous one stays in use.
+ * <p>A client that connects to the node's configured host always gets a certificate for the node's
+ * own key. The command line recognizes the node by that key, regardless of the certificate's dates.
+ * If a certificate cannot be read or issued, the previous one stays in use.
  */
 public final class HttpsCertificates {
   private static final int DAYS = 90;

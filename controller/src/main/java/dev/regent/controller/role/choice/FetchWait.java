@@ -19,7 +19,8 @@ public final class FetchWait {
    * Returns whether a failover that an operator has forced should wait for a fetch. Without the
    * wait, the old primary would be granted again, or an accepted loss would discard commits that
    * the witness has. The wait ends when the fetch fails, when the fetching node is silent, or when
-   * that node has not received its Instruction within the lease's {@code patience()}.
+   * that node has not received its Instruction within the time that Regent waits for a report
+   * ({@code LeaseTimings.patience()}).
    */
   public static boolean isWorthwhile(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {

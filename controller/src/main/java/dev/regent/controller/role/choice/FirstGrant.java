@@ -41,8 +41,8 @@ public final class FirstGrant {
       return pauseOver(holding);
     }
     if (holding.isEmpty()) {
-      // After a disaster recovery, the ledger already has a system identifier, and an empty
-      // database must not replace that one (L9).
+      // After a disaster recovery, the ledger already has a system identifier. The database that it
+      // identifies must not be replaced by a new, empty one (L9).
       return view.state().systemId().isPresent()
           ? new RoleDecision.Hold(Reason.WAITING_FOR_RECOVERY)
           : new RoleDecision.Propose(new LedgerEvent.BootstrapStarted(firstInOrder(view)));

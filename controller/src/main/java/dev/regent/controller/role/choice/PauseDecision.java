@@ -54,8 +54,9 @@ public final class PauseDecision {
   }
 
   /**
-   * Names a node whose data directory awaits point-in-time recovery. That node will not start, so a
-   * resume would promote a standby that has everything the restore is meant to undo.
+   * Returns why the pause cannot end, if an operator has prepared a node's data directory for
+   * point-in-time recovery. Regent does not start such a directory, so a resume would promote a
+   * standby that still has all the changes that the operator wants to undo.
    */
   public static Optional<String> restoredNode(RoleView view) {
     return view.dataNodes().stream()
@@ -67,9 +68,9 @@ public final class PauseDecision {
   }
 
   /**
-   * Returns whether a different maximum TTL may take effect (V3). No lease under the old TTL may be
-   * left. A majority has granted no lease since the pause, so only the earlier leases must have
-   * expired.
+   * Returns whether a resume may set the maximum TTL now (V3). If the value changes, no lease under
+   * the old TTL may be left. The voters that have accepted the pause are a majority and grant no
+   * new lease, so it is enough that the leases from before the pause have expired.
    */
   public static boolean mayTakeTtl(RoleView view) {
     return nextTtl(view).equals(view.ttl()) || isLeaseOver(view);

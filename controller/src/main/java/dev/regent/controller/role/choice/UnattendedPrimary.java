@@ -34,9 +34,12 @@ public final class UnattendedPrimary {
   }
 
   /**
-   * Returns whether the holder has not reported for so long that a standby should replace it,
-   * because no process would notice if its PostgreSQL hung. A leader that was itself frozen is at
-   * first in contact with no voter, and so does not blame the primary for that silence.
+   * Returns whether the holder has not reported for so long that a standby should replace it. While
+   * the holder's daemon is away, no process would notice if its PostgreSQL hung.
+   *
+   * <p>The leader must be in contact with another voter. A leader that has just woken from a freeze
+   * has no such contact, and so does not blame the holder for the reports that the leader itself
+   * has missed.
    */
   public static boolean isOverdue(RoleView view, NodeId holder) {
     boolean downed = view.observations().membership().state(holder) == Membership.State.DOWNED;

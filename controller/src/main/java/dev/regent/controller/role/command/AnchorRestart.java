@@ -22,7 +22,10 @@ import java.util.Optional;
  * would have to wait for it.
  */
 public final class AnchorRestart {
-  /** The ledger must be unchanged for this long, so that the request is newer than any restart. */
+  /**
+   * How long the ledger must be unchanged before a restart is ordered. A standby's request is then
+   * newer than the last restart, and is not left over from before it.
+   */
   public static final Duration CALM = Duration.ofSeconds(10);
 
   private static final String BY = "Regent, to protect logical replication slots";

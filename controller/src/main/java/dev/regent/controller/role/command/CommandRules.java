@@ -228,7 +228,10 @@ public final class CommandRules {
     };
   }
 
-  /** Accepts a voter's new journal, which needs an operator if it is on another machine (L6). */
+  /**
+   * Replaces a voter's lost journal with its new one in the ledger. This needs an operator's
+   * confirmation if the new journal is on another machine (L6).
+   */
   private static Verdict confirmVoterGone(RoleView view, Command.ConfirmVoterGone confirm) {
     if (!LastChange.mayChangeVoters(view)) {
       return conflict(view, "wait " + DurationFormat.of(view.ttl()) + " after the last change");

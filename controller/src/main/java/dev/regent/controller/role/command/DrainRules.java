@@ -77,8 +77,8 @@ public final class DrainRules {
             .filter(node -> remaining.contains(node) && !node.equals(primary))
             .toList();
     boolean movesPrimary = nodes.contains(primary);
-    // One of the other data nodes becomes the primary if the current primary is drained, by this
-    // command or an earlier one.
+    // If the current primary is drained, by this command or an earlier one, one of the other data
+    // nodes becomes the primary and so does not count as a standby.
     long standbys =
         others.stream().filter(node -> couldTakeOver(view, node)).count()
             - (remaining.contains(primary) ? 0 : 1);

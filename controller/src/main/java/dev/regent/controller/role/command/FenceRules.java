@@ -28,7 +28,8 @@ public final class FenceRules {
             || view.contacts().contains(holder)
             || view.observations()
                 .hasReported(holder, view.election().electionTimeout(), view.now());
-    // A new leader has so far heard only from the voters that elected it.
+    // A new leader has so far heard only from the voters that elected it. It therefore waits for
+    // two heartbeat intervals before it takes the holder for silent.
     boolean hasListened =
         view.now()
             .isAtLeast(

@@ -149,8 +149,9 @@ public final class MemberRules {
         set.zone().isEmpty()
             && view.settings().nodes().stream()
                 .allMatch(other -> other.equals(node) || view.state().zone(other).isEmpty());
-    // Keep the last zone while the zones have raised the number of synchronous standbys. Without
-    // any zone, nothing would lower that number again.
+    // Commits may wait for more standbys than the operator asked for, so that each commit is in two
+    // zones (Z2). The last node keeps its zone until that number has fallen again, because the rule
+    // that lowers it does not run in a cluster without zones.
     if (isLast && view.state().syncRule().required() > view.wantedConfirmations()) {
       return refuse(
           Kind.CONFLICT,

@@ -20,8 +20,8 @@ import java.util.Optional;
 public final class PlannedChanges {
 
   /**
-   * How long one membership status that Akka reports for a node delays changes, and how long one
-   * change waits in total.
+   * The limit for two waits: how long a node delays changes while Akka reports the same state for
+   * it, and how long one change waits in total.
    */
   public static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 

@@ -202,9 +202,10 @@ public final class RestoreRules {
   }
 
   /**
-   * Starts the switch to the copy if the copy's timeline is still the highest. After a failover it
-   * is not. The copy then first moves to a new timeline, because its next promotion must not skip a
-   * timeline that has a history of its own (B2).
+   * Starts the switch to the copy if the timeline reserved for the copy is still the highest. If a
+   * failover has reserved a higher one in the meantime, the restore is accepted again with a new
+   * timeline. The copy's promotion would otherwise skip the failover's timeline, and archive an
+   * empty history file over that timeline's real one (B2).
    */
   private static LedgerEvent prepared(
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {
@@ -222,9 +223,10 @@ public final class RestoreRules {
   }
 
   /**
-   * Returns whether another ledger entry would delay no failover. That is also true during a
-   * failover that has found no candidate for two TTLs, because a restore may be the only way out of
-   * it.
+   * Returns whether a restore may add a ledger entry now, which it must not do if that would delay
+   * a change of primary. It may if no such change is under way. It also may during a failover that
+   * has found no candidate for two TTLs, because a restore may be the only way out of that
+   * failover.
    */
   public static boolean isQuiet(RoleView view) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());

@@ -39,8 +39,8 @@ public final class ScheduleRules {
   }
 
   /**
-   * Schedules a command. Of the reasons to refuse the command itself, only those that cannot go
-   * away with time apply now.
+   * Schedules a command. The command is checked now, but is refused only if it is invalid or names
+   * something unknown, because any other obstacle may be gone by the time it is due.
    */
   static Verdict schedule(RoleView view, LedgerEvent.CommandScheduled wanted) {
     if (!canWait(wanted.command())) {

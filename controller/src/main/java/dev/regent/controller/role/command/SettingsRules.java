@@ -63,8 +63,8 @@ public final class SettingsRules {
       return CommandRules.refuse(Kind.CONFLICT, "the settings changed meanwhile; ask again");
     }
     Verdict verdict = decide(view, order.change());
-    // An empty change is allowed here, because it stores the signature of a new certificate
-    // authority.
+    // A change that sets and resets nothing is allowed here. Its purpose is to store the same
+    // settings with the signature of a new certificate authority.
     boolean isEmpty =
         order.change() instanceof Command.SetParameters set
             && set.set().isEmpty()

@@ -74,8 +74,9 @@ public final class SiteRules {
   private static Verdict begin(RoleView view) {
     boolean isNew = view.state().phase() instanceof Phase.Vacant;
     if (!isNew && view.settings().site().filter(site -> site.number() != 1).isPresent()) {
-      // Site 2 would serve in epoch 2, so a cluster that was restored from a backup would depose
-      // the real site 1 (X3).
+      // A running cluster would start as the active site 2 in epoch 2, which deposes a site 1 that
+      // serves in epoch 1. A cluster that was merely restored from a backup could then depose the
+      // real one (X3).
       return CommandRules.refuse(
           Kind.UNFIT,
           "a running cluster can only become site 1; create site 2 with empty directories");
@@ -111,8 +112,9 @@ public final class SiteRules {
   }
 
   /**
-   * Returns why the target at the other site is too far behind, if it is. The primary would abandon
-   * a switchover to such a target, and would lose its fencing token by doing so.
+   * Returns why the target at the other site is not ready, if it does not stream from the primary
+   * or is too far behind. A switchover to such a target would probably be aborted, so the command
+   * is refused at once.
    */
   private static Optional<String> behind(Optional<NodeReport> primary, NodeId target) {
     Optional<Lsn> received =

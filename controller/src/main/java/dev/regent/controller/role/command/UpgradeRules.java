@@ -55,8 +55,9 @@ final class UpgradeRules {
   }
 
   /**
-   * Decides a command after the switch to the other major version has failed. Only the command that
-   * ends the upgrade on the version that served last is accepted, and it undoes the switch.
+   * Decides a command after the switch to the other major version has failed. The only accepted
+   * command is the one that undoes the switch and ends the upgrade: {@code --abort} after a switch
+   * to the new version, or {@code --finish} after a switch back to the old one.
    */
   private static Verdict whileStuck(Upgrade upgrade, MajorUpgradeCommand command) {
     String why = "PostgreSQL %d has failed to take over".formatted(upgrade.activeVersion());
@@ -161,7 +162,8 @@ final class UpgradeRules {
     if (!streams) {
       return Optional.of("is not streaming; regent status shows why");
     }
-    // The primary's view of a standby can be a heartbeat newer than the standby's own report.
+    // The primary's view of a standby can be a heartbeat newer than the standby's own report, so
+    // the higher of the two replay positions is used.
     Lsn replayed =
         primary.walSenders().stream()
             .filter(sender -> sender.node().equals(standby.session().node()))

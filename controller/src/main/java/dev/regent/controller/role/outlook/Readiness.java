@@ -33,7 +33,8 @@ record Readiness(
     List<NodeId> ordered =
         state.members().orElseThrow().stream().filter(Member::votes).map(Member::node).toList();
     // The removal of a voter can be committed while an addition that was ordered before it is
-    // stuck. Only the current voters that are to keep their vote then remain.
+    // stuck. The voter set then has only those current voters that are to keep their vote, so that
+    // set is a possible outcome too.
     List<NodeId> staying = current.stream().filter(ordered::contains).toList();
     List<NodeId> former =
         state.voters().former().map(set -> set.stream().map(Voter::node).toList()).orElse(current);

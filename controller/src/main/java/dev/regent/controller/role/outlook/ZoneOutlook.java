@@ -27,8 +27,8 @@ public record ZoneOutlook(
    *
    * @param reason why the zone must not fail; empty if it may
    * @param advice the commands that would let the zone fail safely
-   * @param atRisk whether the zone must not fail, although the present machines and mode would
-   *     allow it
+   * @param atRisk whether the zone must not fail now, although the present machines would be enough
+   *     to survive its loss in the present replication mode
    * @param misplaced whether the zone would be at risk even if all nodes were healthy
    */
   public record Verdict(
@@ -102,8 +102,8 @@ public record ZoneOutlook(
           Optional<Remedies.Fault> fault = remedies.of(zone);
           Optional<String> now =
               new ZoneLoss(placement, readiness, zone).obstacle().map(ZoneLoss.Obstacle::text);
-          // A fault of the placement outlasts all other reasons, so it is reported in preference to
-          // them.
+          // A fault in how the nodes and votes are spread over the zones remains when all temporary
+          // reasons have ended, so it is reported in preference to them.
           Optional<Remedies.Fault> named =
               fault.filter(_ -> now.isPresent() || barred.isPresent() || !isPlaced);
           Optional<String> reason =

@@ -54,8 +54,10 @@ public final class SyncDecision {
 
   /**
    * Ends synchronous replication in the ledger once PostgreSQL has stopped waiting for standbys
-   * (M12). If the set-mode command ended it directly, a failover right afterwards could lose
-   * earlier commits.
+   * (M12). The event records the primary's position at that time, which a candidate in a later
+   * failover must have reached. If the set-mode command ended synchronous replication directly, a
+   * failover right afterwards could promote a standby that lacks synchronously acknowledged
+   * commits.
    */
   private static RoleDecision abandon(
       DatabaseState state, NodeReport primary, TimelineId timeline) {
@@ -113,7 +115,8 @@ public final class SyncDecision {
    * In availability mode, lowers k in the ledger when fewer than k members of S are left. For each
    * step by which k falls, one lost member is removed from S. For example, with two members and k =
    * 2, the survivor has every commit, so S becomes that survivor with k = 1. Keeping both members
-   * with k = 1 would also be true, but the survivor could then not be promoted on its own.
+   * with k = 1 would be a valid promise too, but a failover would then need an answer from the lost
+   * member (S2).
    */
   private static Optional<RoleDecision> relax(RoleView view) {
     SyncSet sync = view.state().sync();
@@ -126,9 +129,9 @@ public final class SyncDecision {
   }
 
   /**
-   * Lowers a k that was raised for the zones, when too few members are left for it (Z3). k never
-   * falls below the configured number of synchronous standbys here, so this applies in protection
-   * mode too, which promises only that number.
+   * Lowers a k that was raised to keep each commit in two zones, when fewer than k members of S are
+   * left (Z3). k never falls below the configured number of synchronous standbys here, so this
+   * applies in protection mode too, which promises only that number.
    */
   private static Optional<RoleDecision> fallBack(RoleView view, ZoneSync zones) {
     SyncSet sync = view.state().sync();

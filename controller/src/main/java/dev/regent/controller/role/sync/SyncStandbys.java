@@ -93,10 +93,13 @@ final class SyncStandbys {
 
   /**
    * Returns how long the primary's probes must show a standby to be stuck before it counts as lost.
-   * That is normally the lease's {@code patience()}, which is at least as long as a silent primary
-   * gets (R1). The probes notice a stall up to two probes late, so losing a zone of standbys would
-   * block writes for longer than a failover does. The time is therefore halved for a standby that
-   * has a zone, if its daemon has been silent for the whole {@code patience()} (Z3).
+   * That is normally the time that Regent waits for a report ({@code LeaseTimings.patience()}),
+   * which is at least the time after which a silent primary is suspected (R1).
+   *
+   * <p>The probes notice a stall up to two probes late. With the full time, the loss of a zone that
+   * has only standbys would therefore block writes for longer than a failover does. For that
+   * reason, the time is halved for a standby that has a zone, if its daemon has sent no report for
+   * the full time (Z3).
    */
   private static Duration stall(RoleView view, NodeId node) {
     boolean isSilent = view.last(node).isPresent() && view.fresh(node).isEmpty();

@@ -47,7 +47,11 @@ public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
                 || pace.latest().at().since(pace.since()).compareTo(LAG_TIME) >= 0);
   }
 
-  /** Returns the steps after another report, given the last reports of all nodes. */
+  /**
+   * Returns the steps, updated with a new report from one node.
+   *
+   * @param all the last reports of all nodes, from which the primary's position is taken
+   */
   LongSteps with(
       NodeReport report, Collection<Observations.Heard<NodeReport>> all, MonotonicTime now) {
     NodeId node = report.session().node();

@@ -25,10 +25,11 @@ import java.util.TreeMap;
  *     announced itself
  * @param positions the last known WAL position of each data node. It is kept separately, because a
  *     stopped server reports no position.
- * @param upkeep information for the status and the high-water mark, on which no role decision
- *     depends
+ * @param upkeep information for the status and for detecting a journal that has been rolled back,
+ *     on which no role decision depends
  * @param membership what Akka Cluster has reported
- * @param steps the long-running steps of the data nodes, on which no role decision depends either
+ * @param steps the long-running steps of the data nodes, such as base backups, on which no role
+ *     decision depends either
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,

@@ -82,10 +82,10 @@ public record RoleView(
    * Returns whether a majority of the voters has seen no renewal of the token for the suspect time
    * (R1). A voter that has only just started does not count (V3).
    *
-   * <p>Only voters that have accepted the current entry count. While a resuming holder waits for
-   * the lease slots of its former token to expire, every voter sees no renewal of its new token. If
-   * a report from that period were used after {@code Resumed}, it would revoke a holder that has
-   * just acquired its lease.
+   * <p>A voter's report counts only if the voter had accepted the current entry by then. At the end
+   * of a pause, the holder may have to wait for the lease slots of its former token to expire, and
+   * no voter sees a renewal of its new token meanwhile. If a report from that period were used
+   * after {@code Resumed}, it would revoke a holder that has just acquired its lease.
    */
   public boolean isSilent(Token token) {
     long suspect = lease.suspectTime().toMillis();

@@ -31,10 +31,11 @@ public record StandbyHealth(
   }
 
   /**
-   * Returns the health after another probe of the primary. An unchanged position counts as stuck
-   * since the previous probe, but not since before this node became the primary.
+   * Returns the health after another probe of the primary. If the standby is behind and its flush
+   * position has not advanced, it counts as stuck since the previous probe, or since {@code
+   * primarySince} if that is later.
    *
-   * @param primarySince when the node became the primary, on the leader's clock
+   * @param primarySince when the probed node became the primary, on the leader's clock
    */
   public StandbyHealth seen(
       PostgresView primary, NodeId standby, MonotonicTime primarySince, MonotonicTime now) {
