@@ -97,7 +97,8 @@ final class CommandGateway {
 
   /**
    * Returns why the pooler cannot use these ports or this address, if it cannot. This is checked
-   * here, because the leader knows neither the ports of other database clusters nor this machine.
+   * here, because the leader knows neither the ports of other database clusters nor this machine's
+   * binaries and network.
    */
   private Optional<String> poolerObstacle(PoolerPlan plan) {
     Optional<PoolerPlan> current = context.accepted().flatMap(DatabaseState::pooler);

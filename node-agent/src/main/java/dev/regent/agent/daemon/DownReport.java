@@ -26,14 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the standby as down when its guard is being replaced, in a last report of the old
- * session. Without this report, commits would keep waiting for the standby, because the next agent
- * starts only after the new guard.
+ * Reports the standby as down while its guard is being replaced, in a last report of the old
+ * guard's session. Without this report, commits would keep waiting for the stopped standby, because
+ * this daemon's agent can report only after the new guard has started.
  */
 final class DownReport implements GuardLauncher.Replacement {
   private static final Logger LOG = LoggerFactory.getLogger(DownReport.class);
 
-  /** How long to wait for a leader. In a cluster without one, no commits are waiting. */
+  /**
+   * How long to wait for a leader. A cluster that has no leader for this long normally lacks a
+   * majority, and then it has no primary whose commits could be waiting.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**

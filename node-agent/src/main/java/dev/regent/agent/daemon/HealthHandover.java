@@ -26,16 +26,18 @@ import org.slf4j.LoggerFactory;
  * the primary and the pooler whenever this daemon cannot (G9).
  *
  * <p>A daemon that has just started, or was frozen, does not know yet that its server is the
- * primary, or that its pooler serves. It leaves the port to the guard until it does, for at most
- * ten seconds, because two answers of 503 would make a load balancer close all sessions.
+ * primary, or that its pooler serves. It would answer the checks with 503, and two such answers
+ * make a load balancer close all sessions. The daemon therefore leaves the port to the guard until
+ * it knows, for at most ten seconds.
  */
 final class HealthHandover implements Service, HttpService.Turns {
   private static final Logger LOG = LoggerFactory.getLogger(HealthHandover.class);
   private static final Duration INTERVAL = Duration.ofMillis(300);
 
   /**
-   * How long the daemon may be silent before the guard answers the health checks. With the example
-   * configuration, HAProxy's second check comes at least 1.25 s after the daemon freezes.
+   * How long the daemon may be silent before the guard answers the health checks. The guard must
+   * take over before HAProxy's second check, because two failed checks mark the node down. With the
+   * example configuration, that check comes at least 1.25 s after the daemon freezes.
    */
   private static final Duration SILENCE = Duration.ofMillis(900);
 

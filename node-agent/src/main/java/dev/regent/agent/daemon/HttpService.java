@@ -24,7 +24,10 @@ final class HttpService implements ClusterListener {
   private final Turns turns;
   private final CompletableFuture<Void> first = new CompletableFuture<>();
 
-  /** Decides when this server may have its port. By default, no other process ever has it. */
+  /**
+   * Coordinates the use of the port with another process, the guard, which may listen on it too
+   * (see {@link HealthHandover}). The default methods are for a port that is not shared.
+   */
   interface Turns {
     Turns ALWAYS = new Turns() {};
 

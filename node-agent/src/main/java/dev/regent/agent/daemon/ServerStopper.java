@@ -82,7 +82,8 @@ final class ServerStopper implements StoppableServer {
 
   /**
    * Returns whether the guard would keep the lease while the daemon restarts (G4). It returns false
-   * for an outdated guard, because that guard can be replaced only while the node is a standby.
+   * for an outdated guard, so that the primary switches over before the restart. A guard can be
+   * replaced only while its node is a standby.
    */
   @Override
   public boolean outlastsDaemon() {

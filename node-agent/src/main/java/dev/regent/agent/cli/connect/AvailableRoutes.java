@@ -19,8 +19,8 @@ public record AvailableRoutes(
     // A direct connection avoids the client name if there is a pooler, because a load balancer may
     // forward only the pooler's ports.
     boolean skipsName = isDirect && status.object("pooler").isPresent();
-    // The VIP bypasses the pooler, so it is preferred to the list of poolers only for a driver that
-    // could hang if one host in a list is lost.
+    // The VIP bypasses the pooler, so the list of poolers is normally the better route. The VIP is
+    // preferred to that list only for a driver that could hang if one host in a list is lost.
     boolean skipsVip = driver.recoversWithList() && find(Route.POOLER_HOSTS).isPresent();
     return Arrays.stream(Route.values())
         .filter(route -> route != Route.VIP || !skipsVip)

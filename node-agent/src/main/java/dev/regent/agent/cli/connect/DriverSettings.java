@@ -16,10 +16,10 @@ final class DriverSettings {
 
   /**
    * Returns the servers in the order in which the driver should try them. A list of poolers is
-   * repeated once. During a switchover a pooler holds logins, and {@code connect_timeout} covers
-   * the login. That timeout must stay short because of lost machines, so the second round gives the
-   * switchover the time that it needs. pgjdbc needs no second round, because its timeout covers
-   * only the TCP handshake.
+   * given twice in a row. During a switchover a pooler makes logins wait, and that wait counts
+   * against {@code connect_timeout}. The timeout must stay short so that a lost machine is skipped
+   * quickly, so it is the second pass through the list that gives the switchover the time that it
+   * needs. pgjdbc needs no second pass, because its timeout covers only the TCP handshake.
    */
   static List<Endpoint> servers(Driver driver, Destination to) {
     return to.isPooled() && to.isList() && driver != Driver.PGJDBC
@@ -94,8 +94,9 @@ final class DriverSettings {
     }
     settings.put("connectTimeout", connectTimeout(to));
     settings.put("tcpKeepAlive", "true");
-    // This timeout also ends slow statements, so it is set only where nothing else ends the wait
-    // for a lost machine. Under TLS, closing the socket waits for the same time again.
+    // socketTimeout also ends slow statements, so it is set only where nothing else ends the wait
+    // for a lost machine. With TLS, the client waits twice this long, because closing the socket
+    // takes another timeout.
     boolean endsOtherwise = to.route().resetsConnections() || to.route() == Route.LOCAL_POOLER;
     if (to.purpose() != Purpose.SESSION && !endsOtherwise) {
       settings.put("socketTimeout", "30");

@@ -15,7 +15,10 @@ public final class SpellingSuggestions {
         .orElse("");
   }
 
-  /** Returns the closest candidate that differs in at most two letters or a third of its length. */
+  /**
+   * Returns the candidate with the smallest edit distance from the word. A candidate counts only if
+   * that distance is at most two, or at most a third of the candidate's length.
+   */
   static Optional<String> closest(String word, List<String> candidates) {
     return candidates.stream()
         .filter(candidate -> distance(word, candidate) <= Math.max(2, candidate.length() / 3))

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The output of Regent's own commands. Everything written here is made {@link Printable}.
  *
- * <p>{@code print} takes text whose line breaks are the command's own. The argument of {@code
- * println} and each string argument of {@code printf} is one message, whose line breaks cannot
- * start a line of their own. Colours reach the terminal only through {@link Terminal#print}.
+ * <p>{@code print} is for text whose line breaks the command has written itself, and keeps them.
+ * The argument of {@code println} and each string argument of {@code printf} is treated as one
+ * message. Its second and later lines are marked as continuations, so that they cannot pass for
+ * other output. Colours reach the terminal only through {@link Terminal#print}.
  */
 public final class EscapingStream extends PrintStream {
   private final PrintStream target;

@@ -54,8 +54,8 @@ public final class CertificateWatch {
   }
 
   /**
-   * Returns the service that checks the certificates, and passes the result of each check to {@code
-   * found}.
+   * Returns the service that checks the certificates. After each check, it passes the problem to
+   * {@code found}, or an empty value if there is none.
    */
   public Service watch(Consumer<Optional<String>> found) {
     return tasks -> tasks.every("certificates", INTERVAL, () -> check(found));
@@ -83,8 +83,9 @@ public final class CertificateWatch {
   }
 
   /**
-   * Reissues the node's and the authority's certificates if they start before 1970. This takes
-   * seconds, so it runs here and not during startup, when the daemon has a lease to renew.
+   * Reissues the node's and the authority's certificates if they are valid from a date before 1970,
+   * which some clients reject. This takes seconds, so it runs here and not during startup, when the
+   * daemon has a lease to renew.
    */
   private void correctDates() {
     Path secrets = Path.of(local.secrets().directory());

@@ -38,8 +38,8 @@ abstract class EditCommand extends DatabaseCommand {
 
   @Override
   protected final int run(Request request, DatabaseSelection.Made.One database) {
-    // Do not read the text from a witness, which is trusted less, because a data node signs
-    // whatever the edit submits.
+    // Do not read the text from a witness, which is trusted less. A compromised witness could add
+    // lines to the text, and a data node would sign them together with the user's changes.
     ClusterClient nodes = request.nodes().withoutWitnesses();
     Optional<ClusterClient.Read> settings = nodes.read(database.path() + part.path());
     if (settings.isEmpty()) {

@@ -19,8 +19,8 @@ record SettingsArrival(ClusterClient nodes, String path) {
   private static final int POLLS_MAX = 20;
 
   /**
-   * How many polls must show that all nodes have the change. A node reports the result of applying
-   * it one heartbeat after it has received it.
+   * How many polls must show that all nodes have received the change. The first such poll is not
+   * enough, because a node reports the result of applying the change one heartbeat later.
    */
   private static final int POLLS_AFTER_ARRIVAL = 6;
 

@@ -48,8 +48,8 @@ final class ClusterPause implements Securing.Pause {
   }
 
   /**
-   * Resumes the database clusters once all nodes answer. The configuration file is read again to
-   * reach the nodes.
+   * Resumes the database clusters once all nodes answer. The configuration file is read again,
+   * because securing the cluster changes how the nodes are reached.
    */
   void end() throws SetupRefused {
     for (DatabaseName database : held) {

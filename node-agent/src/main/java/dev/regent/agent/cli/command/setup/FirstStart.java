@@ -38,7 +38,10 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
         offerWitnessWal(arguments));
   }
 
-  /** Starts the daemon and waits for the first primary. */
+  /**
+   * Starts the daemon and waits for the first primary. On a machine without systemd, it only prints
+   * how to start the daemon.
+   */
   int start() throws IOException {
     if (!service.start()) {
       terminal

@@ -155,8 +155,8 @@ public final class SetupCommand extends ParsedCommand {
   }
 
   /**
-   * Sets up the first machine, and returns the setup that the pooler still needs once the daemon
-   * runs.
+   * Sets up the first machine. Returns the pooler's setup, which can be done only once the daemon
+   * runs, or nothing if a restored cluster already has its pooler and needs no new address for it.
    */
   private Optional<FirstPooler> first(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)
@@ -183,8 +183,9 @@ public final class SetupCommand extends ParsedCommand {
   }
 
   /**
-   * Joins a cluster. Returns true if this machine has become a node, and false if it has become an
-   * application machine.
+   * Joins a cluster. Returns true if this machine has become a node. Returns false if the join
+   * token was for an application machine, which runs only a local PgBouncer for its applications
+   * and is not a node (see {@link ApplicationMachines}).
    */
   private boolean join(
       MachineDefaults own, SetupFiles files, Arguments arguments, Terminal terminal)

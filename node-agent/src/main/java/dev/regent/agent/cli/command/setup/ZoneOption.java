@@ -36,7 +36,10 @@ final class ZoneOption {
     return arguments.value(OPTION.name()).flatMap(Zone::parse);
   }
 
-  /** Gives a replaced node the zone of its new machine, before commits depend on that machine. */
+  /**
+   * Gives a replaced node the zone of its new machine. This is done before commits wait for that
+   * machine, so that its standby is not counted as being in the old machine's zone.
+   */
   static void set(Request request, DatabaseName database, NodeId node, Zone zone)
       throws SetupRefused {
     String body =

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ledger's history, assembled from all nodes. The history of a node that was down has gaps.
- * Each gap is filled by a node that has exactly the missing revision, so that no entry from an
- * abandoned branch of the ledger is included.
+ * The ledger's history, assembled from all nodes. The history of a node that was down has gaps. A
+ * gap is filled only from a node that has exactly the revision that is missing, with the same term
+ * and index. This keeps out entries that a former leader proposed and the ledger later abandoned.
  *
- * @param pages the nodes' responses, newest first. The first is from a node with a majority, if one
- *     answered.
+ * @param pages the nodes' responses, newest first. The first is from a node that is in contact with
+ *     a majority, if such a node answered.
  */
 record History(List<ClusterClient.Read> pages) {
   private static final JsonFactory FACTORY = new JsonFactory();
@@ -45,7 +45,9 @@ record History(List<ClusterClient.Read> pages) {
   }
 
   /**
-   * Reads the entries before a page that ends at a gap, from the node that has the most of them.
+   * Reads the entries that are older than those of a page which ends at a gap, from the node that
+   * has the most of them. Returns nothing if the page does not end at a gap, or no node can fill
+   * it.
    */
   private static Optional<ClusterClient.Read> before(
       ClusterClient nodes, String path, ClusterClient.Read page, int limit) {
@@ -71,7 +73,7 @@ record History(List<ClusterClient.Read> pages) {
     return pages.stream().flatMap(page -> entries(page).stream()).toList();
   }
 
-  /** Returns the newest page, which also says whether its node has a majority. */
+  /** Returns the newest page, which also says whether its node is in contact with a majority. */
   ClusterClient.Read newest() {
     return pages.getFirst();
   }

@@ -4,7 +4,10 @@ import dev.regent.agent.cli.client.JsonObject;
 import dev.regent.agent.cli.terminal.Units;
 import java.util.Optional;
 
-/** Describes the progress of the long steps that a status reports. */
+/**
+ * Describes the progress of the lengthy tasks in a status, such as a base backup, a recovery or an
+ * upgrade.
+ */
 public final class ProgressText {
   private ProgressText() {}
 
@@ -16,7 +19,11 @@ public final class ProgressText {
             copy.number("leftMs").map(Units::time).map(" (%s left)"::formatted).orElse(""));
   }
 
-  /** Describes a node's long step, such as a recovery. Release 0.4.0 shows only a {@code copy}. */
+  /**
+   * Describes the lengthy task that a node is working on, such as a recovery, unless the node's
+   * report is stale. The status of Regent 0.4.0 has only the field {@code copy} instead of {@code
+   * progress}.
+   */
   public static Optional<String> of(JsonObject node) {
     return node.object("progress")
         .map(step -> step.shown("text"))

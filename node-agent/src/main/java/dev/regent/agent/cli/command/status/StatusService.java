@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * up TLS.
  *
  * <p>A request ends when the caller closes its output. It has five fields that are separated by
- * NUL: "1" on a terminal, "--json" or nothing, and the values of NO_COLOR, TERM and COLUMNS. The
- * response is an immediate empty line, a line with the exit code and the length in bytes, and the
- * text.
+ * NUL: "1" if the caller prints to a terminal, "--json" or nothing, and the values of NO_COLOR,
+ * TERM and COLUMNS. The response begins with an empty line, which is sent at once. A line with the
+ * exit code and the text's length in bytes follows, and then the text.
  *
  * <p>Only the status can be requested, and by one caller at a time. Other callers get no response.
  * If the command writes to standard error, its caller gets only the empty line. In both cases the

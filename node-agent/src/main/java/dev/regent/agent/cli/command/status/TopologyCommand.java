@@ -36,7 +36,8 @@ public final class TopologyCommand extends DatabaseCommand {
     Table table = Table.withHeader("NODE", "ROLE", "POSTGRESQL", "LAG", "SYNC", "ENDPOINT");
     List<JsonObject> left = new ArrayList<>(status.objects("nodes"));
     while (!left.isEmpty()) {
-      // Reports from different moments can form a cycle. Any of its nodes may then be the root.
+      // The nodes report at different moments, so they can appear to stream from each other in a
+      // cycle. Any remaining node is then taken as the root.
       JsonObject root =
           left.stream()
               .filter(node -> node.shown("role").equals("primary"))
