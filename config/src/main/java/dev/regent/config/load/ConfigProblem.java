@@ -7,10 +7,11 @@ import java.util.function.UnaryOperator;
 /**
  * One problem in a configuration file.
  *
- * @param file the file's name as it was given on the command line or in an include
+ * @param file the file's absolute path
  * @param line the line of the setting, or of the section that lacks it, counted from 1
  * @param key the full key, in which list elements appear by name, as in {@code
- *     regent.cell.nodes[b].role}; empty if the file is not valid HOCON
+ *     regent.cell.nodes[b].role}; empty if the problem concerns no single key, as when the file is
+ *     not valid HOCON
  * @param value the value as written; empty if there is none or it may be a secret
  * @param wrong what is wrong with the value
  * @param allowed what would be accepted; may be empty

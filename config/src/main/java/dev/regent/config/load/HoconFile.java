@@ -50,8 +50,8 @@ public final class HoconFile {
     } catch (ConfigException e) {
       return unreadable(placeOf(e, start), "syntax error: " + message(e));
     } catch (StackOverflowError e) {
-      // Malformed text such as ${${${ passes the limits of HoconScanner, and also makes the parser
-      // recurse.
+      // Malformed text such as ${${${ stays within the limits that HoconScanner checks, but still
+      // makes the parser recurse.
       return unreadable(start, "syntax error: the file is nested too deeply");
     }
   }

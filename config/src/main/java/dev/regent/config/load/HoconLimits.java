@@ -21,7 +21,8 @@ final class HoconLimits {
 
   /**
    * The largest factor by which one substitution can lengthen the text, on average. The worst case
-   * is a chain of values that each use the previous value three times.
+   * is a chain of values that each use the previous value three times, so that every three
+   * substitutions triple the length.
    */
   private static final double GROWTH = Math.cbrt(3);
 

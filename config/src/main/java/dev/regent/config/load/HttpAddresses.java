@@ -26,7 +26,8 @@ public final class HttpAddresses {
    * Reads the addresses from the file and the files that it includes.
    *
    * @return at least one address, or nothing if they cannot be read ({@link ConfigLoader} then says
-   *     why) or if the cluster is secured, because its nodes are contacted in another way
+   *     why) or if the cluster is secured, because commands then need the nodes' HTTPS ports and
+   *     keys
    */
   public static Optional<List<Endpoint>> read(Path file) {
     return HoconFile.read(file.toAbsolutePath()) instanceof HoconFile.Content.Parsed parsed

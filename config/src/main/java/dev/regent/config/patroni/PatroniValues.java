@@ -52,7 +52,10 @@ public final class PatroniValues {
 
   private record Unit(String name, double factor) {}
 
-  /** Patroni's {@code parse_bool}: case is ignored, but spaces and abbreviations are not. */
+  /**
+   * Patroni's {@code parse_bool}. It ignores case, but accepts neither surrounding spaces nor
+   * abbreviations such as {@code t}.
+   */
   public static Optional<Boolean> parseBoolean(String text) {
     return switch (text.toLowerCase(Locale.ROOT)) {
       case "on", "true", "yes", "1" -> Optional.of(true);

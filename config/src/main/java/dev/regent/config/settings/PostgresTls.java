@@ -1,8 +1,8 @@
 package dev.regent.config.settings;
 
 /**
- * How data nodes use TLS when they connect to each other's PostgreSQL. Two nodes can still connect
- * if their modes are adjacent in this list.
+ * How data nodes use TLS when they connect to each other's PostgreSQL. Two nodes with different
+ * modes can still connect if those modes are adjacent in this list.
  */
 public enum PostgresTls {
   /** The cluster has no certificate authority, and each server's own settings decide about TLS. */

@@ -32,7 +32,8 @@ public final class SettingsHash {
   }
 
   /**
-   * Returns the text that is hashed. No single value contains its separators, newline and comma.
+   * Returns the text that is hashed. Newlines and commas separate its values, and no single value
+   * contains either.
    */
   static String canonicalText(ClusterSettings cluster) {
     return String.join(

@@ -12,7 +12,10 @@ public enum RotationStage {
    * The data nodes fetch the new secrets, and trust both the old and the new certificate authority.
    */
   SHARING,
-  /** Regent's roles have the new passwords. This stage lasts until the grace period has ended. */
+  /**
+   * Regent's roles have the new passwords. This stage lasts until the end of the grace period,
+   * which gives clients time to trust the new certificate authority.
+   */
   PASSWORDS,
   /** Certificates and signatures come from the new authority. */
   CERTIFICATES,

@@ -36,7 +36,10 @@ final class AkkaConfig {
         .resolve();
   }
 
-  /** Returns the configuration of an actor system that has the inbox, but no voters or journal. */
+  /**
+   * Returns the configuration of an actor system that receives messages through a {@link
+   * NodeInbox}, but has no voters or journal.
+   */
   static Config withoutVoters(ClusterSettings cluster, NodeSettings self) {
     return door(self)
         .withFallback(threads(cluster))

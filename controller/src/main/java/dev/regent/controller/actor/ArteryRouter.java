@@ -74,7 +74,10 @@ final class ArteryRouter implements Router {
     }
   }
 
-  /** Sends an empty bundle, which makes Artery perform its handshake with the node. */
+  /**
+   * Sends a {@link Bundle} without envelopes, which makes Artery perform its handshake with the
+   * node.
+   */
   void greet(NodeId node) {
     addresses.of(node).ifPresent(at -> inbox(at).tell(new Bundle(List.of()), ActorRef.noSender()));
   }

@@ -32,8 +32,9 @@ final class ClusterHealth {
   private static final Duration SETTLING = Duration.ofMillis(30);
 
   /**
-   * The number of checks, one per second, before this node forms an Akka cluster. They take longer
-   * than a running cluster needs to readmit a member, because Akka never merges two clusters.
+   * The number of checks, one per second, before this node forms an Akka cluster of its own.
+   * Together they take longer than a running cluster needs to readmit this node. Forming one sooner
+   * could create a second cluster, and Akka never merges two clusters.
    */
   private static final int LOOKS_BEFORE_BEGINNING = 8;
 
@@ -50,7 +51,10 @@ final class ClusterHealth {
   private final Peers peers;
   private final Runnable giveUp;
 
-  /** The last incarnation of each node that was downed. */
+  /**
+   * For each node that has been downed, the unique address of the actor system that was downed
+   * last. A restarted actor system has a new unique address.
+   */
   private final Map<NodeId, UniqueAddress> downed = new HashMap<>();
 
   private Optional<Map<NodeId, Membership.State>> told = Optional.empty();

@@ -69,8 +69,9 @@ public final class ClusterSystem implements AutoCloseable {
       voters.close();
       throw e;
     }
-    // Without TLS, Akka does not report new connections. The counter then rises at every poll, so
-    // that the sockets are scanned each time.
+    // PeerSockets scans the sockets whenever the number of connections changes. Without TLS, Akka
+    // does not report new connections, so the number is incremented at every poll, and each poll
+    // causes a scan.
     AtomicLong connections = parts.tlsConnections();
     this.sockets =
         PeerSockets.watch(

@@ -42,9 +42,9 @@ record SharedParts(
   }
 
   /**
-   * Returns this node's {@link SenderProof} for the node whose key the peer at this address must
-   * present. That need not be the node that a message is meant for, because a witness can change
-   * the addresses in the ledger.
+   * Returns this node's {@link SenderProof} for the peer at this address. The proof is made for the
+   * node whose key that peer must present, and not for the node that the message names. The two can
+   * differ, because a compromised witness can change the addresses in the ledger.
    */
   Optional<SenderProof> proofFor(Endpoint address) {
     return proofs.flatMap(own -> addresses.owner(given.latest().get(), address).map(own::to));

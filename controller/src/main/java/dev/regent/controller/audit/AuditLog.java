@@ -42,7 +42,12 @@ public final class AuditLog {
   private int written;
   private long omitted;
 
-  /** {@code callers} names the kind of caller in the record that counts what was left out. */
+  /**
+   * Creates the log for one kind of caller.
+   *
+   * @param callers the name of that kind. It appears in the record that says how many records were
+   *     left out in a minute because of the limit.
+   */
   public AuditLog(String callers, Limit limit) {
     this(
         callers,

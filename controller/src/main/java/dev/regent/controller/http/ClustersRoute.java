@@ -87,7 +87,10 @@ final class ClustersRoute {
     Thread.ofPlatform().daemon().name("other-cell").start(question);
   }
 
-  /** Returns the lines that the view needs, or no text if the node does not answer properly. */
+  /**
+   * Fetches a node's metrics. Returns the lines that {@link ClustersView} needs, or an empty text
+   * if the node does not answer properly.
+   */
   static String metrics(Endpoint node, int maxBytes) {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {

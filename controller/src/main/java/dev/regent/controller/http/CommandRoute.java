@@ -59,7 +59,8 @@ final class CommandRoute {
   /**
    * The body of a 200 for a dry run, with the text that the history would show.
    *
-   * @param zoneEffect what a change of the members does to the zones that may fail
+   * @param zoneEffect for a change of the members, how it affects which zones the cluster could
+   *     lose and still recover by itself (Z4)
    */
   record PossibleView(
       boolean possible,

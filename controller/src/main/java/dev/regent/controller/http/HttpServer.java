@@ -258,7 +258,8 @@ public final class HttpServer {
         return CompletableFuture.completedFuture(
             Reply.error(refusal.get().status(), "invalid", refusal.get().message()));
       }
-      // Each request queues behind those of other connections, however many its client has sent.
+      // Queue each request on the port's thread, behind the waiting requests of other connections.
+      // A client that has sent many requests at once then cannot hold up the other clients.
       return CompletableFuture.completedFuture(request)
           .thenComposeAsync(_ -> inTime(api.apply(request).toCompletableFuture()), thread)
           .thenApply(response -> {
@@ -324,7 +325,8 @@ public final class HttpServer {
 
   /**
    * Accepts HTTP/1.0 without a Host header, as load balancers send it, and unescaped queries, as
-   * monitoring systems send them. The default host is never used, because the header itself stays
+   * monitoring systems send them. Akka accepts a request without that header only if a default host
+   * is set. Its value does not matter, because Regent reads only the Host header, which stays
    * absent.
    */
   private static ServerSettings forEveryClient(ServerSettings usual) {

@@ -4,8 +4,9 @@ import dev.regent.protocol.journal.HighWaterMark;
 import java.util.Optional;
 
 /**
- * Stores a voter's high-water mark, its highest promise and revisions, outside its journal. The
- * mark reveals a journal that has been rolled back (L6).
+ * Stores a voter's high-water mark outside its journal. The mark consists of the highest term that
+ * the voter has promised, and the highest revisions that it has accepted and knows to be committed.
+ * It reveals a journal that has been rolled back (L6).
  */
 public interface HighWaterMarkStore {
   /** Returns the last stored mark, if there is one. */

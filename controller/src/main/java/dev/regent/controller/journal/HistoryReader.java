@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * last entry usually costs one row, and any other entry a logarithmic number.
  */
 public final class HistoryReader implements History {
-  /** After this many estimates from the entries' indexes, the search bisects instead. */
+  /**
+   * The number of attempts for which the search guesses an entry's row with {@link
+   * Position#estimate}. After that, it bisects instead.
+   */
   private static final int ESTIMATES = 4;
 
   private static final String NEWEST_ROW =

@@ -6,13 +6,13 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.NodeId;
 
 /**
- * A node's open journal. It exists, is intact, has this release's tables, and is used by this node
- * alone.
+ * A node's open journal. Opening it has checked that it is usable and has this release's tables. A
+ * SQLite journal is locked for this process, whereas several nodes may share a PostgreSQL server.
  *
- * <p>It outlives the actor system that writes to it, and also serves the next one.
+ * <p>The journal outlives the actor system that writes to it, and also serves the next one.
  *
  * <p>{@link #open} throws {@link JournalRefused} for an unusable journal. If a later write fails,
- * so does the voter's persist, and {@link #diagnosis} helps to explain why.
+ * the voter cannot persist its events, and {@link #diagnosis} helps to explain why.
  */
 public sealed interface Journal extends AutoCloseable permits SqliteJournal, PostgresqlJournal {
 

@@ -19,7 +19,10 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /** Creates the file if it is missing, so that no other user can open it at any time. */
+  /**
+   * Creates the file with mode 0600 from the start, so that no other user can open it at any time.
+   * If the file exists already, it is {@linkplain #restrict restricted} instead.
+   */
   public static Path create(Path file) throws IOException {
     try {
       Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER_ONLY));

@@ -64,11 +64,12 @@ public final class LeaseRules {
   }
 
   /**
-   * Returns whether this voter would wait for the requested TTL after any restart (V3, V8). It is
-   * not enough that its maximum TTL allows the TTL now, because that maximum may come from a
+   * Returns whether this voter may grant the requested TTL. It may do so only if, after any later
+   * restart, it would grant no lease for at least that long (V3, V8). That wait lasts the voter's
+   * maximum TTL. It is not enough that the maximum is high enough now, because it may come from a
    * proposal that was never committed, which a later entry takes back. The voter must therefore
-   * have the timing profile of the revision that the request names, or a later one. A holder names
-   * only committed revisions.
+   * also have the timing profile of the revision that the request names, or a later one. That
+   * profile is never taken back, because a holder names only committed revisions.
    */
   private static boolean allows(DatabaseState state, Message.LeaseTerms terms, Clock clock) {
     return state.profile().filter(known -> !terms.since().isAbove(known.since())).isPresent()

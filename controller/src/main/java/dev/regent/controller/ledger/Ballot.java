@@ -30,8 +30,9 @@ public final class Ballot {
   }
 
   /**
-   * Counts promises in the voter set of the highest entry among them (L3). A promise counts only if
-   * that set names the journal from which it came, identified by its incarnation number.
+   * Decides whether the promises form a majority (L3). Each promise carries its voter's last
+   * accepted entry, and the highest of those entries supplies the voter set. A promise counts only
+   * if that set names the journal from which it came, identified by its incarnation number.
    */
   public static Count count(List<Message.Promise> promises) {
     Optional<Entry> highest =
@@ -62,7 +63,9 @@ public final class Ballot {
 
   /**
    * Adds the revision from which a new term continues to the list of such revisions (see {@link
-   * Entry#turns}). Only the last few are kept, which is enough for a voter that was away.
+   * Entry#turns}). With that list, a voter that returns after a few elections can notice that the
+   * others have lost a committed entry (see {@link Entry#omits}). Only the last few revisions are
+   * kept.
    */
   private static Optional<List<Revision>> turning(Entry before) {
     List<Revision> turns = new ArrayList<>(before.turns().orElse(List.of()));

@@ -74,7 +74,8 @@ public sealed interface Leadership {
 
     /**
      * Returns the revision up to which the ledger is known to be committed (L6). Nothing is known
-     * before this term's first commit, because only one voter may have the adopted entry.
+     * before this term's first commit, because the entry that the leader adopted at its election
+     * (L3) may not have reached a majority.
      */
     public Revision known() {
       return active ? committed.revision() : Revision.NONE;

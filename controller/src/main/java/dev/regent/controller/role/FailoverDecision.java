@@ -93,9 +93,9 @@ public final class FailoverDecision {
   /**
    * Returns why the holder can no longer serve under this token, regardless of PostgreSQL's state.
    *
-   * <p>Three things count: silence at a majority of the voters, a report from the holder's own
-   * node, and a long absence of its daemon (R1, G6). It is not enough that the leader cannot reach
-   * the holder.
+   * <p>Three things count: silence at a majority of the voters, a report from the holder's own node
+   * that its session or its lease has ended, and a long absence of its daemon (R1, G6). It is not
+   * enough that the leader cannot reach the holder.
    */
   static Optional<RevokeReason> lostHolder(RoleView view, Token token, Session holder) {
     Optional<NodeReport> report = view.fresh(holder.node());
@@ -130,8 +130,9 @@ public final class FailoverDecision {
   }
 
   /**
-   * Returns a reason to revoke if a preferred restart in place has used up its time and a standby
-   * can take over (R5).
+   * Returns a reason to revoke if a restart in place has taken longer than the setting {@code
+   * restart-first} allows, and a standby can take over (R5). If that setting is zero, this limit
+   * does not apply.
    */
   private static Optional<RevokeReason> firstRestartEnded(RoleView view, Phase.Granted granted) {
     Duration first = view.settings().timings().restartFirst();

@@ -176,8 +176,8 @@ final class GrantDecision {
 
   /**
    * Selects the best candidate, avoiding a node whose promotion or server has just failed. Another
-   * node is preferred only if it certainly has every write: either it is a candidate without the
-   * failed node's answer, or it is at least as far ahead as the failed node.
+   * node is preferred only if it certainly has every write: either it would be a candidate even if
+   * the failed node had not answered, or it is at least as far ahead as the failed node.
    *
    * <p>Without that condition, a write could be lost. Suppose that S = {b, c} and k = 1, and only b
    * has confirmed the last row. Node a dies, and b is granted but cannot be promoted. Both standbys
@@ -198,8 +198,9 @@ final class GrantDecision {
   }
 
   /**
-   * Returns whether the revoked holder should be avoided. This includes any node that was granted
-   * but never promoted, whatever the reason, because it may be unable to promote.
+   * Returns whether the next grant should go to another node than the revoked holder, if possible.
+   * That includes any holder that was granted but never promoted, whatever the reason for the
+   * revocation, because it may be unable to promote.
    */
   private static boolean hasFailed(RoleView view, Phase.Revoked revoked) {
     boolean promoted =

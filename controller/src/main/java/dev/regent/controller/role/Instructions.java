@@ -31,8 +31,10 @@ public final class Instructions {
   private Instructions() {}
 
   /**
-   * Returns the desired state of the session's node after a committed entry. If an operator has
-   * accepted a loss for this grant, the node need not have all the WAL that it once wrote (D4).
+   * Returns the desired state of the session's node after a committed entry. A node that was the
+   * last primary and is granted again is normally told that it must still have all the WAL of its
+   * own timeline (D4). That requirement is left out if an operator has accepted a loss for this
+   * grant.
    */
   public static Desired desired(Entry entry, Session session) {
     Desired desired = desired(entry.state(), session, entry.revision());
@@ -86,8 +88,9 @@ public final class Instructions {
 
   /**
    * Returns whether the node is almost certain to be granted the primary role within moments. That
-   * holds only if the old primary's daemon is running, because that daemon releases the lease, and
-   * the old primary takes over again if this node cannot.
+   * holds for the target of a switchover, and for the only synchronous standby of a primary whose
+   * PostgreSQL is down. In both cases the old primary's daemon is still running. It therefore
+   * releases the lease at once, and its node can take over again if this node cannot.
    */
   private static boolean isSuccessor(DatabaseState state, Phase.Revoked revoked, NodeId node) {
     return revoked.reason() == RevokeReason.SWITCHOVER
@@ -209,11 +212,11 @@ public final class Instructions {
    * Returns how a diverged standby may be repaired. A member of S keeps its data directory, and
    * must leave S before it is rewound (S2).
    *
-   * <p>In {@code protection} mode a lost member stays in S, so a diverged member may be
-   * reinitialized. Otherwise it would never confirm commits again. Suppose that S = {b} and k = 1,
-   * and b is promoted but loses its lease before {@code Promoted} is committed. Node a is then
-   * granted as the last promoted node, and waits (R6) for b, which is ahead on a timeline of its
-   * own.
+   * <p>In {@code protection} mode, a member that is needed for k stays in S even if it cannot
+   * stream. It would then never be repaired, and never confirm commits again, so in this mode a
+   * diverged member may be reinitialized. Suppose that S = {b} and k = 1, and b is promoted but
+   * loses its lease before {@code Promoted} is committed. Node a is then granted as the last
+   * promoted node, and waits (R6) for b, which is ahead on a timeline of its own.
    */
   private static Remedy remedy(DatabaseState state, NodeId node) {
     if (!state.sync().contains(node)) {

@@ -58,8 +58,8 @@ public final class LeaderPlacement {
 
   /**
    * Transfers the leadership if the leader has had no two-way contact with the primary's agent for
-   * the lease's {@code patience()}, although a majority does not suspect the primary (R1). The
-   * successor is a voter that has such contact (R7).
+   * the suspect time (or longer under the profile {@code lan}), although a majority does not
+   * suspect the primary (R1). The successor is a voter that has such contact (R7).
    */
   private static Optional<RoleDecision> outOfTouch(RoleView view) {
     Optional<NodeId> primary = holder(view);

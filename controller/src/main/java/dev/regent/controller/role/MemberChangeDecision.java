@@ -96,8 +96,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Adds a node that should vote as a voter, once the journal that it has announced has stored the
-   * newest entry (M3).
+   * Makes a voter of a member that is meant to vote (M3). The member must first have announced its
+   * journal in a hello message, and must have stored the newest entry in that journal.
    */
   private static Optional<LedgerEvent> addVoter(RoleView view, List<Member> members) {
     if (!LastChange.mayChangeVoters(view)) {
@@ -118,8 +118,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Returns the voter's recent report of its lease slot, if that report comes from the same journal
-   * and shows that the newest entry is stored.
+   * Returns the voter's recent report of its lease slot, if that report comes from the journal
+   * (incarnation) that {@code voter} names, and shows that the newest entry is stored.
    */
   private static Optional<Observations.ToldSlot> told(RoleView view, Voter voter) {
     return view.observations()

@@ -35,7 +35,8 @@ final class PromotionDecision {
       return accept(view, granted, promoted.get());
     }
     // If the granted node reports that it must not be promoted, prefer the last promoted node. A
-    // pre-promote hook may refuse every standby in turn, but it does not run on that node.
+    // pre-promote hook may refuse every standby in turn, but it does not run when the last promoted
+    // node takes over again.
     Optional<NodeId> instead =
         report
             .flatMap(NodeReport::problem)
@@ -59,10 +60,10 @@ final class PromotionDecision {
   }
 
   /**
-   * Returns whether the last promoted node would serve sooner than the granted one. It must be back
-   * with all its WAL and little to replay, while the granted node's replay takes longer than
-   * another grant would. A replaying server is not writable, so its grant can be revoked at once,
-   * and it keeps replaying.
+   * Returns whether the last promoted node would serve sooner than the granted one. That is so if
+   * the last promoted node is running again, has at least as much WAL as the granted node and
+   * little to replay, and the granted node's replay would take longer than another grant. A
+   * replaying server is not writable, so its grant can be revoked at once, and it keeps replaying.
    */
   private static boolean isOvertaken(RoleView view, Phase.Granted granted) {
     Duration another = view.lease().patience().multipliedBy(2);

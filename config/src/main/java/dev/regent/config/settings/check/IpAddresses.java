@@ -44,7 +44,11 @@ public final class IpAddresses {
         .map(parts -> text(InetAddress.ofLiteral(parts[0])) + "/" + Integer.parseInt(parts[1]));
   }
 
-  /** Returns whether a valid address with its prefix length is a network or broadcast address. */
+  /**
+   * Returns whether a valid address with its prefix length is the network address of its subnet, or
+   * an IPv4 broadcast address. An address without host bits, such as a /32, counts as a network
+   * address.
+   */
   public static boolean isReservedInSubnet(String text) {
     String[] parts = text.split("/", -1);
     byte[] bytes = InetAddress.ofLiteral(parts[0]).getAddress();

@@ -14,16 +14,16 @@ import java.util.Optional;
  * <p>{@link LocalRules} checks them against the cluster's settings.
  *
  * @param self this node's name in the cluster
- * @param stateDirectory holds what must survive a reboot: the journal, the guard's counter, the
- *     record of a pause, and the secrets
+ * @param stateDirectory holds what must survive a reboot: the journal, the counter that numbers the
+ *     guard's sessions, the record of a pause, and the secrets
  * @param runDirectory holds what need not survive a reboot: sockets and process IDs
  * @param logDirectory holds the logs of the daemon, the guard and PostgreSQL
  * @param asideRetention how long the old data directory is kept after a reinitialization has
  *     replaced it (D1)
  * @param httpNames the host names that HTTP requests may use for this node, in addition to those in
  *     the shared settings
- * @param httpsCertificate a file with a certificate chain, and with its private key unless that is
- *     the node's key
+ * @param httpsCertificate a file with a certificate chain. It also holds the private key, unless
+ *     the certificate was issued for the node's own key.
  * @param webhookCaFile a PEM file with more certificate authorities for webhooks
  * @param otherClusters the other clusters that the overview page shows
  */

@@ -41,8 +41,8 @@ public record LeaseTimings(
 
   /**
    * Returns how long Regent waits for a query, a flush, a standby or a daemon's report. This is the
-   * suspect time, but at least {@code leastPatience}, because a very short timeout suits only the
-   * guard's UDP renewals.
+   * suspect time, but at least {@code leastPatience}. The very short suspect time of the profile
+   * {@code lan} suits the guard's UDP renewals, but is too short for these waits.
    */
   public Duration patience() {
     return isShorterThanPatience() ? leastPatience : suspectTime;
@@ -110,8 +110,9 @@ public record LeaseTimings(
   }
 
   /**
-   * Returns these timings with a {@code clockRateBound} of at least {@code rho}, which may shorten
-   * the suspect time.
+   * Returns these timings with a {@code clockRateBound} of at least {@code rho}. A higher bound
+   * shortens {@link #holderValidity}, so the suspect time is shortened too if that is necessary to
+   * keep it below that validity.
    */
   LeaseTimings allowingFor(int rho) {
     int bound = Math.max(rho, clockRateBound);

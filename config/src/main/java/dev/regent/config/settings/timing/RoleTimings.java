@@ -15,8 +15,10 @@ import java.time.Duration;
  * @param standbyGrace how long a lost standby may stall writes before the ledger stops requiring a
  *     synchronous standby
  * @param restartDeadline how long the primary's node keeps renewing the lease while the recovery
- *     before a promotion makes no progress (R5). It also bounds the replay for which a failover is
- *     preferred to a restart, and the start of a server that was restored from a backup.
+ *     before a promotion makes no progress (R5). A crashed primary is restarted in place, and not
+ *     replaced, if every eligible standby would need longer than this to replay its WAL. A restore
+ *     is abandoned if the restored server has not started within this time after the old primary
+ *     was revoked.
  * @param restartFirst how long a restart in place is preferred to a failover if PostgreSQL has died
  *     while its daemon lives (R5). With zero, an eligible standby takes over immediately.
  * @param candidateWait how long the leader waits for the remaining candidates once enough have

@@ -21,7 +21,10 @@ public final class ChangeCounts {
   private final Map<String, Stay> stays = new TreeMap<>();
   private Revision last = Revision.NONE;
 
-  /** The phase of the last entry, if it is one that is timed, and when that phase began. */
+  /**
+   * The phase of the last entry, or an empty text if that phase is not timed. The field {@code
+   * since} says when the phase began.
+   */
   private String phase = "";
 
   private Instant since = Instant.EPOCH;

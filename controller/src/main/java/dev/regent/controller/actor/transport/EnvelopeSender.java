@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface EnvelopeSender {
   /**
-   * The largest number of envelopes in one bundle, which has to fit into one frame
-   * (regent-akka.conf). A message that carries large settings travels alone.
+   * The largest number of envelopes in one {@link Bundle}, which has to fit into one frame of
+   * Akka's transport (see regent-akka.conf). A message that carries large settings travels alone.
    */
   int MOST = 16;
 

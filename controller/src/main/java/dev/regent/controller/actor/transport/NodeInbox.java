@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * The actor through which envelopes from other nodes reach this node's voters and agents. Its path
  * is the node's address on the wire.
  *
- * <p>It accepts only bundles, and passes on only the envelopes that are addressed to this node.
+ * <p>It accepts envelopes only in a {@link Bundle}, and passes on only those that are addressed to
+ * this node.
  */
 public final class NodeInbox {
   public static final String NAME = "door";

@@ -79,7 +79,10 @@ public final class PeerSockets {
   /** The addresses that the listening sockets admit. */
   private List<InetAddress> filtered = List.of();
 
-  /** Once a socket has a filter, an empty list must replace it with one that admits every host. */
+  /**
+   * Whether the sockets have ever been given a filter. From then on, if the list of admitted
+   * addresses becomes empty, that filter must be replaced with one that admits every host.
+   */
   private boolean hasFiltered;
 
   PeerSockets(Set<Integer> ports, Optional<AddressFilter> filter) {
@@ -137,8 +140,9 @@ public final class PeerSockets {
   }
 
   /**
-   * Returns whether the sockets should be scanned in this round, because a scan may find something
-   * new. It must be called once in each round.
+   * Returns whether the sockets should be scanned now. It must be called once in each round, which
+   * is one {@link #INTERVAL}. A scan is due for a few rounds after a connection was begun, when the
+   * admitted addresses have changed, and otherwise only occasionally.
    */
   boolean isDue(long connections) {
     quietRounds = connections == lastConnections ? quietRounds + 1 : 0;

@@ -19,11 +19,13 @@ import javax.net.ssl.SSLSession;
 
 /**
  * Ties the sender's name in a message to that node's key (W4). Artery does not tell an actor on
- * which connection a message has arrived, so each bundle carries a proof. This class is
+ * which connection a message has arrived. Each bundle of messages therefore carries a {@link
+ * SenderProof}, which is the sender's signature of its own name and the receiver's. This class is
  * thread-safe.
  *
  * <p>A proof is signed once, and verified once. It needs no protection against replay, because it
- * is valid at one receiver only, and travels only on TLS connections to that receiver's key.
+ * is valid at one receiver only, and travels only on TLS connections on which the peer has
+ * presented that receiver's key.
  *
  * <p>Releases up to 0.4.0 send no proof. Later releases announce in their TLS handshake that they
  * send proofs. A message without a proof is therefore accepted only if the named sender's latest
@@ -76,7 +78,11 @@ public final class SenderProofs {
     return releases.getOrDefault(node, Release.UNKNOWN);
   }
 
-  /** Returns the proof for a connection on which only this receiver's key is accepted. */
+  /**
+   * Returns this node's proof for a receiver. The caller must send it only on a connection whose
+   * peer has to present that receiver's key, because any other peer could use it to impersonate
+   * this node.
+   */
   public SenderProof to(NodeId receiver) {
     MemberKey key = tls.own();
     Proof known = own.get(receiver);

@@ -82,14 +82,19 @@ public final class VoterView {
     void close();
   }
 
-  /** Blocks, without polling, until the voter has a state that meets the condition. */
+  /**
+   * Blocks, without polling, until the voter has a state that meets the condition, or until the
+   * thread is interrupted.
+   */
   public void await(Predicate<DatabaseState> condition) {
     await(
         voter -> voter.replica().state().filter(condition).isPresent(),
         ChronoUnit.FOREVER.getDuration());
   }
 
-  /** Blocks until the voter meets the condition, or until the limit has passed. */
+  /**
+   * Blocks until the voter meets the condition, the limit has passed, or the thread is interrupted.
+   */
   public void await(Predicate<VoterState> condition, Duration limit) {
     CountDownLatch met = new CountDownLatch(1);
     Consumer<Snapshot> check =

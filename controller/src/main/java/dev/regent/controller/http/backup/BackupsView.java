@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * The part of the status that describes backups. It comes from the ledger, so every node has it.
  *
- * @param archiving whether a primary serves and reports no failure to archive, so that the period
- *     without a missing segment extends to the present
+ * @param archiving whether a primary serves and reports no failure to archive. The newest of the
+ *     {@code periods} then extends to the present, unless a missing WAL segment ends it.
  * @param count the number of usable backups
  * @param recent the newest of them, oldest first
  */

@@ -25,7 +25,10 @@ public final class HistoryQueries {
    */
   public static final int MAX_ENTRIES = 1000;
 
-  /** A page ends with the entry that reaches this size, so a slow client holds little memory. */
+  /**
+   * A page ends once its entries together have reached this size, so a slow client holds little
+   * memory.
+   */
   private static final int PAGE_BYTES = 8 * 1024;
 
   private final DatabaseName database;

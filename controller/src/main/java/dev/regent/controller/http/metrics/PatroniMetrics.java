@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 
 /**
  * Patroni's metrics, for dashboards and alerts that were made for it. Only data nodes export them,
- * because Patroni has no witnesses. Where 0 would mean that all is well, an unknown value has no
- * sample.
+ * because Patroni has no witnesses. If a metric's value is unknown and 0 would mean that all is
+ * well, the sample is left out instead of being reported as 0.
  */
 public final class PatroniMetrics {
 

@@ -64,9 +64,9 @@ public record LocalNode(
 
   /**
    * Returns whether PostgreSQL is writable, admits clients, and has the right to accept writes.
-   * That right comes from a live lease, or from a committed pause that names this node and lasts
-   * until the lease is taken again. Leases lapse during a pause, but clients must be able to
-   * continue (H6).
+   * That right comes from a live lease, or from a committed pause that names this node as the
+   * primary. Leases lapse during a pause, but clients must be able to continue, so the right from a
+   * pause lasts until the node has taken the lease again (H6).
    */
   public boolean isPrimary() {
     return fresh()
@@ -174,12 +174,18 @@ public record LocalNode(
         .isPresent();
   }
 
-  /** Returns the bytes not yet replayed here, or nothing if either position is unknown. */
+  /**
+   * Returns how many bytes of WAL this node has not replayed, measured from {@link
+   * Positions#reference}. Returns nothing if that reference or this node's own position is unknown.
+   */
   public Optional<Long> replayLagBytes() {
     return fresh().flatMap(told -> Positions.replayLagBytes(reference(), told.postgres()));
   }
 
-  /** Returns the bytes not yet received here, or nothing if either position is unknown. */
+  /**
+   * Returns how many bytes of WAL this node has not received, measured from {@link
+   * Positions#reference}. Returns nothing if that reference or this node's own position is unknown.
+   */
   public Optional<Long> writeLagBytes() {
     return fresh().flatMap(told -> Positions.lagBytes(reference(), told.postgres()));
   }

@@ -129,9 +129,9 @@ final class PatroniConfig {
   }
 
   /**
-   * Returns the requested mode, or nothing if the body has neither mode key. For a key that the
-   * body omits, the mode that was last requested supplies the value, even if it is not in force
-   * yet.
+   * Returns the requested mode, or nothing if the body has neither {@code synchronous_mode} nor
+   * {@code synchronous_mode_strict}. If it has only one of them, the other is taken from the mode
+   * that was last requested, even if that mode is not in force yet.
    */
   private Optional<ProtectionMode> mode() {
     ProtectionMode present =

@@ -96,7 +96,10 @@ public final class PatroniRequests {
     };
   }
 
-  /** As in Patroni, a failover that names the leader is a switchover. */
+  /**
+   * Parses a switchover or failover. As in Patroni, a failover is treated as a switchover if its
+   * field {@code leader} names the current primary.
+   */
   private static Parsed changePrimary(Verb verb, JsonNode json, LocalNode node, String by) {
     Optional<String> leader = text(json, "leader");
     Optional<String> named = text(json, "candidate").or(() -> text(json, "member"));

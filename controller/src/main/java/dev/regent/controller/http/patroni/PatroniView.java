@@ -75,7 +75,10 @@ public record PatroniView(
       String state,
       @JsonProperty("sync_state") String syncState) {}
 
-  /** The product that tools for Patroni expect to see. */
+  /**
+   * The object {@code patroni} in the body, which tools for Patroni expect: the Patroni version
+   * whose API Regent follows, the database cluster's name ({@code scope}), and the node's name.
+   */
   public record Product(String version, String scope, String name) {}
 
   /** The version of Regent on the answering node. */

@@ -21,7 +21,10 @@ public record ClustersView(List<Row> cells) {
           "(?m)^regent_(quorum|primary|redundant|paused|standby_site)"
               + "\\{database=\"([^\"]+)\",node=\"([^\"]+)\"} ([01])$");
 
-  /** Matches a node's warnings about itself, which are never out of date. */
+  /**
+   * Matches the warnings in a node's metrics that concern that node itself. Unlike what it has
+   * heard from other nodes, they are never out of date.
+   */
   private static final Pattern OWN_WARNING =
       Pattern.compile(
           "(?m)^regent_node_warning\\{database=\"([^\"]+)\",node=\"([^\"]+)\","
@@ -30,7 +33,9 @@ public record ClustersView(List<Row> cells) {
   /**
    * One database of a cluster, or a cluster about which nothing is known.
    *
-   * @param state no-answer, no-majority, no-primary, hindered, paused, not-redundant or redundant
+   * @param state no-answer, no-majority, no-primary, hindered, paused, not-redundant or redundant.
+   *     The state hindered means that the primary is running, but its commits wait, its new
+   *     sessions fail or its writes are stopped.
    * @param primary the node that reports itself as the writable primary
    * @param page the address of the live page on a node that answered
    * @param silent the addresses that did not answer

@@ -61,7 +61,8 @@ public record LeaseAdvice(
   /**
    * One silence of a primary.
    *
-   * @param cause renewal or postgres
+   * @param cause {@code renewal} if the primary did not renew its lease, or {@code postgres} if
+   *     PostgreSQL did not answer or could not write its WAL
    * @param cutShort whether a failover ended it, so that its real length is unknown
    */
   public record SilenceView(

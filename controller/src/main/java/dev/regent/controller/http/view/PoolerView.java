@@ -19,15 +19,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The managed pooler in the status.
+ * The pooler that Regent manages (PgBouncer), as the status shows it.
  *
- * @param port the first of its three ports
- * @param poolSize as the operator set it; null if it follows from {@code max_connections}
- * @param address the virtual address with its prefix length
+ * @param port the first of its three ports, which {@link PoolerPort} lists
+ * @param poolSize the pool size that the operator has set; null if it is derived from {@code
+ *     max_connections}
+ * @param address the pooler's virtual IP address with its prefix length
  * @param addressHolder the data node that reports that it holds the address
  * @param ports each port of each data node, and one entry for each application machine, which is a
  *     client machine that runs a pooler of its own
- * @param checks what {@code /pooler} answers on each data node
+ * @param checks what the health check {@code /pooler} answers on each data node
  */
 public record PoolerView(
     int port,
@@ -38,19 +39,33 @@ public record PoolerView(
     List<CheckView> checks) {
 
   /**
-   * The check {@code /pooler} of one data node.
+   * The result of the health check {@code /pooler} on one data node.
    *
-   * @param verdict the reason, or unknown if the node does not report one
+   * @param verdict why the check passes or fails. It is the text of the node's {@link
+   *     PoolerVerdict}, such as {@code serving} or {@code no-primary}, or {@code unknown} if no
+   *     recent report of the node contains a verdict.
    */
   public record CheckView(String node, boolean passes, String verdict) {}
 
   /**
-   * One PgBouncer process.
+   * One port of a data node's pooler, which has a PgBouncer process of its own, or the whole pooler
+   * of an application machine.
    *
-   * @param kind transaction, session or read, or local for all ports of an application machine
-   * @param state serving, paused, closed if no rule admits a client, cut-off, down, or unknown if
-   *     its node does not report
-   * @param target the node to which it sends statements
+   * <p>The {@code state} is one of these:
+   *
+   * <ul>
+   *   <li>{@code serving}: PgBouncer passes statements to PostgreSQL.
+   *   <li>{@code paused}: PgBouncer holds new statements, as during a switchover.
+   *   <li>{@code closed}: no {@code pg_hba.conf} rule that PgBouncer can enforce admits a client.
+   *   <li>{@code cut-off}: the port refuses connections, because its node cannot reach a primary
+   *       (E4).
+   *   <li>{@code down}: PgBouncer does not answer, or cannot log in to PostgreSQL.
+   *   <li>{@code unknown}: the node or application machine has not reported recently.
+   * </ul>
+   *
+   * @param kind {@code transaction}, {@code session} or {@code read} for a {@link PoolerPort} of a
+   *     data node, or {@code local} for all ports of an application machine together
+   * @param target the node to which PgBouncer sends statements
    * @param clients all clients, including those that are {@code waiting} for a server connection
    */
   public record PortView(

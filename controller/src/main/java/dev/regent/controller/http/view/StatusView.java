@@ -142,10 +142,10 @@ public record StatusView(
    *
    * @param role primary, standby or witness, according to the ledger
    * @param reportFresh whether the report is recent enough to describe the present
-   * @param postgres absent, stopped, dying, starting, standby, primary, stalled, unresponsive or
-   *     unknown
-   * @param lagBytes the bytes that it has not received; {@code replayLagBytes} counts those that it
-   *     has not replayed
+   * @param postgres the server's {@link PostgresStatus} in lowercase, or {@code unknown} if there
+   *     is no report
+   * @param lagBytes the bytes of WAL that the node has not received; {@code replayLagBytes} counts
+   *     those that it has not replayed
    * @param backlogBytes the bytes that it has received but not replayed
    * @param backlogMs the time to replay the backlog at the recent rate; null if that rate is
    *     unknown

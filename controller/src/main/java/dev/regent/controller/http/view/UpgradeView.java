@@ -10,9 +10,10 @@ import java.util.Optional;
  * The latest upgrade of PostgreSQL in the status of a database.
  *
  * @param operation the revision at which the upgrade started
- * @param stage synchronizing, replicating, stopping, converting, linking, switching, finishing,
- *     completed or aborted
- * @param serving the major version that the ledger has chosen
+ * @param stage the {@link Upgrade.Stage} in lowercase, such as {@code converting} or {@code
+ *     completed}
+ * @param serving the major version that serves, or is about to: {@code to} once the ledger has
+ *     committed the switch to the new version, and {@code from} before that or after a switch back
  * @param failure why an online upgrade has ended without an operator's command
  */
 public record UpgradeView(

@@ -25,7 +25,7 @@ public record HistoryView(
     List<EntryView> entries) {
 
   /**
-   * The current values of the settings that are needed to replay a history.
+   * The current values of the settings that the simulator needs to replay this history.
    *
    * @param mode the replication mode, such as {@code availability}
    * @param confirmations how many standbys should confirm each commit in the synchronous modes

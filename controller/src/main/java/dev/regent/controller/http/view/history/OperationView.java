@@ -22,7 +22,8 @@ import java.util.Optional;
  * @param text what the command ordered
  * @param failure why the operation has failed
  * @param entries the command's own ledger entry, and those that follow until the operation ends,
- *     oldest first. A list that would be too long omits entries before the newest one.
+ *     oldest first. If there are more than {@link #MAX_ENTRIES}, the list has only the oldest ones
+ *     and the newest one.
  */
 public record OperationView(
     String operation,
@@ -86,7 +87,8 @@ public record OperationView(
       own.add(HistoryViews.entry(entry));
       Optional<SiteState> site = entry.state().site();
       leftSite |= site.filter(it -> !it.isActive() && it.handOver().isPresent()).isPresent();
-      // The other site takes over with its best node, whichever node the command named.
+      // A switchover to the other site is done once this site follows a primary there. That site
+      // promotes its best node, which need not be the node that the command named.
       boolean hasMoved = isSwitchover && leftSite && site.flatMap(SiteState::upstream).isPresent();
       OperationOutcome outcome =
           hasMoved ? new OperationOutcome.Done() : OperationOutcome.of(first, entry);
