@@ -9,8 +9,8 @@ import java.util.List;
  * A partial failure of a network of three nodes.
  *
  * @param name a short description
- * @param third the node that is at neither end of the cut link; if one node cannot receive or
- *     cannot send at all, one of the other two
+ * @param third the node that is at neither end of the cut link. If the failure is that one node
+ *     cannot receive or cannot send at all, it is the first of the other two nodes.
  */
 public record Cut(String name, List<Direction> directions, NodeId third) {
 

@@ -19,7 +19,10 @@ import java.util.Optional;
  * waits for the cluster to recover.
  */
 public final class CutRun {
-  /** The maximum delay of a message to or from the slow node. */
+  /**
+   * The maximum delay of a message to or from the cut's {@link Cut#third() third node}, in the rows
+   * in which that node is slow.
+   */
   static final Duration SLOW = Duration.ofMillis(300);
 
   private static final Duration STEP = Duration.ofMillis(20);

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lists every cut of a three-node cluster, with every leader, every primary, and a fast or a slow
- * third node.
+ * Lists every {@link Cut partial network failure} of a three-node cluster, combined with every
+ * leader and every primary. Each combination occurs once with fast and once with slow links to the
+ * {@link Cut#third() third node}.
  */
 public final class CutTable {
   /**

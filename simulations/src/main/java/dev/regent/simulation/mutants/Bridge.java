@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * The entry point into the classes of a {@link MutantLoader}. It is called by reflection and uses
  * only JDK types, because the loader has its own copies of Regent's types. Both methods return the
- * failure, or an empty string.
+ * first line of the failure, or an empty string if nothing failed.
  */
 public final class Bridge {
   static final String SCENES = "dev.regent.simulation.mutants.scene.";

@@ -37,7 +37,7 @@ public final class MutantList {
   private MutantList() {}
 
   /**
-   * Returns every mutant, layer by layer.
+   * Returns every mutant, in the order of the files in {@code LAYERS}.
    *
    * @throws com.typesafe.config.ConfigException if a file or a mutant's field is missing
    */

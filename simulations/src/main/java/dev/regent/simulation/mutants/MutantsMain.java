@@ -11,8 +11,8 @@ import javax.tools.ToolProvider;
  * Tests every mutant and prints what found it: {@code MutantsMain [--only ID,...] [--root DIR]
  * [--why]}.
  *
- * <p>The exit code is 0 if all were found, 1 if one survived or no longer applies, and 2 if the
- * arguments are wrong.
+ * <p>The exit code is 0 if all were found, 1 if one survived or could not be tested, and 2 if the
+ * arguments are wrong or there is no Java compiler.
  */
 public final class MutantsMain implements MutantsCommand {
   @Override

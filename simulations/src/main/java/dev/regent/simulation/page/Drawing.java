@@ -1,6 +1,9 @@
 package dev.regent.simulation.page;
 
-/** An SVG drawing that is stretched over its whole track, so it may contain shapes but no text. */
+/**
+ * An SVG drawing that is stretched over a whole row of the timeline. It may contain shapes but no
+ * text, which would be distorted.
+ */
 final class Drawing {
   /** The width in the drawing's own units. */
   static final int WIDTH = 1_000;

@@ -18,7 +18,10 @@ final class LeaseShape {
     this.longest = longest;
   }
 
-  /** Returns a drawing over the whole track, or an empty string if the node never had a lease. */
+  /**
+   * Returns a drawing that spans the whole time axis, or an empty string if the node never had a
+   * lease.
+   */
   static String of(Recording recording, String node, Scale scale) {
     List<Lease> own =
         recording.leases().stream().filter(lease -> lease.node().equals(node)).toList();

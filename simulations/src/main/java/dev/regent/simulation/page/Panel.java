@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * One run on a page.
  *
- * @param name the system whose rules it ran under
+ * @param name what controlled the cluster in this run: Regent, or the model of another deployment
  * @param verdict the verdict in a few words
- * @param good whether it went as expected
+ * @param good whether the run went as expected
  * @param findings one finding for each expectation
  * @param troubles other problems, each as lines of text
  */

@@ -191,7 +191,10 @@ final class Picture {
     }
   }
 
-  /** Returns the side of the longest outage on which its label has room. */
+  /**
+   * Returns where the label of the longest outage has room: inside the outage's span, or to the
+   * right or left of it.
+   */
   private String side(Span worst) {
     boolean isWide = scale.percent(worst.to()) - scale.percent(worst.from()) > WORDS;
     boolean hasRoom = scale.percent(worst.to()) < ALL - WORDS;

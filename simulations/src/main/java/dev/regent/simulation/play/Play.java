@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Runs a scenario under Regent. The invariants (I1 to I12) are checked after every event, and the
- * scenario's expectations at the end.
+ * Runs a scenario under Regent. The invariants of docs/internals/safety.md are checked after every
+ * event, and the scenario's expectations at the end.
  */
 public final class Play {
   private static final Duration SETTLING = Duration.ofSeconds(90);

@@ -15,7 +15,10 @@ public final class RecordingJson {
 
   private RecordingJson() {}
 
-  /** The scenario, the scheme under which it ran, and whether it passed. */
+  /**
+   * The scenario, what controlled the cluster (Regent or the model of another deployment), and
+   * whether the run passed.
+   */
   public record Run(String id, String scheme, boolean passed) {}
 
   /** Returns one JSON object on a single line. */

@@ -3,9 +3,9 @@ package dev.regent.simulation.scenario;
 /**
  * The state of a node as seen from outside.
  *
- * @param vip whether clients reach the node at the virtual IP address
- * @param leads whether the node is the ledger's leader, the VRRP master or the holder of a leader
- *     key, depending on the scheme
+ * @param vip whether the node has the virtual IP address
+ * @param leads whether the node is the ledger's leader under Regent, the VRRP master under
+ *     keepalived, or the holder of the leader key under Patroni
  */
 public record NodeSnapshot(Part part, boolean vip, boolean leads) {
   /** The state of the node's database server. */

@@ -8,15 +8,18 @@ import java.util.TreeMap;
 
 /**
  * The record of a run under any scheme, that is, under Regent or the model of another deployment.
- * Times are virtual nanoseconds since the cluster settled.
+ * Times are nanoseconds since the scenario began. They are virtual, unless the run was on real
+ * hosts.
  *
  * @param nodes the nodes, in the order in which they are displayed
  * @param cast the node that a role such as {@code primary} stands for
  * @param changes the changes of the nodes' states in order of time; every node has one at time 0
  * @param marks the events in order of time
- * @param leases the changes of the leases in order of time; empty for a scheme without leases
+ * @param leases the changes of the leases in order of time; empty for a scheme without leases, and
+ *     on real hosts
  * @param acknowledged when and by which node each write was acknowledged, in order of time
- * @param atVip the acknowledgments that a client of the VIP would have received
+ * @param atVip the acknowledgments that a client of the VIP would have received. It is empty for
+ *     the model of another deployment, where {@code acknowledged} holds only those.
  * @param triesEach the average interval between a client's attempts to write
  * @param lost the number of acknowledged writes that are missing at the end
  * @param redundant whether a primary serves at the end, and every standby follows it
@@ -63,7 +66,7 @@ public record Recording(
 
   /** The origin of an event. */
   public enum Kind {
-    /** The scenario injected a fault. */
+    /** The scenario performed a step: a fault, a repair or an operator's command. */
     FAULT,
     /** The controllers agreed on a decision. */
     DECISION,

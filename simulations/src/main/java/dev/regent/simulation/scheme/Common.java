@@ -5,7 +5,7 @@ import dev.regent.simulation.scheme.cluster.SchemeTimes;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * The settings that every scheme has.
+ * The settings that every {@link Scheme}, or model of another deployment, has.
  *
  * @param daemonCrashes whether a daemon ends by a crash instead of a clean stop
  * @param isolationIsSeen whether an isolated node sees its link go down

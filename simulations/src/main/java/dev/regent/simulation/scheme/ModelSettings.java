@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a scheme. A model reads each of its settings once, and supplies a default for it.
- * A setting that the model never reads is rejected.
+ * The settings of a {@link Scheme}, the model of another deployment. A model reads each of its
+ * settings once, and supplies a default for it. A setting that the model never reads is rejected.
  */
 final class ModelSettings {
   private static final Pattern TIME = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|min)");

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * The operator who does by hand what a scheme does not automate: a switchover, and a single attempt
- * to rejoin a server that is down while another is the primary.
+ * The operator who does by hand what a modeled deployment does not automate: a switchover, and a
+ * single attempt to rejoin a server that is down while another is the primary.
  */
 final class Operator {
   private static final long LOOKS_EACH = 100 * Nanos.MILLI;

@@ -7,7 +7,7 @@ interface Scheme {
   /** Starts all components in their settled state. */
   void begin();
 
-  /** Returns whether this node is the scheme's leader. */
+  /** Returns whether this node is the VRRP master or, under Patroni, holds the leader key. */
   boolean leads(SchemeHost host);
 
   /** Crashes or stops the node's high-availability daemon, depending on the settings. */

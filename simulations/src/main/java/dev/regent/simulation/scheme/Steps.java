@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Applies the steps of a scenario to a cluster under another scheme. Steps that need a part of
- * Regent, such as the guard, the journal or the membership, are rejected.
+ * Applies the steps of a scenario to a cluster under a {@link Scheme}, the model of another
+ * deployment. Steps that need a part of Regent, such as the guard, the journal or the membership,
+ * are rejected.
  */
 final class Steps {
   private static final long JITTER = 500 * Nanos.MICRO;

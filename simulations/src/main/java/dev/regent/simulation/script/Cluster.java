@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A fluent interface to a world for scripts: {@code cluster.isolate(primary).forLonger(thanLease)}.
+ * A fluent interface with which scripts drive a simulated {@link World}: {@code
+ * cluster.isolate(primary).forLonger(thanLease)}.
  *
  * <p>Every invariant is checked after every event. A failure includes the most recent events.
  */

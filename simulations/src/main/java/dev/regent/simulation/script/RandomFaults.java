@@ -143,8 +143,10 @@ final class RandomFaults {
   }
 
   /**
-   * Kills the guard, unless PostgreSQL has a hung postmaster or an orphaned backend. Without a
-   * guard, nothing ends those until the next daemon starts, and only H5 covers that case.
+   * Kills the guard, unless PostgreSQL has a hung postmaster or an orphaned backend. Those
+   * processes would not quit with the guard, and nothing would end them until the next daemon
+   * starts. The lease cannot protect against that; only the synchronous standbys do, by no longer
+   * confirming commits (H5).
    */
   private void killGuard(Node node) {
     boolean hears =
@@ -156,7 +158,8 @@ final class RandomFaults {
 
   /**
    * Hangs the postmaster, but only while the guard runs. If the guard has just died, the signal
-   * that ends PostgreSQL may still be pending.
+   * that ends PostgreSQL may still be pending, and a hung postmaster would ignore it and stay
+   * writable.
    */
   private void hangPostmaster(Node node) {
     if (node.postgres().isPresent() && node.guard().isPresent()) {

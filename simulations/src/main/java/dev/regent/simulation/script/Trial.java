@@ -157,8 +157,8 @@ public final class Trial {
   }
 
   private Optional<String> converge() {
-    // The long steps keep their durations after the faults have ended. A step that Regent always
-    // interrupts therefore never completes, and the run fails.
+    // Slow steps such as base backups and rewinds keep their durations after the faults have ended.
+    // If Regent always interrupts such a step, it never completes, and the run fails.
     long until =
         world.now() + LIVENESS_BOUND + 3 * world.servers().getFirst().strain().steps().total();
     while (world.now() < until) {

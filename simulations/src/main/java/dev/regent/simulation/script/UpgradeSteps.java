@@ -64,7 +64,10 @@ public final class UpgradeSteps {
     ask(world, new MajorUpgradeCommand.KeepUpgrade(BY));
   }
 
-  /** Returns what an operator can do next with an online upgrade. */
+  /**
+   * Returns an operator's next step in an online upgrade: to start one if none is running, and
+   * otherwise to switch versions or, if {@code ends} is set, to end it.
+   */
   static StepVerb nextOnlineStep(World world, boolean ends) {
     return running(world)
         .map(upgrade -> upgrade.isCommitted() ? StepVerb.FINISH_UPGRADE : StepVerb.ABORT_UPGRADE)

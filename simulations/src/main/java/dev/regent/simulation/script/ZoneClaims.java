@@ -41,7 +41,10 @@ public final class ZoneClaims {
     return tested;
   }
 
-  /** Returns the outlook in a node's status, if its daemon runs and knows of zones. */
+  /**
+   * Returns the part of a node's status that says which zones may fail, if its daemon runs and
+   * knows of zones.
+   */
   public static Optional<ZoneOutlookView> outlook(Node node) {
     return node.voter()
         .flatMap(VoterHost::state)

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Placements of nodes in the zones east, west and north. The node w is a witness. */
+/**
+ * Placements of nodes in the zones east, west and north. A layout such as 2+2+witness gives the
+ * number of data nodes in each of these zones, in that order. The node w is a witness.
+ */
 public enum ZoneLayout {
   /** 1+1+witness. */
   PAIR_AND_WITNESS("a", "b", "w"),
@@ -37,7 +40,10 @@ public enum ZoneLayout {
     this.north = north;
   }
 
-  /** Returns the settings with the nodes of this layout. Spares become f in east and g in west. */
+  /**
+   * Returns the settings with the nodes of this layout. If the settings have spare nodes, they are
+   * replaced by two: f in east and g in west.
+   */
   public WorldSettings of(WorldSettings settings) {
     TreeMap<NodeId, Zone> zones = new TreeMap<>();
     nodes(east).forEach(node -> zones.put(node, EAST));

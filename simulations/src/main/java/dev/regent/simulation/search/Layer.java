@@ -9,7 +9,10 @@ import dev.regent.simulation.search.model.VoterChange;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The layers of the protocol that are searched separately, each with its bounds. */
+/**
+ * The layers of the protocol that are searched separately. Each has {@link Bounds} that keep its
+ * search finite, such as the number of crashes.
+ */
 public enum Layer {
   /** Checks I4 and L1 to L6. */
   LEDGER {

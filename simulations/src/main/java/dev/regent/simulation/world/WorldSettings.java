@@ -28,9 +28,10 @@ import java.util.stream.Stream;
  * @param writesEach the virtual milliseconds between the clients' attempts to write on a data node
  * @param priorities the priorities of the data nodes in their order; a missing one is 100
  * @param spares running data nodes that are not members yet, and can be added
- * @param fidelity what runs the decision cores on the nodes
+ * @param fidelity whether the decision code of the voters and agents runs directly or inside the
+ *     daemon's real actors
  * @param guardsRenew whether the voters have keepers (G1). Without them the cluster behaves as it
- *     does behind a firewall that drops the datagrams.
+ *     does behind a firewall that drops the UDP datagrams of lease renewals.
  * @param zones the zones in the configuration files; a missing node has none
  */
 public record WorldSettings(

@@ -92,7 +92,10 @@ public final class LabRuns {
     return List.of();
   }
 
-  /** Copies the logs, because the next scenario may need a new lab, which removes these files. */
+  /**
+   * Copies the logs out of the lab's directory, because the next scenario may need a new lab, and
+   * creating one deletes that directory's files.
+   */
   private void keepLogs(Lab lab, Scenario scenario) {
     lab.keepFiles();
     Path logs = site.keepLogs(lab.cluster().plan().root(), scenario.id());

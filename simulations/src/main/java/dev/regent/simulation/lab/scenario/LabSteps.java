@@ -51,7 +51,8 @@ public final class LabSteps {
   /**
    * Creates the translation for one cluster.
    *
-   * @param cast maps the name of a role to the name of its node
+   * @param cast maps each role by which a scenario can name a node, such as {@code primary}, to the
+   *     name of that node
    */
   LabSteps(SortedMap<String, String> cast, List<String> nodes) {
     this.cast = new TreeMap<>(cast);

@@ -30,10 +30,12 @@ public final class LedgerDecisions {
   }
 
   /**
-   * Converts a line of history to a mark, or returns empty if it precedes the start.
+   * Converts a line of the ledger's history to an event on the run's timeline. Returns empty if the
+   * line is older than the run, or has no text after its revision.
    *
    * @param line a line that begins with its wall-clock time and its revision
-   * @param now the time since the start at which the wall clock showed {@code wall}
+   * @param wall a reading of the wall clock
+   * @param now how long the run had lasted when {@code wall} was read
    */
   public static Optional<Mark> mark(String line, Instant wall, Duration now) {
     String[] parts = line.split(" ", PARTS);

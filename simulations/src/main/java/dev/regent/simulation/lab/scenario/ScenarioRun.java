@@ -104,9 +104,9 @@ final class ScenarioRun {
   /**
    * The state of the cluster after the steps of the scenario.
    *
-   * @param judged the time at which the scenario's length was over
-   * @param redundant whether the cluster was redundant then, before any repair
-   * @param redundantAfter how long it took to become redundant, or empty if it never did
+   * @param judged the time at which the scenario ended, before the remaining faults were repaired
+   * @param redundant whether the cluster was redundant at that time
+   * @param redundantAfter how long the cluster took to become redundant, or empty if it never did
    * @param unsettled what was still missing when the cluster should have recovered
    */
   private record Observed(

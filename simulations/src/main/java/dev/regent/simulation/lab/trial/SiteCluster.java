@@ -36,8 +36,8 @@ record SiteCluster(LocalCluster cluster, LabHosts stage) {
   static final Duration LIMIT = Duration.ofMinutes(3);
 
   /**
-   * Plans a secured cluster that retains little WAL, so that a link failure can make the other site
-   * fall behind the retained WAL.
+   * Plans a secured cluster that retains little WAL, so that during a link failure the primary soon
+   * removes WAL that the other site still needs.
    */
   static SiteCluster plan(LabHosts stage, ClusterDirectory place, String vip, Screen screen) {
     Topology all = stage.network().topology();

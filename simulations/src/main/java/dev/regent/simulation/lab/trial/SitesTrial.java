@@ -73,7 +73,8 @@ public final class SitesTrial {
   /**
    * What the first site wrote while the link was cut.
    *
-   * @param arrived the time up to which its acknowledged rows have reached the second site
+   * @param arrived a time before the cut; every row that the first site had acknowledged by then
+   *     has reached the second site
    * @param file the file of a table that only the first site has
    */
   private record Apart(MonotonicTime arrived, String file) {}
@@ -133,7 +134,11 @@ public final class SitesTrial {
     checkAtRest(active, sites.other(active));
   }
 
-  /** Records the rows that must survive, and returns a remark about the lost ones. */
+  /**
+   * Checks that no two servers accepted writes at once, which after a forced failover is required
+   * only within each site. It then records the rows that must survive, and returns a remark on how
+   * many rows a forced failover has lost.
+   */
   private String promise(List<Commit> all, Optional<MonotonicTime> forcedAfter) {
     for (SiteCluster site : sites.both()) {
       List<Commit> exclusive = forcedAfter.isPresent() ? site.own(all) : all;
@@ -323,7 +328,11 @@ public final class SitesTrial {
         Optional.of(apart.arrived()));
   }
 
-  /** Cuts the link, and checks that the second site reports a loss that begins at the cut. */
+  /**
+   * Cuts the link and writes at the first site. It then checks that the second site refuses an
+   * ordinary failover, and that the refusal names the WAL position of the cut as the point after
+   * which data would be lost.
+   */
   private Apart writeApart(Probes probes) {
     MonotonicTime arrived = ProbeClock.now();
     Lsn before = first.position();

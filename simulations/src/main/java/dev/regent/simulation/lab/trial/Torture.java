@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Injects random faults on real hosts while the list-append workload and a local writer on each
- * data node run. Then it repairs everything, requires the cluster to recover, and checks the
- * history.
+ * Injects random faults on real hosts while the {@link AppendClients} and a local writer on each
+ * data node run. Then it repairs everything, requires the cluster to recover, and checks what those
+ * clients wrote and read.
  */
 public final class Torture {
   private static final int WRITERS = 1_000;

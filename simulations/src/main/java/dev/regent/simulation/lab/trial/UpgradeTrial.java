@@ -94,7 +94,10 @@ public final class UpgradeTrial {
     }
   }
 
-  /** Restarts the daemon as systemd does with this unit: RestartKillSignal, then ExecStart. */
+  /**
+   * Restarts the daemon as systemd does with Regent's unit file: it sends the RestartKillSignal,
+   * and waits until a new daemon answers.
+   */
   private void restart(NodeId node) {
     NodeControl control = lab.cluster().control(node);
     long old = control.daemon().orElseThrow(() -> new DrillFailed("no daemon runs on " + node));

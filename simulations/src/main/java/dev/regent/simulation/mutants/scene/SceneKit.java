@@ -54,7 +54,10 @@ public final class SceneKit {
     return Duration.ofMillis(count);
   }
 
-  /** Runs one event at a time, and stops as soon as the condition holds. */
+  /**
+   * Runs one event at a time, and stops as soon as the condition holds. It fails if that takes
+   * longer than {@code bound}.
+   */
   public static Cluster step(Cluster cluster, Duration bound, BooleanSupplier isSo) {
     World world = cluster.world();
     long end = world.now() + Nanos.of(bound);

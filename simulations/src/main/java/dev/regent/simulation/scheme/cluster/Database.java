@@ -59,7 +59,7 @@ public final class Database {
     return host.runs() && state == State.RUNNING;
   }
 
-  /** Returns whether the server also accepts new connections. */
+  /** Returns whether the server {@link #answers} and its postmaster accepts new connections. */
   public boolean admits() {
     return answers() && !doorStuck;
   }

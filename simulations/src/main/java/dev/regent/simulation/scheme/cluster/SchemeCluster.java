@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The cluster on which another scheme runs. It has data nodes, of which the first is the primary,
- * and witnesses. It is settled at time 0, and all randomness comes from the seed.
+ * The cluster on which the model of another deployment runs. It has data nodes, of which the first
+ * is the primary, and witnesses. It is settled at time 0, and all randomness comes from the seed.
  */
 public final class SchemeCluster {
   private final Agenda agenda = new Agenda();

@@ -57,7 +57,10 @@ final class Etcd {
     return position;
   }
 
-  /** Returns the target of a switchover, which alone may take the key next. */
+  /**
+   * Returns the target of a switchover. While that node's server answers, no other node competes
+   * for the key.
+   */
   Optional<SchemeHost> candidate() {
     return candidate;
   }

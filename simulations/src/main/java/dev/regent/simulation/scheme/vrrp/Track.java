@@ -24,7 +24,10 @@ final class Track {
     return succeeds;
   }
 
-  /** Starts in the given state, and schedules the first run in that process after {@code first}. */
+  /**
+   * Starts with {@code state} as the check's result so far, and schedules the first run in the
+   * process {@code life} after {@code first} nanoseconds.
+   */
   void begin(Life life, boolean state, long first) {
     succeeds = state;
     inARow = 0;

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntBinaryOperator;
 
-/** Caches the number that identifies the arrival of each message at each tick. */
+/**
+ * The search refers to each message by a number, and to each arrival of a message at a certain
+ * clock tick by another. This class caches the numbers of the arrivals.
+ */
 final class Arrivals {
   private static final int UNKNOWN = -1;
 
@@ -15,7 +18,7 @@ final class Arrivals {
   /**
    * Creates an empty cache.
    *
-   * @param numbering computes the number of an arrival from a tick and a message's number
+   * @param numbering computes the number of an arrival from the tick and the number of the message
    */
   Arrivals(IntBinaryOperator numbering) {
     this.numbering = numbering;

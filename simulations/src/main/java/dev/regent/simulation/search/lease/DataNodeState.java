@@ -47,8 +47,10 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
 
   /**
    * Drops the state that cannot affect a later step of this search: reports and their times, retry
-   * counts, and whatever only the log or the leader needs. As a result, a holder waits forever for
-   * a server that is not writable (R5), which only prolongs its lease.
+   * counts, and whatever only the log or the leader needs.
+   *
+   * <p>Without those times, a holder never gives up on a server that does not become writable (R5).
+   * That hides no violation, because the holder merely keeps its lease for longer.
    */
   DataNodeState forgetting() {
     return new DataNodeState(agent(agent), guard(guard), server);

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The numbered messages that the leader w sends for a grant sequence, including to itself. */
+/**
+ * The messages that the leader w sends to every node, including itself, to commit the entries of a
+ * {@code GrantSequence}. Each message is represented by its number in an {@link Interner}.
+ */
 final class LeaderMessages {
   private static final int NOTHING = -1;
 

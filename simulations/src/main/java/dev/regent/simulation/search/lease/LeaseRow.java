@@ -42,8 +42,9 @@ final class LeaseRow {
   }
 
   /**
-   * Adds sent messages to a row, and uses up one of the rounds that the counter at index {@code
-   * bound} allows. If no round is left, the messages are lost.
+   * Adds messages that a node has sent at once, such as one round of lease requests, to a row. This
+   * uses up one of the rounds that the counter at index {@code bound} still allows. If that counter
+   * is 0, the messages are lost.
    */
   static int[] sending(int[] row, int bound, int[] more) {
     return more.length == 0 || row[bound] == 0 ? row : posting(spending(row, bound), more);

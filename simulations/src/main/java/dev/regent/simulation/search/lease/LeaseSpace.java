@@ -26,14 +26,15 @@ import java.util.function.Supplier;
 /**
  * The state space of the lease. Three real voters learn a {@link GrantSequence}, and two data nodes
  * each run a real agent and a real guard. In one step, the clock ticks, a message, entry or
- * instruction arrives, an agent or a guard checks the clock or PostgreSQL, a job or a fence is
- * carried out, or a daemon or a machine crashes and restarts.
+ * instruction arrives, an agent or a guard checks the clock or PostgreSQL, an agent's pending work
+ * on PostgreSQL is carried out, or a daemon or a machine crashes and restarts.
  *
  * <p>No process has to act in time, so the search includes frozen processes. The exception is a
- * guard, which kills PostgreSQL between its deadline and the end of its budget (H3).
+ * guard, which kills PostgreSQL no later than the guard budget after its deadline (H3).
  *
- * <p>A row holds the three voters, the two data nodes, the tick, the last committed entry, the
- * remaining bounds, and all messages that were sent.
+ * <p>Each state is encoded as a row of numbers ({@link LeaseRow}). It holds the three voters, the
+ * two data nodes, the tick, the last committed entry, how many crashes, journal losses and rounds
+ * of messages the bounds still allow, and all messages that were sent.
  */
 public final class LeaseSpace implements Space {
   private static final MonotonicTime ORIGIN = MonotonicTime.ZERO.plus(Duration.ofHours(1));
@@ -252,8 +253,9 @@ public final class LeaseSpace implements Space {
   }
 
   /**
-   * Advances all clocks. A guard whose budget has run out has killed PostgreSQL by then. A voter
-   * notices an expired lease grant at once, because V1 treats it like no grant at all.
+   * Advances all clocks by one tick. A guard whose time to kill PostgreSQL has run out does so in
+   * this step. Voters also drop their expired lease grants in this step. Letting them do that later
+   * would show nothing new, because V1 treats an expired grant like no grant at all.
    */
   private void tick(int[] row, Sink sink) {
     int[] next = SortedInts.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);

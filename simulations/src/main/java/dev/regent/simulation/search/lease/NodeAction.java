@@ -7,16 +7,19 @@ sealed interface NodeAction {
   /** A message arrives at the agent. */
   record Hear(SentMessage post) implements NodeAction {}
 
-  /** The agent checks the clock, to fence in time or to send the next round. */
+  /** The agent checks the clock, to fence in time or to send the next round of lease requests. */
   record Wake() implements NodeAction {}
 
   /** The agent probes PostgreSQL. */
   record Look() implements NodeAction {}
 
-  /** The pending job is carried out, some time after it was decided (trace T7). */
+  /**
+   * The agent's pending job, such as a start or a promotion of PostgreSQL, is carried out some time
+   * after it was decided (trace T7).
+   */
   record Work() implements NodeAction {}
 
-  /** The pending fence is carried out. */
+  /** The agent's pending decision to fence its server is carried out. */
   record Fence() implements NodeAction {}
 
   /** The guard checks the clock. */

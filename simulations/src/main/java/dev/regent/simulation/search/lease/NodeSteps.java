@@ -17,6 +17,7 @@ final class NodeSteps {
   /**
    * The result of one action.
    *
+   * @param next the number of the node's state after the action
    * @param requests the lease requests that the node sent
    * @param releases the lease releases that the node sent
    */

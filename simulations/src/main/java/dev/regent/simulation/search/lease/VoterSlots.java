@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Reduces a voter's state to the parts that affect leases: its replica and its lease grant.
- * Leadership, silence and reports only matter to role decisions, which the grant sequence replaces.
+ * Leadership, the time since the last renewal and the nodes' reports only matter to decisions about
+ * roles. The search takes those decisions from a fixed {@code GrantSequence} instead.
  */
 public final class VoterSlots implements VoterSteps.Forgetting {
   private static final MonotonicTime NEVER = MonotonicTime.ZERO.plus(Duration.ofDays(365));

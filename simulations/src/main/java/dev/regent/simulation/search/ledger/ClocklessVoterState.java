@@ -28,8 +28,9 @@ import java.util.TreeMap;
 
 /**
  * Removes the clock from a voter's state. The ledger search lets each timer expire at any point,
- * which covers all clock speeds at once. The lease grant and the last contact are removed too. Acks
- * and promises are sorted and counted once, as the core counts them.
+ * which covers all clock speeds at once. The lease grant and the last contact with the leader are
+ * removed too. Acks and promises are sorted, and duplicate acks are dropped, because a voter's
+ * decisions depend on neither order nor repetition.
  */
 final class ClocklessVoterState implements VoterSteps.Forgetting {
   /** The time at which everything happens. */
@@ -77,7 +78,11 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
     };
   }
 
-  /** Makes the leader's heartbeat due, and keeps its contacts fresh until its timer expires. */
+  /**
+   * Makes the leader's next heartbeat due at once, and records that it has just heard from every
+   * other voter. The leader therefore steps down for lack of contact only when the search moves its
+   * clock to {@link #LATE}.
+   */
   private static Leadership leading(VoterState state, Leadership.Leading leading) {
     List<Leadership.Contact> contacts =
         leading.committed().state().voters().voters().stream()

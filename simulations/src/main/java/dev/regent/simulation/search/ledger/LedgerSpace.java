@@ -30,10 +30,13 @@ import java.util.function.Supplier;
  * The state space of the ledger, with real voters whose timers the search controls. In one step, a
  * voter stands for election, a timer expires, a message arrives, a leader sends a heartbeat, an
  * operator gives a command, or a daemon crashes (possibly while it writes) or loses its journal.
- * Candidates stand as if by a handover, so that voters support them even while they hear a leader
- * (L8).
  *
- * <p>A row holds up to four voters, the four remaining bounds, the number of committed entries,
+ * <p>A voter normally refuses a candidate while it hears its leader (L8), unless that leader has
+ * handed the leadership over. Every candidate here stands as if after such a handover, so that an
+ * election can begin at any time.
+ *
+ * <p>Each state is encoded as a row of numbers. It holds up to four voters, how many candidacies,
+ * commands, crashes and journal losses the bounds still allow, the number of committed entries,
  * those entries, and all messages that were sent.
  */
 public final class LedgerSpace implements Space {
@@ -77,7 +80,8 @@ public final class LedgerSpace implements Space {
       case Message.Prepare _, Message.Promise _, Message.Accept _, Message.Accepted _ -> true;
       case Message.PrepareRefused _, Message.AcceptRefused _ -> bounds.refusals();
       case Message.Hello _, Message.Beat _ -> newcomersSpeak();
-      // M3: only the newcomer's report of its ledger affects a decision here.
+      // M3: of the replies to heartbeats, only those of the joining node c affect a decision here,
+      // because they tell the leader how much of the ledger c has.
       case Message.BeatReply reply -> reply.voter().node().equals(Participants.C);
       case Message other -> false;
     };
@@ -176,9 +180,10 @@ public final class LedgerSpace implements Space {
   }
 
   /**
-   * Returns whether a heartbeat can lead to a new state, which is only so if journals are lost or
-   * the voters change. While a change has a pending entry, a heartbeat would repeat an earlier one,
-   * which may arrive at any time anyway.
+   * Returns whether a heartbeat can lead to a new state, which is only so if the search loses
+   * journals or changes the voters. In a search that only changes the voters, no heartbeat is
+   * needed while the leader has an uncommitted entry. It would repeat messages that were already
+   * sent, and those may arrive again at any time.
    */
   private boolean mayBeat(Leadership.Leading leading) {
     return bounds.losses() > 0 || (isChanging() && leading.pending().isEmpty());

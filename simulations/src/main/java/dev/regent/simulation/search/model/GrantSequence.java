@@ -5,9 +5,11 @@ import dev.regent.protocol.journal.Entry;
 import java.util.List;
 
 /**
- * The entries that the ledger commits during a lease search: a grant to a, its end, and a grant to
- * b. The leader proposes each entry as soon as the previous one is committed. It waits only for
- * what the safety of the lease depends on, so V1 must hold without other help.
+ * The entries that the ledger commits during a lease search: the primary role is granted to node a,
+ * revoked, and granted to node b. The leader proposes each entry as soon as the previous one is
+ * committed, unless the entry has a precondition on which the safety of the lease depends. In
+ * particular, it does not wait for the old lease to expire, so the voters' rule V1 alone must keep
+ * the two holders apart.
  */
 public enum GrantSequence {
   /** The grant to a is revoked, and b gets the next one. */

@@ -8,7 +8,8 @@ package dev.regent.simulation.search.model;
  * @param commands the total number of commands that an operator gives to leaders
  * @param crashes how often a daemon crashes, possibly while it writes, and keeps its journal
  * @param losses how often a voter returns without its journal, as a learner (L6)
- * @param refusals whether refusals are delivered; without them, terms collide more often
+ * @param refusals whether the refusals of Prepare and Accept are delivered. Without them, a
+ *     candidate learns less about higher terms, so two candidates choose the same term more often.
  * @param mostStates the number of states at which the search gives up
  */
 public record LedgerBounds(

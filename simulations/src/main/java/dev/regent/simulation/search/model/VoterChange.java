@@ -34,7 +34,10 @@ public enum VoterChange {
       return joining().added(Participants.C).last();
     }
   },
-  /** One of four voters, which also stands for election, has been ordered to stop voting. */
+  /**
+   * There are four voters, and w, which is one of the two candidates for leader, has been ordered
+   * to stop voting.
+   */
   LEAVES {
     @Override
     public Entry root() {

@@ -27,7 +27,12 @@ import java.util.function.UnaryOperator;
  * and the time, so it is the same wherever it occurs in the search.
  */
 public final class VoterSteps {
-  /** A voter's environment: which messages are delivered, and what is dropped between steps. */
+  /**
+   * A voter's environment in a search.
+   *
+   * @param travels which of the voter's messages are delivered
+   * @param forgetting what is dropped from the voter's state between steps
+   */
   public record Shell(
       DecisionFunctions core,
       LeaseTimings lease,
@@ -43,6 +48,8 @@ public final class VoterSteps {
   /**
    * The result of one input.
    *
+   * @param next the number of the voter's state after the step
+   * @param posted the numbers of the messages that the voter sent
    * @param torn the possible results if the daemon crashes while it writes its journal
    */
   public record Step(int next, IntRow posted, List<Torn> torn, Optional<String> broken) {
@@ -80,7 +87,10 @@ public final class VoterSteps {
     return states.value(voter);
   }
 
-  /** Returns a voter that has been up for so long that its waits after a start are over. */
+  /**
+   * Returns the number of the state of a voter that has been up for so long that its waits after a
+   * start are over.
+   */
   public int settled(Replica replica, MonotonicTime now) {
     NodeId node = replica.self();
     MonotonicTime before = now.minus(shell.lease().ttl().multipliedBy(10));

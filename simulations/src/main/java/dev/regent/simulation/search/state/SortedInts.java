@@ -2,7 +2,10 @@ package dev.regent.simulation.search.state;
 
 import java.util.Arrays;
 
-/** Sorted sets of numbers, stored as arrays. They form the growing parts of a state's row. */
+/**
+ * Sorted sets of numbers, stored as arrays. A search uses them for the parts of a state that grow,
+ * such as the messages that were sent.
+ */
 public final class SortedInts {
   private SortedInts() {}
 

@@ -24,7 +24,7 @@ public interface Space {
     /** Receives a step, whose description is only computed on demand. */
     void reached(int[] next, Supplier<String> how);
 
-    /** Receives a step in which the core itself detected a violated invariant. */
+    /** Receives a step in which Regent's own decision code detected a violated invariant. */
     void broken(Supplier<String> how, String what);
   }
 }

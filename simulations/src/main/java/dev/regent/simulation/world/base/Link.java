@@ -21,7 +21,10 @@ public final class Link {
     streamsCut = is;
   }
 
-  /** Blocks or unblocks only the messages between the controllers. */
+  /**
+   * Blocks or unblocks only the messages between the daemons and to their keepers, and leaves
+   * replication alone.
+   */
   public void cutMessages(boolean is) {
     messagesCut = is;
   }

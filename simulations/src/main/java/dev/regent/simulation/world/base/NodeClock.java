@@ -4,7 +4,10 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A machine's clocks: both drift from virtual time at one rate, and the wall clock can jump. */
+/**
+ * A machine's boot clock and wall clock. Both drift from virtual time at the same rate, and the
+ * wall clock can also jump.
+ */
 public final class NodeClock {
   private static final Instant EPOCH = Instant.ofEpochSecond(1_800_000_000L);
   private static final long MILLION = 1_000_000L;

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A machine's persistent state: the voter's journal and, separately, the voter's high-water mark,
- * the guard's session counter and the pause flag.
+ * A machine's persistent state: the voter's journal and, separately, the voter's {@link
+ * HighWaterMark} (with which it detects a journal that was rolled back), the guard's session
+ * counter and the pause flag.
  */
 public final class Disk implements HighWaterMarkStore {
   private final List<Stored> journal = new ArrayList<>();
@@ -127,8 +128,9 @@ public final class Disk implements HighWaterMarkStore {
   }
 
   /**
-   * Returns when the journal was opened by the daemon whose voter starts now: a second ago, but not
-   * before the previous daemon closed it. The voter's initial wait counts from that time (V3).
+   * Returns when the starting daemon opened the journal. The model assumes that this was a second
+   * before its voter starts, but not before the previous daemon closed the journal. The voter's
+   * initial wait counts from that time (V3).
    */
   MonotonicTime journalOpened(MonotonicTime now) {
     return MonotonicTime.max(closedAt, now.minus(Duration.ofSeconds(1)));

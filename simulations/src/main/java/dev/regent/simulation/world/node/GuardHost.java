@@ -69,7 +69,10 @@ public final class GuardHost {
                 () -> input(new GuardInput.PostgresExited(pid))));
   }
 
-  /** Stores the last instruction. It outlives daemons, but is of no use to a later guard. */
+  /**
+   * Stores the last instruction for the next daemon that connects to this guard. A later guard has
+   * a new session, so the instruction does not have to outlive this one.
+   */
   public void keep(Instruction instruction) {
     kept = Optional.of(instruction);
   }

@@ -34,7 +34,10 @@ final class RegentProcesses {
     this.network = network;
   }
 
-  /** Starts a daemon. It takes over a running guard, or kills PostgreSQL and starts one (H3). */
+  /**
+   * Starts a daemon. On a data node, it takes over a running guard. If there is none, it kills
+   * PostgreSQL (unless the cluster is paused) and starts a new guard (H3).
+   */
   void startDaemon() {
     if (!node.isPowered() || daemon.isPresent()) {
       return;
@@ -146,8 +149,9 @@ final class RegentProcesses {
       life.end();
       agent.ifPresent(AgentHost::crash);
     });
-    // The journal is closed even if no simulated daemon runs, because a power failure could also
-    // end a daemon that has opened the journal and has no voter yet (V3).
+    // The closing time is recorded even if no simulated daemon runs. A real daemon opens the
+    // journal before its voter starts, so a power failure at this time could have ended one, and
+    // the next daemon's initial wait must not count from before that (V3).
     node.disk().closeJournal(node.clock().now());
     daemon = Optional.empty();
     voter = Optional.empty();

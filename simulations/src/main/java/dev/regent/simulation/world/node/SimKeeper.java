@@ -63,7 +63,10 @@ public final class SimKeeper {
     store = PermitMemory.onHeap();
   }
 
-  /** Sends the round of this machine's guard, and passes each acknowledgment back to it. */
+  /**
+   * Sends one round of renewal requests from this machine's guard to the keepers, and passes each
+   * acknowledgment back to the guard.
+   */
   void send(GuardEffect.SendRound round, Consumer<GuardInput> guard) {
     for (Permit permit : round.permits()) {
       NodeId to = new NodeId(permit.keeper().host());

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Carries reports between two sites, in place of the daemon's {@code SiteWatch}. A data node
- * publishes its report in a session of its own server. The report therefore ends with the daemon or
- * the server, and stays readable while the daemon hangs.
+ * publishes its report through a connection that its daemon keeps open to the local PostgreSQL
+ * server. The report therefore disappears when the daemon or the server ends, and stays readable
+ * while the daemon hangs.
  */
 public final class SiteLink {
   private static final long PACE = 100 * Nanos.MILLI;

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** A model of the engine's interface. Every job takes time, and can be interrupted meanwhile. */
+/**
+ * A model of the engine, the part of the daemon that carries out the agent's jobs on PostgreSQL.
+ * Every job takes time, and can be interrupted meanwhile.
+ */
 public final class EngineModel {
   private static final Launch LAUNCH = new Launch(List.of("postgres"), List.of(), "/d", "/l");
 
@@ -106,7 +109,9 @@ public final class EngineModel {
   }
 
   /**
-   * Ensures that the server runs in recovery without an upstream and has replayed all of its WAL.
+   * Starts the server without an upstream, unless it is already running. It then waits until the
+   * server has replayed the WAL that it had at its start, and fails the job unless the server is in
+   * recovery.
    */
   void startAlone(JobRun run, Runnable then) {
     withDirectory(

@@ -42,8 +42,9 @@ final class FollowJob {
 
   private void join(Job.Follow job, JobRun run, SimDirectory own) {
     if (own.fresh && postgres.server().filter(SimPostmaster::isConsistent).isPresent()) {
-      // The new copy has become consistent, so it needs no more WAL from its source. The job's
-      // upstream may be another node by now, from which the copy has diverged.
+      // The new copy has become consistent, so it needs no more WAL from the server that it was
+      // copied from. From here on it is compared with the upstream like any other data directory,
+      // because the job's upstream may be another node by now, from which the copy has diverged.
       own.intact = true;
       own.fresh = false;
       joinRunning(job, run, own);

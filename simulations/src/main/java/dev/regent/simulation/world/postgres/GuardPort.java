@@ -4,7 +4,9 @@ import dev.regent.agent.guard.core.Answer;
 import dev.regent.agent.guard.core.GuardCommand;
 import java.util.function.Consumer;
 
-/** The engine's connection to its node's guard. */
+/**
+ * The connection through which the jobs of {@link EngineModel} send commands to their node's guard.
+ */
 public interface GuardPort {
   void ask(GuardCommand command, Consumer<Answer> then);
 }

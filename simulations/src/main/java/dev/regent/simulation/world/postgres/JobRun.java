@@ -61,14 +61,14 @@ public final class JobRun {
     }
   }
 
-  /** Goes through a long step, and then continues. */
+  /** Waits for as long as this {@link LongStep} takes on the node, and then runs {@code then}. */
   void through(LongStep step, StepDurations steps, Runnable then) {
     through(step, steps, () -> {}, then);
   }
 
   /**
-   * Goes through a long step, and then continues. Until the step is over, it periodically runs
-   * {@code meanwhile}, which may fail the job.
+   * Waits for as long as this {@link LongStep} takes on the node, and then runs {@code then}.
+   * During the wait, it periodically runs {@code meanwhile}, which may fail the job.
    */
   void through(LongStep step, StepDurations steps, Runnable meanwhile, Runnable then) {
     long begunAt = sim.now();

@@ -6,7 +6,10 @@ import dev.regent.simulation.world.base.Sim;
 
 /** A backend that outlived its postmaster and goes on committing until it is killed. */
 record Orphan(Life life, SimPostmaster server) {
-  /** Commits one row, and returns false if the commit waits for a standby, as it will for ever. */
+  /**
+   * Commits one row, and returns false if the commit has to wait for a synchronous standby. That
+   * wait never ends, because the WAL senders have exited with the postmaster.
+   */
   boolean commit(Sim sim, NodeId node) {
     int row = sim.nextRow();
     server.wal().flush(server.wal().append(server.wal().timeline(), row, 100));

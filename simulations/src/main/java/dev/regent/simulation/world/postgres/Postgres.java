@@ -15,10 +15,13 @@ import java.util.function.LongConsumer;
 
 /** PostgreSQL on one node: its data directory and the processes that run in it. */
 public final class Postgres {
-  /** The base of the process ids of servers started by hand, which no guard uses. */
+  /**
+   * The base of the process ids of servers that are started by hand. The servers that a guard
+   * starts get ids from a much higher range.
+   */
   private static final long FIRST_BY_HAND = 1_000L;
 
-  /** A process that is never frozen. */
+  /** The process for actions of the kernel, which is never frozen and never ends. */
   private static final Life KERNEL = new Life("kernel");
 
   private final NodeId node;
@@ -160,7 +163,10 @@ public final class Postgres {
     return server.filter(found -> found.phase() != SimPostmaster.Phase.PRIMARY).isPresent();
   }
 
-  /** Reserves the timeline of the next promotion, as empty history files do (S5). */
+  /**
+   * Sets the timeline that the next promotion will use. On a real server, Regent forces that
+   * timeline by creating empty history files (S5).
+   */
   void reserve(Optional<TimelineId> timeline) {
     reserved = timeline;
   }

@@ -16,7 +16,10 @@ final class SimDirectory {
   final SystemId systemId;
   Wal wal;
 
-  /** False from the first step of a rewind until the server follows again (S2). */
+  /**
+   * False from the first step of a rewind or of an overwrite in place, and in a new copy, until the
+   * server is a consistent standby again (S2).
+   */
   boolean intact = true;
 
   /** What the node reports about this directory, such as damaged pages. */

@@ -12,8 +12,11 @@ import java.util.Optional;
 
 /**
  * Models the directories that an upgrade creates beside one data directory. They survive a loss of
- * power. The real engine also compares each node's last checkpoint with the source's. The model
- * leaves that check out, so that a violation of U2 shows up as lost rows.
+ * power.
+ *
+ * <p>In a real upgrade, each node also compares its last checkpoint with that of the source, the
+ * primary at the start of the upgrade. The model leaves that check out, so that a violation of U2
+ * shows up as lost rows.
  */
 public final class SimUpgrade {
   private final Postgres postgres;
@@ -120,8 +123,8 @@ public final class SimUpgrade {
    * steps, so that a crash can leave no data directory at all.
    */
   private void exchange(Upgrade upgrade, JobRun run) {
-    // An aborted upgrade in place reports no switches. Undoing its only switch counts as switch
-    // number 2.
+    // An in-place upgrade has one switch, but Upgrade.switches() returns 0 once it is aborted.
+    // Moving the old directory back must count as later than that switch, so it gets the number 2.
     int number = upgrade.switches() == 0 ? 2 : upgrade.switches();
     if (upgrade.id().equals(exchangedFor) && number < switches) {
       run.fail(ProblemCode.UPGRADE_FAILED, "the instruction is older than the last switch", true);

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** The extra time that each long step takes on one node. By default there is none. */
+/**
+ * The extra time that each {@link LongStep}, such as a base backup, takes on one node. By default
+ * there is none.
+ */
 public final class StepDurations {
   /** How often a step that is under way checks whether it is over. */
   static final long TICK = 100 * Nanos.MILLI;

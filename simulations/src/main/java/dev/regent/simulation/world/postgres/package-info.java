@@ -1,4 +1,7 @@
-/** A model of PostgreSQL in virtual time, and of the jobs that Regent's engine runs on it. */
+/**
+ * A model of PostgreSQL in virtual time, and of the jobs that Regent's agent runs on it, such as a
+ * promotion or a rewind.
+ */
 @NullMarked
 package dev.regent.simulation.world.postgres;
 

@@ -5,8 +5,9 @@ import static dev.regent.simulation.mutants.scene.SceneKit.require;
 import dev.regent.simulation.mutants.Directed;
 
 /**
- * F7, F9: writes resume once the cause of their stop has passed, and a copy of the data beside the
- * server is deleted before writes are stopped.
+ * F7, F9: Regent stops writes for lack of disk space, and resumes them once that shortage has
+ * passed. If a second copy of the data is filling the volume, Regent deletes that copy before it
+ * stops writes.
  */
 public final class PassingCause implements Directed {
   @Override

@@ -13,10 +13,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * E2: the holder of a virtual address dies while it is sending a new generation of its list of
- * client connections. The new holder must still end every open connection, although the clients'
- * first answers go to the old holder's MAC address, and one client ignores the first sequence
- * number because it lies in its receive window.
+ * E2: the holder of a virtual address dies after it has sent only a part of the newest list of its
+ * client connections ({@link KnownClients}). The new holder must still end every open connection.
+ *
+ * <p>It does so with repeated bare ACKs, which each client has to answer ({@link Takeover}). The
+ * scene has two obstacles: the clients' first answers go to the old holder's MAC address, and one
+ * client ignores the first ACK because its sequence number lies in that client's receive window.
  */
 public final class LostClients implements Directed {
   private static final byte[] SERVER = {10, 0, 0, 100};

@@ -7,8 +7,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * V4: a grant is revoked during its promotion. The server still looks like a standby, but the lease
- * must not be released until the promotion has ended.
+ * V4: a node's grant of the primary role is revoked while its server is being promoted. The server
+ * still looks like a standby but may become writable at any moment, so the lease must not be
+ * released until the promotion has ended.
  */
 public final class RevokedPromotion implements Directed {
   @Override

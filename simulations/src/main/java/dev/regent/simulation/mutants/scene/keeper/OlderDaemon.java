@@ -10,8 +10,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * G8: a daemon of an older release connects to the primary's guard and never renews. That release
- * relies on the lease running out.
+ * G8: a daemon of an older release connects to the primary's guard, and never renews the lease.
+ * Such a daemon expects the lease to expire when it does not renew, so the guard must stop its own
+ * renewals.
  */
 public final class OlderDaemon implements Directed {
   @Override

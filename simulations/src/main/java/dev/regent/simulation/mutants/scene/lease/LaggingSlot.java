@@ -8,9 +8,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R2: the only other voter that reports having no lease grant has not learned of the revocation.
- * The leader must not count that voter, because its state still names the old token and it could
- * grant that token again.
+ * R2: the primary is revoked, and the leader waits until a majority of the voters reports having no
+ * lease grant. The standby's voter reports that, but has not learned of the revocation. The leader
+ * must not count it, because its state still names the old token and it could grant that token
+ * again.
  */
 public final class LaggingSlot implements Directed {
 

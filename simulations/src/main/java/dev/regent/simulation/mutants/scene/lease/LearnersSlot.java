@@ -7,8 +7,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * V3: a voter renews the lease, loses its journal, and is replaced before that renewal has expired.
- * The next holder then asks it for a lease grant (trace T20).
+ * V3: a voter renews the lease and loses its journal. It becomes a voter again, with a new journal,
+ * before that renewal has expired. The next holder then asks this voter for a lease grant (trace
+ * T20).
  */
 public final class LearnersSlot implements Directed {
   @Override

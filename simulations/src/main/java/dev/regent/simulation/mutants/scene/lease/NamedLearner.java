@@ -13,6 +13,9 @@ import dev.regent.simulation.script.Cluster;
  * node learns that it is a voter again. Two lease grants are still valid: the witness's, and the
  * one that the node made before it lost its journal. The standby's grant has expired, because the
  * last requests did not reach it.
+ *
+ * <p>If the returned node counted as having no lease grant, it would form a majority with the
+ * standby, and the leader would end its wait for the old lease too early.
  */
 public final class NamedLearner implements Directed {
   @Override
@@ -42,7 +45,10 @@ public final class NamedLearner implements Directed {
         && envelope.to().equals(SceneKit.B);
   }
 
-  /** Matches the agent's messages, which are held back as if it started later than the voter. */
+  /**
+   * Matches the messages of the agent on node a that are held back, as if that agent started later
+   * than the node's voter.
+   */
   private static boolean isOfTheAgent(Envelope envelope) {
     return SceneKit.is(envelope, Message.Report.class, SceneKit.A)
         || SceneKit.is(envelope, Message.Release.class, SceneKit.A)

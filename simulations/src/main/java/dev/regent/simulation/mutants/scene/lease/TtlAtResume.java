@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * V3: a shorter TTL takes effect when a pause ends, but not while a lease grant with the longer TTL
- * may still be valid, because a voter that restarts would wait only for the shorter one.
+ * V3: the configuration files get a shorter TTL during a pause. That TTL takes effect when the
+ * pause ends, but only once no lease grant with the longer TTL can still be valid. Otherwise, a
+ * voter that restarts would wait only for the shorter TTL, and could grant a new token while its
+ * forgotten grant is still valid.
  */
 public final class TtlAtResume implements Directed {
   private static final Profile LONGER =

@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The pooler's transaction port on one simulated node. It runs the real {@link PortOutage}, which
- * decides whether the port is open.
+ * The pooler's port for transaction pooling on one simulated node. It runs the real {@link
+ * PortOutage}, which decides whether the port is open.
  */
 final class WatchedPort {
   private static final Duration STEP = millis(50);

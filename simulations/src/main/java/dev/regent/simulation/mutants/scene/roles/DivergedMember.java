@@ -9,8 +9,9 @@ import dev.regent.simulation.world.WorldSettings;
 
 /**
  * S2, D1: in protection mode, the only member of S leaves recovery and dies before {@code Promoted}
- * is committed. The last promoted node takes over and waits for that member (R6), which cannot
- * leave S.
+ * is committed, so its WAL has diverged. The previous primary takes over again, and admits no
+ * clients until that member confirms its WAL (R6). The member cannot leave S in this mode, so its
+ * diverged data has to be replaced while it is still in S.
  */
 public final class DivergedMember implements Directed {
   @Override

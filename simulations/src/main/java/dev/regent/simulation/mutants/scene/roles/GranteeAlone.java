@@ -6,9 +6,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: of two synchronous standbys, only b confirmed the last rows. It is granted the primary role,
- * and fails before its promotion. Together with b's earlier answer, enough standbys have reported
- * their positions, but c lacks those rows and must not be promoted.
+ * S2: of the two synchronous standbys b and c, only b confirmed the last rows. Both report their
+ * positions, and b is granted the primary role but fails before its promotion. If b's earlier
+ * report is counted, enough standbys have answered to choose another candidate. But c lacks those
+ * rows, and must not be promoted.
  */
 public final class GranteeAlone implements Directed {
   @Override

@@ -8,9 +8,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * R1, H6: a pause ends before the old lease grants have expired. The primary has a new token and
- * must wait for them to expire, and the voters count that time as silence. This is no reason to
- * revoke the primary once it has its lease.
+ * R1, H6: a pause ends before the old lease grants have expired. The primary has a new token, and
+ * cannot get its lease until those grants expire. The voters count that wait as time without a
+ * renewal, which is no reason to revoke the primary once it has its lease.
  */
 public final class QuickResume implements Directed {
   @Override

@@ -4,7 +4,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S2: the standby that confirmed the last rows is silent, while the other answers at once. */
+/**
+ * S2: the primary is lost, and the standby that confirmed the last rows does not report its
+ * position. The other standby reports at once, but lacks those rows and must not be promoted.
+ */
 public final class TheBetterOneIsSilent implements Directed {
   @Override
   public void play() {

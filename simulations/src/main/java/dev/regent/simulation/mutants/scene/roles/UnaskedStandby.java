@@ -5,7 +5,11 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** S2: the standby hears nothing of the failover, so it keeps receiving from the frozen primary. */
+/**
+ * S2: the primary freezes, and the leader's instructions do not reach the standby, so its WAL
+ * receiver stays connected. The standby must not be granted the primary role before it has
+ * disconnected and answered.
+ */
 public final class UnaskedStandby implements Directed {
   @Override
   public void play() {

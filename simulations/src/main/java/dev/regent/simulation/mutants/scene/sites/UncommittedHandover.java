@@ -15,8 +15,9 @@ import dev.regent.simulation.world.Mail;
 import java.util.Optional;
 
 /**
- * X2: a data node leads the ledger and proposes the handover, but no other voter accepts it. The
- * first site then continues without that entry.
+ * X2: a data node leads the first site's ledger and proposes the entry that hands the primary role
+ * over to the second site, but no other voter accepts it. The first site then continues without
+ * that entry.
  */
 public final class UncommittedHandover implements Directed {
   @Override

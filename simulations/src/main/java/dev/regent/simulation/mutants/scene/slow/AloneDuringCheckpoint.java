@@ -12,7 +12,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.postgres.LongStep;
 import java.util.Optional;
 
-/** S8: commits continue without a standby, although each checkpoint takes an hour. */
+/**
+ * S8: commits continue without a standby, although each checkpoint takes an hour. PostgreSQL by
+ * itself would release the waiting commits only when the checkpointer reads the new settings.
+ */
 public final class AloneDuringCheckpoint implements Directed {
   @Override
   public void play() {

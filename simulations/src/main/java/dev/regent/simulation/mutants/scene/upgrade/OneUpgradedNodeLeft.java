@@ -13,8 +13,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U5: at the point of no return, the primary dies and the volume of one of two standbys stalls. The
- * other standby must take over, although it could not in an ordinary failover (S2).
+ * U5: just as the upgrade is committed and can no longer be aborted, the primary dies and the
+ * volume of one of two standbys stalls. The other standby must take over, although an ordinary
+ * failover would need answers from both standbys (S2).
  */
 public final class OneUpgradedNodeLeft implements Directed {
   @Override

@@ -11,8 +11,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U5: the standby has not connected yet when the upgraded primary dies. It can take over only if it
- * is still in S.
+ * U5: the standby has not connected yet when the upgraded primary dies. The standby must still be
+ * in S at that time, or it could not take over.
  */
 public final class SlowStandbyAfterSwitch implements Directed {
   @Override

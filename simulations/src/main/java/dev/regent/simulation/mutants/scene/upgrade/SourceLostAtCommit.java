@@ -10,7 +10,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
-/** U4, U5: the primary dies at the point of no return, and the standby has to take over. */
+/**
+ * U4, U5: the primary dies just as the upgrade is committed and can no longer be aborted, and the
+ * standby has to take over.
+ */
 public final class SourceLostAtCommit implements Directed {
   @Override
   public void play() {

@@ -11,9 +11,10 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * L6: the first attempt to form the cluster ends when the node that runs it dies. Another node
- * loses its journal, and a late Hello gives the next attempt the same number. A confirmation from
- * the first attempt then arrives during the second (trace T23).
+ * L6: the first attempt to form the cluster ends when the node that runs it dies, and another node
+ * loses its journal. Attempts are numbered, and a late Hello with an outdated number makes the
+ * second attempt reuse the number of the first. A confirmation from the first attempt then arrives
+ * during the second, and must not count (trace T23).
  */
 public final class LateConfirmation implements Directed {
   @Override

@@ -12,8 +12,8 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
 /**
- * M1: the removal of one of four voters reaches only two of the others. They are a majority of the
- * new set but not of the old one, so they cannot commit it.
+ * M1: the entry that removes one of four voters is stored by only two of the three remaining ones.
+ * These two are a majority of the new set but not of the old one, so they cannot commit it.
  */
 public final class RemovalWithoutMajority implements Directed {
   private static final String BY = "test";

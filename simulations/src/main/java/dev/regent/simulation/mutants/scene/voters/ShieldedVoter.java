@@ -8,7 +8,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L8: a voter that hears its leader is asked whether it would promise a higher term. */
+/**
+ * L8: a voter that hears its leader is asked whether it would promise a higher term, and must say
+ * no.
+ */
 public final class ShieldedVoter implements Directed {
   @Override
   public void play() {

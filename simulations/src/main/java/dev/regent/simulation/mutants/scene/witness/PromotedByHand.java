@@ -10,7 +10,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.postgres.ByHand;
 
-/** N5: a standby that was promoted by hand is on a later timeline, but lacks the newest commits. */
+/**
+ * N5: a standby that was promoted by hand is on a later timeline, but lacks the newest commits. It
+ * must not be granted the primary role when the primary is lost.
+ */
 public final class PromotedByHand implements Directed {
   @Override
   public void play() {

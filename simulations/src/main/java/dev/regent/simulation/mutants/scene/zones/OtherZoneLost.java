@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Z3: in protection mode, commits continue with the configured number of standbys when the other
- * zone is lost, and with no fewer.
+ * Z3: in protection mode, the only other zone with standbys is lost, and commits continue with the
+ * configured number of synchronous standbys. When all standbys are cut off, commits wait.
  */
 public final class OtherZoneLost implements Directed {
   @Override

@@ -20,7 +20,8 @@ public final class ZoneKit {
   private ZoneKit() {}
 
   /**
-   * Returns a settled cluster with the layout 2+2+witness. Its primary is node a, in the zone east.
+   * Returns a settled cluster with two data nodes in each of two zones, and a witness in a third.
+   * Its primary is node a, in the zone east.
    */
   static Cluster twoPairs(long seed, ProtectionMode mode) {
     Cluster cluster =
