@@ -39,9 +39,10 @@ public interface Guard extends AutoCloseable {
   Answer arm(Token token, MonotonicTime deadline);
 
   /**
-   * Marks a token as dead, so that it is never armed again. This precedes sending Release and
-   * fencing (V7). The guard still kills at the token's deadline, unless {@link #kill} or a scan
-   * proves earlier that no process is left or that the server never left recovery.
+   * Marks a token as dead, so that it is never armed again. The daemon calls this before it
+   * releases the lease or fences the server (V7). The guard still kills at the token's deadline,
+   * unless {@link #kill} or the guard's own scan for processes proves earlier that no process is
+   * left or that the server never left recovery.
    */
   Answer markDead(Token token);
 
@@ -73,9 +74,10 @@ public interface Guard extends AutoCloseable {
    * Adds the VIP or refreshes its lifetime under the armed token (P1). Before the first addition,
    * the guard probes the network for 200 ms, and refuses if another machine has the address.
    *
-   * @param validLifetime the lifetime in whole seconds. It is capped at the time until the armed
-   *     deadline, and refused if less than one second remains. Zero means no limit, for leases that
-   *     are too short for a lifetime.
+   * @param validLifetime the time in whole seconds after which the kernel removes the address. It
+   *     is capped at the time until the armed deadline, and refused if less than one second
+   *     remains. Zero means no limit, which is used if the lease is so short that the address could
+   *     expire between renewals.
    */
   Answer addVip(Token token, Duration validLifetime);
 
@@ -90,8 +92,9 @@ public interface Guard extends AutoCloseable {
   Answer pause(boolean paused);
 
   /**
-   * Has the guard renew the armed token by itself too (G4). A guard of an older release ignores
-   * this, and the daemon's renewals are then the only ones.
+   * Has the guard renew the lease of the armed token by itself, in addition to the daemon's
+   * renewals (G4). A guard of an older release ignores this, and the daemon's renewals are then the
+   * only ones.
    */
   default void renew(RenewalPlan plan) {}
 

@@ -16,8 +16,9 @@ import java.util.Optional;
  * @param stateDirectory holds the session counter and the paused flag, and must survive a reboot
  *     (H6)
  * @param launcher the prefix of the java command that detaches the guard from the daemon. If a
- *     service manager kills whole control groups, it must also leave the daemon's group, as {@code
- *     systemd-run --scope --collect setsid --fork} does, so that one kill cannot hit both (H3).
+ *     service manager kills whole control groups, the launcher must also move the guard out of the
+ *     daemon's group, as {@code systemd-run --scope --collect setsid --fork} does, so that one kill
+ *     cannot hit both processes (H3).
  * @param account the user that runs PostgreSQL
  */
 public record GuardSettings(
@@ -75,9 +76,11 @@ public record GuardSettings(
   public record WatchdogSettings(
       Path device, boolean required, Duration timeout, Duration guardBudget) {
     /**
-     * Returns half of the lease's duration, so that feeding continues despite one or two lost
-     * renewals, but at least the minimum of one second. If the lease is barely longer than a
-     * second, the timeout never fits into it, and the guard reports the watchdog as unavailable.
+     * Returns the watchdog's timeout for a lease of this duration. It is half of the duration, so
+     * that feeding continues despite one or two lost renewals, but at least one second. A feed is
+     * allowed only while the timeout would expire by the end of the lease. If the lease is barely
+     * longer than a second, that is never the case, and the guard reports the watchdog as
+     * unavailable.
      */
     public static Duration timeoutFor(Duration ttl) {
       return Duration.ofSeconds(Math.max(1, ttl.toSeconds() / 2));

@@ -25,7 +25,10 @@ public record AgentSetup(
     ElectionTimings election,
     Optional<Duration> watchdogTtl) {
 
-  /** Returns this setup with the members (M8) and the profile (V8) that the Instruction names. */
+  /**
+   * Returns this setup with the members (M8) and the timing profile (V8) that the Instruction
+   * names.
+   */
   AgentSetup by(Instruction instruction) {
     DatabaseSettings named =
         instruction

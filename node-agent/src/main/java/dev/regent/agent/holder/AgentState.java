@@ -18,8 +18,8 @@ import java.util.Optional;
  *
  * @param obeyed the last obeyed revision, which belongs to the session (L5)
  * @param order the Instruction in force. It is absent until this daemon has one.
- * @param request the report request that is waiting for the WAL receiver to be disconnected and for
- *     a new probe (S2)
+ * @param request the leader's request for this node's WAL position, while the answer must wait for
+ *     the WAL receiver to be disconnected and for a new probe (S2)
  * @param clock the last known offset between the wall clock and the boot clock (V5)
  * @param vip whether this node has the VIP
  * @param checkpointed the token under which the checkpoint after the promotion was made
@@ -50,8 +50,8 @@ public record AgentState(
     /** This node does not have the VIP. */
     AWAY,
     /**
-     * An earlier daemon of this session may have added the VIP, so it must be removed before a
-     * release (V4, P1).
+     * An earlier daemon of this session may have added the VIP, so the VIP must be removed before
+     * the lease is released (V4, P1).
      */
     UNKNOWN,
     /** This daemon has added the VIP, and refreshes it with each renewal. */
@@ -69,7 +69,8 @@ public record AgentState(
    * @param failures the number of consecutive failures, which determines the delay between retries
    * @param last the job that ended last
    * @param promoting whether a promotion was started and has neither succeeded nor been ended by a
-   *     stop. The server may then leave recovery at any moment, so it is not harmless (V4).
+   *     stop. The server may then become writable at any moment, even if a probe shows it in
+   *     recovery (V4).
    */
   public record Work(
       long counter,

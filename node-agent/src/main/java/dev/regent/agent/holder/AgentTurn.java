@@ -239,7 +239,10 @@ final class AgentTurn {
     return order.map(Instruction::desired);
   }
 
-  /** Returns the status from the last probe. Before the first probe it is STARTING, to be safe. */
+  /**
+   * Returns the status from the last probe. Before the first probe it is STARTING, because that
+   * status promises neither that the server is writable nor that it is not.
+   */
   PostgresStatus status() {
     return facts
         .observed()

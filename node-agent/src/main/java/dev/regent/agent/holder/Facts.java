@@ -53,8 +53,8 @@ public record Facts(
   /**
    * Returns the facts after another probe.
    *
-   * @param patience how long a primary may take to flush WAL before it counts as stalled. A slow
-   *     sync is not a stall (I12).
+   * @param patience how long a primary may take to flush WAL before it counts as stalled. A flush
+   *     that is merely slow must not cause a failover (I12).
    */
   Facts seen(Observation latest, MonotonicTime begun, MonotonicTime now, Duration patience) {
     boolean stands = standsStill(latest);

@@ -48,7 +48,8 @@ final class InstructionFilter {
     Optional<Message.LeaseTerms> terms = LeaseHolder.terms(turn);
     turn.obeying(instruction);
     if (turn.lease().token().isPresent() && !terms.equals(LeaseHolder.terms(turn))) {
-      // The acknowledgments so far were for another TTL, so they must not complete a round (V8).
+      // The acknowledgments so far were for another TTL, so they must not count toward a majority.
+      // The renewal starts again with new requests (V8).
       turn.become(turn.lease().restartingRound(turn.now()));
     }
     pauseAsTold(turn, instruction.desired());
@@ -107,9 +108,9 @@ final class InstructionFilter {
   }
 
   /**
-   * Handles a report request, which must name the revision that this session obeys (S2). A
-   * following standby that is asked is the target of a switchover, and probes its server so that it
-   * can report that the upstream has stopped (R3).
+   * Handles the leader's request for a report, which must name the revision that this session obeys
+   * (S2). If a standby gets the request while it follows a primary, it is the target of a
+   * switchover. It then probes its server, so that it can report that the primary has stopped (R3).
    */
   static void asked(AgentTurn turn, Message.ReportRequest request) {
     boolean ours =

@@ -12,18 +12,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The holder's side of a lease (V5, V7).
+ * The holder's side of a lease (V5, V7). The lease is renewed in rounds, each of which is one
+ * request to every voter.
  *
  * @param token the token that is being requested or is held, if any
- * @param validUntil when the holder must fence itself unless it is renewed (H2), or ZERO if the
- *     lease is not held
+ * @param validUntil when the holder must fence itself unless the lease is renewed (H2), or ZERO if
+ *     the lease is not held
  * @param armedUntil the deadline that the guard has acknowledged, or ZERO if it is not armed
  * @param round the current round of requests. Only its acknowledgments count.
  * @param acks the voters that have acknowledged the current round
  * @param lately the voters that acknowledged the previous round
  * @param nextRound when the next round is sent
  * @param dead the tokens of this session that must never be requested again
- * @param delegation the guard's share in the renewals (G4)
+ * @param delegation the state of the renewals that the guard makes by itself (G4)
  */
 public record Lease(
     Optional<Token> token,

@@ -17,14 +17,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Requests the lease, counts acknowledgments, feeds the guard, and fences in time (V5, V7, H2). */
+/**
+ * Requests the lease, counts acknowledgments, arms the guard with each new deadline, and fences in
+ * time (V5, V7, H2). The lease is requested and renewed in rounds, each of which is one request to
+ * every voter.
+ */
 final class LeaseHolder {
   private LeaseHolder() {}
 
   /**
-   * Renews the lease at once if the wall clock has jumped against the boot clock by more than the
-   * fence budget (V5). The node fences itself unless that renewal succeeds within the budget. The
-   * jump may be a step by a time daemon, or a freeze of the machine that the boot clock missed.
+   * Renews the lease at once if the wall clock has jumped against the boot clock by more than
+   * {@link LeaseTimings#fenceBudget}, the time reserved for fencing (V5). The node fences itself
+   * unless that renewal succeeds within the same time. The jump may be a step by a time daemon, or
+   * a freeze of the machine that the boot clock missed and during which the lease may have expired.
    */
   static void checkClocks(AgentTurn turn, Instant wall) {
     Duration offset =
@@ -100,9 +105,9 @@ final class LeaseHolder {
   }
 
   /**
-   * Returns whether the server has been unwritable for too long to keep renewing (R5). A server
-   * that is to be promoted has time for as long as its recovery advances, because killing it would
-   * only restart the recovery.
+   * Returns whether the server has been unwritable for too long to keep renewing (R5). For a server
+   * that is to be promoted, only the time without progress in recovery counts, because killing it
+   * would only restart the recovery.
    */
   private static boolean isPastItsTime(AgentTurn turn) {
     Facts facts = turn.facts();
@@ -144,8 +149,8 @@ final class LeaseHolder {
   }
 
   /**
-   * Returns the TTL that this node requests, and the revision of its profile. It is empty until an
-   * operator has set a profile (V8).
+   * Returns the TTL that this node requests, and the revision at which the timing profile with that
+   * TTL was set. The result is empty until an operator has set a profile (V8).
    */
   static Optional<Message.LeaseTerms> terms(AgentTurn turn) {
     return turn.order()
@@ -170,9 +175,10 @@ final class LeaseHolder {
     if (!current || voters.isEmpty()) {
       return;
     }
-    // Ignore voters that know a newer voter set (L7). Suppose that voter b is replaced by b', that
-    // voters a and w commit this, and that a's agent does not hear of it. Then a and the old b
-    // would still be a majority here, while w and b' are a majority of the new set.
+    // Ignore voters that know a newer voter set (L7). Suppose that the voters are a, b and w, that
+    // a and w commit the replacement of b by c, and that a's agent does not hear of it. Then a and
+    // b would still count as a majority here, while w and c, a majority of the new set, could grant
+    // the lease to another node.
     if (ack.votersSince().isAbove(voters.get().since())) {
       return;
     }

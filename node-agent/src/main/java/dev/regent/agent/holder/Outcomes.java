@@ -173,7 +173,7 @@ final class Outcomes {
 
   /**
    * Records and reports that the server admits clients, so that the poolers can log in while the
-   * job is still verifying the synchronous rule.
+   * job is still verifying that {@code synchronous_standby_names} is in force.
    */
   static void openedDuringJob(AgentTurn turn) {
     if (turn.work().running().filter(running -> opens(running.job())).isPresent()) {
@@ -186,7 +186,10 @@ final class Outcomes {
     return job instanceof Job.ApplySync apply && apply.opens();
   }
 
-  /** Records the opening as if a probe had seen it, because the VIP and the poolers are waiting. */
+  /**
+   * Records that the server admits clients without waiting for a probe to show it, because the VIP
+   * and the poolers are waiting.
+   */
   private static void opened(AgentTurn turn) {
     if (turn.status() == PostgresStatus.PRIMARY) {
       Observation open = turn.facts().observed().orElseThrow().opened();

@@ -19,9 +19,10 @@ import java.util.function.Consumer;
  * Attaches to the node's guard, or starts one (H3).
  *
  * <p>A running guard that answers is taken over, and keeps its session, its armed deadline and its
- * PostgreSQL server. A guard that does not answer or speaks another version is killed, and its exit
- * is confirmed before it is replaced. So is a guard of another release or with other settings, if
- * it is neither armed nor paused; this restarts a standby.
+ * PostgreSQL server. A guard that does not answer or speaks another protocol version is killed, and
+ * its exit is confirmed before it is replaced. A guard of another release or with other settings is
+ * replaced in the same way, but only if it is neither armed nor paused. The standby that such a
+ * guard runs is then restarted.
  *
  * <p>Before a new session opens, every process of the data directory is killed and confirmed dead,
  * unless a pause is recorded on disk (H6).
@@ -41,7 +42,10 @@ public final class GuardLauncher {
     this.replacement = replacement;
   }
 
-  /** A listener for the replacement of a working guard, which restarts its standby. */
+  /**
+   * A listener for the replacement of a working guard. The replacement restarts the standby that
+   * the guard runs.
+   */
   public interface Replacement {
     /** A listener that does nothing. */
     Replacement UNNOTICED =

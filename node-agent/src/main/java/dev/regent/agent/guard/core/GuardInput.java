@@ -86,8 +86,10 @@ public sealed interface GuardInput {
   record WatchdogFailed(String reason) implements WatchdogEnd {}
 
   /**
-   * A keeper has acknowledged a round of the guard's renewal requests, in a datagram that this key
-   * authenticates (G3).
+   * A keeper has acknowledged one of the guard's requests to renew the lease (G3).
+   *
+   * @param key the key that authenticated the keeper's datagram
+   * @param round identifies the request by the time at which the guard sent it
    */
   record Acknowledged(PermitKey key, Round round) implements GuardInput {}
 

@@ -8,9 +8,9 @@ import dev.regent.protocol.Session;
 import java.util.Optional;
 
 /**
- * The complete state of a guard. Only {@code paused} and the session's counter are persisted. A
- * session's promises can end with it, because the next session starts by killing every process
- * (H3).
+ * The complete state of a guard. Only {@code paused} and the session's counter are persisted. The
+ * rest, such as the deadline and the dead tokens, may be lost when the guard exits, because the
+ * next session starts by killing every process of the data directory (H3).
  *
  * @param daemon the connection of the daemon that is being served
  * @param obeyed the revision of the last Instruction obeyed in this session (L5)
@@ -97,9 +97,9 @@ public record GuardState(
   }
 
   /**
-   * Returns the state with another server process. Unless the server is promoted, it no longer
-   * counts as open to clients, so an exit or a new start ends the guard's renewals without a
-   * daemon.
+   * Returns the state with another server process. Unless that server is promoted, it no longer
+   * counts as open to clients. After an exit or a new start of the server, the guard therefore no
+   * longer keeps the lease renewed in the absence of a daemon (G4).
    */
   GuardState withServer(ServerProcess changed) {
     Optional<Renewal> kept =

@@ -17,8 +17,9 @@ import java.time.Duration;
 public record HealthNotice(
     Endpoint endpoint, DatabaseName database, boolean primary, boolean pooler, Duration validFor) {
   /**
-   * How long the pooler's check passes without a daemon, on a node that is not the primary. Such a
-   * pooler would miss a failover, so it gets only as much time as a restart of the daemon takes.
+   * How long the pooler's check passes without a daemon, on a node that is not the primary. Without
+   * its daemon, the pooler would not learn of a failover, so the check passes only for as long as a
+   * restart of the daemon takes.
    */
   private static final Duration RESTART = Duration.ofSeconds(10);
 

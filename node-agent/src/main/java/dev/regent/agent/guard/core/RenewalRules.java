@@ -15,7 +15,7 @@ import java.util.Optional;
  * in rounds, each of which is one request to every keeper.
  */
 final class RenewalRules {
-  /** A round without a majority is repeated this many times per interval. */
+  /** If no majority acknowledges a round, another is sent, up to this many per renewal interval. */
   private static final int RETRIES = 5;
 
   private static final Duration UNANSWERED = Duration.ofSeconds(10);
@@ -50,8 +50,9 @@ final class RenewalRules {
     return now.isAtLeast(live.get().nextRound()) ? step.then(send(state, live.get(), now)) : step;
   }
 
-  // Sends a round, unless the server is closed to clients and the daemon has not renewed for the
-  // grace period. Only the daemon can open the server, so the lease must then lapse.
+  // Sends a round, unless the server is closed to clients and the daemon has not renewed the lease
+  // for the time RenewalPlan.Timing.grace. Only the daemon can open the server to clients, so
+  // without a daemon the lease must lapse to allow a failover.
   private static GuardStep send(GuardState state, Renewal renewal, MonotonicTime now) {
     RenewalPlan.Timing timing = renewal.plan().timing();
     if (!renewal.open() && now.isAtLeast(renewal.fedAt().plus(timing.grace()))) {
@@ -65,7 +66,11 @@ final class RenewalRules {
         new GuardEffect.SendRound(new Round(now.nanos()), permits));
   }
 
-  /** Counts an acknowledgment. The deadline moves to the latest one that a majority allows. */
+  /**
+   * Counts a keeper's acknowledgment. Each keeper has a deadline, which follows from the newest
+   * request that it has acknowledged. The guard's deadline moves to the latest time that the
+   * deadlines of a majority reach.
+   */
   static GuardStep acknowledged(GuardState state, GuardInput.Acknowledged ack, MonotonicTime now) {
     Optional<Renewal> live = live(state, now);
     if (live.isEmpty()) {

@@ -9,9 +9,11 @@ import java.util.Optional;
 /**
  * What a guard tells its daemon about its own renewals.
  *
- * @param round when the newest round that a majority of the keepers acknowledged was sent, or zero
+ * @param round when the guard sent the newest renewal request that a majority of the keepers has
+ *     acknowledged, or zero
  * @param selfSufficient whether the guard would keep the lease renewed if the daemon died now
  * @param unanswered the voters whose keepers have not answered for a long time
+ * @param gap the latest unusually long time between two successful renewals
  */
 public record RenewalStatus(
     Armed armed,

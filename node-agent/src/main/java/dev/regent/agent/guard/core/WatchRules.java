@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an unarmed guard does on its own. It kills every process of the data directory that it did
- * not start in recovery (H3), and leaves alone the server that it did start (trace T29).
+ * What an unarmed guard does on its own. It kills every process of the data directory (H3), except
+ * for a server that the guard itself started and that is still in recovery (trace T29).
  */
 final class WatchRules {
   private WatchRules() {}

@@ -126,9 +126,10 @@ final class WatchdogRules {
   }
 
   // Returns whether the watchdog would reset the machine before the guard can kill the server.
-  // Suppose that it was fed under a lease that ends at 10.0, and that a renewal until 10.5 arrives
-  // too late for another feed. The guard would wait until 10.2 to kill, but the machine would be
-  // reset at 10.0. The guard needs half of its budget for the kill.
+  // Suppose that the watchdog was fed under a lease that ends at 10.0 s, and that a renewal until
+  // 10.5 s arrives too late for another feed. The guard would wait until its new deadline at 10.2 s
+  // to kill, but the machine would be reset at 10.0 s. The kill is assumed to take half of the time
+  // between the deadline and the end of the lease.
   private static boolean isTooEarly(GuardState state, MonotonicTime reset, MonotonicTime now) {
     boolean notFed = !mayFeed(state, now) || !isFed(state.watchdog());
     return notFed
@@ -156,8 +157,9 @@ final class WatchdogRules {
         new GuardEffect.FeedWatchdog(armed.token()));
   }
 
-  // Returns half of the time left until the last allowed feed, within limits. A guard that is late
-  // once then still feeds close to that moment.
+  // Returns the time until the next feed: half of the time left until the last allowed feed, within
+  // limits. Even if the guard is late once, its final feed is then close to the last allowed
+  // moment.
   private static Duration interval(Watchdog watchdog, Armed armed, MonotonicTime now) {
     return watchdog
         .lastFeed(armed)

@@ -14,7 +14,7 @@ public sealed interface FromGuard {
   record Welcome(Session session, Held held) implements FromGuard {}
 
   /**
-   * The answer of a guard that speaks another protocol version to a hello. Only the version can be
+   * The answer to a hello if the guard speaks another protocol version. Only the version can be
    * decoded.
    */
   record OtherVersion(int version) implements FromGuard {}

@@ -9,7 +9,8 @@ public sealed interface ToGuard {
   /**
    * The first message on a connection, with which a daemon takes the guard over.
    *
-   * @param knowsKeepers false if the daemon's release would overlook a keeper's extensions (G8)
+   * @param knowsKeepers false if the daemon is of an older release, whose voter would not notice
+   *     that a keeper has extended its lease grant (G8)
    * @param sharesPort false if the daemon's release cannot listen on the HTTP port while its guard
    *     does (G9)
    */

@@ -117,8 +117,9 @@ final class FrameWriter implements Closeable {
   }
 
   /**
-   * Extends the file with zeros. They are written page by page, because the kernel may cache and
-   * flush one large write as a unit.
+   * Extends the file with zeros. They are written page by page, because the kernel may cache one
+   * large write as a unit, and would then flush that whole unit for each small frame that
+   * overwrites a part of it.
    */
   private void pad() throws IOException {
     ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);

@@ -81,8 +81,8 @@ public final class StoreClient implements Closeable {
   }
 
   /**
-   * Continues the store if it has the ID in {@code contents}, and otherwise replaces it with an
-   * empty one.
+   * Continues the store if it has the ID in {@code contents}. Otherwise the witness replaces it
+   * with an empty store, provided that {@code contents} describes an empty one.
    */
   public void begin(Contents contents) throws IOException {
     out.write(StoreWire.Request.BEGIN.letter());

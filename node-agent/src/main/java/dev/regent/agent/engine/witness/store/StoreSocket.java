@@ -16,11 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket that receives a message with one system call, because commits wait for it.
+ * A socket that receives a message with one system call, because commits wait for these messages.
  *
- * <p>An ordinary socket needs four. TLS reads a record's header and body separately, which a buffer
- * avoids. After its first call with a timeout, the JDK also tries each read and then polls. Here,
- * calls block, and a virtual thread closes the socket when one of them is overdue.
+ * <p>An ordinary socket needs four system calls, for two reasons. First, TLS reads a record's
+ * header and body separately, which this class avoids with a buffer. Second, once a socket has been
+ * used with a timeout, the JDK attempts each read without blocking, polls, and reads again. This
+ * class therefore sets no timeout. Its calls block, and a virtual thread closes the socket when a
+ * call is overdue.
  */
 final class StoreSocket extends Socket {
   private static final Logger LOG = LoggerFactory.getLogger(StoreSocket.class);

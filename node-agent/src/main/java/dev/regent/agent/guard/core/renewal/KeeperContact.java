@@ -8,7 +8,8 @@ import dev.regent.protocol.NodeId;
  *
  * @param round when the guard sent the newest renewal request that this keeper has acknowledged, or
  *     zero
- * @param deadline the latest deadline that this keeper's acknowledgments allow, or zero
+ * @param deadline the time until which the guard may let the server run according to this keeper's
+ *     acknowledgments, or zero
  * @param heardAt when the keeper last answered, or when the guard learned of it
  */
 public record KeeperContact(
@@ -18,8 +19,8 @@ public record KeeperContact(
   }
 
   /**
-   * Counts an acknowledgment. It may be for an earlier round, because a round trip can take longer
-   * than the renewal interval.
+   * Counts the acknowledgment of the request that was sent at {@code sentAt}. That need not be the
+   * newest request, because an answer can take longer than the renewal interval.
    */
   public KeeperContact acknowledged(MonotonicTime sentAt, MonotonicTime now) {
     return new KeeperContact(

@@ -70,7 +70,10 @@ public record Renewal(
     return new Renewal(plan, contacts, open, fedAt, next, gaps);
   }
 
-  /** Returns the latest value of {@code time} that a majority has reached, or zero. */
+  /**
+   * Returns the latest time t such that {@code time} is at least t for a majority of the keepers,
+   * or zero if there is none.
+   */
   public MonotonicTime atMajority(Function<KeeperContact, MonotonicTime> time) {
     MonotonicTime best = MonotonicTime.ZERO;
     for (KeeperContact contact : contacts) {

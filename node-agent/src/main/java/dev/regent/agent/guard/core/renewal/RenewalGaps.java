@@ -8,7 +8,7 @@ import java.util.Optional;
  * Measures the time between successful renewals, whether the daemon or the guard made them. The
  * result helps the operator to choose a timing profile, and no decision depends on it.
  *
- * @param round when the newest successful round was sent
+ * @param round when the requests of the newest successful renewal were sent
  * @param latest the latest unusual gap
  */
 public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
@@ -21,7 +21,9 @@ public record RenewalGaps(MonotonicTime round, Optional<Gap> latest) {
   /** Gaps this close together count as one, with the length of the longest. */
   public static final Duration APART = Duration.ofSeconds(5);
 
-  /** The time from the sending of one successful round until the next one succeeded. */
+  /**
+   * The time from sending the requests of one successful renewal until the next renewal succeeded.
+   */
   public record Gap(MonotonicTime endedAt, Duration length) {}
 
   public static RenewalGaps since(MonotonicTime now) {

@@ -10,10 +10,11 @@ import java.util.List;
 /**
  * What a guard needs to renew a lease by itself (G4).
  *
- * @param voters the set in which acknowledgments are counted (L7)
- * @param keepers the keepers to ask. Each replaces the guard's entry for the same node. The guard
- *     retains its other entries, because a new daemon gets no permit from a voter whose daemon is
- *     down.
+ * @param voters the voters of which a majority must acknowledge a renewal (L7)
+ * @param keepers the keepers to ask. The guard merges them into the keepers that it knows from
+ *     earlier plans, and replaces a known keeper of the same node. It keeps asking the other known
+ *     keepers, because this list can be incomplete: a restarted daemon gets no permit from a voter
+ *     whose daemon is down, although that voter's keeper may still answer.
  * @param open whether the daemon has seen the server admit clients as the primary
  */
 public record RenewalPlan(
@@ -21,8 +22,8 @@ public record RenewalPlan(
   /**
    * A keeper that the guard asks for renewals, with its voter's permit.
    *
-   * @param validFor the time from the sending of an acknowledged round to the deadline that it
-   *     allows
+   * @param validFor how long after sending a renewal request the guard may let the server run, as
+   *     far as this keeper is concerned, once the keeper has acknowledged that request
    */
   public record Keeper(Voter voter, Permit permit, Duration validFor) {}
 
@@ -31,8 +32,9 @@ public record RenewalPlan(
    *
    * @param grace how long after the daemon's last renewal the guard keeps renewing for a server
    *     that does not admit clients
-   * @param guardAfter the time from the sending of the daemon's renewal requests to the deadline
-   *     that they allow
+   * @param guardAfter the time from when the daemon sends the requests of a successful renewal
+   *     until the guard's deadline. The guard subtracts it from a deadline to learn when those
+   *     requests were sent.
    * @param guardBudget the time from a deadline to the end of the lease
    */
   public record Timing(
