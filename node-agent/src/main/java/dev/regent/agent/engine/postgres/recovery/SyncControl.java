@@ -60,7 +60,10 @@ public final class SyncControl {
   /** Writes WAL that is flushed and replicated, so that all standbys reply. */
   private static final String TOUCH = "SELECT pg_logical_emit_message(true, 'regent', '')";
 
-  /** Tests the shared flag that makes commits wait. Only the current commit library exposes it. */
+  /**
+   * Tests the shared flag that makes commits wait. The commit library exposes the flag, so the test
+   * is never true without that library, or with an older version of it.
+   */
   private static final String FLAG_IS_SET =
       "SELECT current_setting('regent.commits_wait', true) = 'on'";
 
@@ -69,9 +72,9 @@ public final class SyncControl {
           + " AND wait_event_type IN ('Activity', 'Timeout', 'IO')";
 
   /**
-   * Tests whether the flag is unset and the checkpointer is still working. The checkpointer reads
-   * its settings before it sleeps. The test is always false in PostgreSQL 13, which does not show
-   * every sleep.
+   * Tests whether the flag is unset and the checkpointer is still working. A working checkpointer
+   * may yet set the flag, because it reads its settings before it next sleeps. The test is always
+   * false in PostgreSQL 13, which does not show every sleep.
    */
   private static final String CHECKPOINTER_IS_BUSY =
       "SELECT current_setting('regent.commits_wait', true) = 'off'"
@@ -117,7 +120,12 @@ public final class SyncControl {
     proven = flagIsSet && initial.isBlocking() ? Optional.of(initial) : Optional.empty();
   }
 
-  /** Runs the job. The step {@code open} admits clients, and reloads the configuration. */
+  /**
+   * Puts the job's rule in force.
+   *
+   * @param open the step that admits clients and reloads the configuration. It runs only if the job
+   *     also opens the server.
+   */
   public synchronized JobResult apply(Job.ApplySync job, JobRunner.Step open)
       throws JobFailed, IOException {
     server.requireWritable();
@@ -196,7 +204,8 @@ public final class SyncControl {
   }
 
   /**
-   * Waits for the checkpointer to set the flag after the reload. A CHECKPOINT would make a busy
+   * Waits for the checkpointer to set the flag after the reload, and returns whether the commit
+   * library shows it as set. Waiting is better than a CHECKPOINT, which would make a busy
    * checkpointer no faster, and would write every dirty buffer at the clients' expense.
    */
   private boolean becomesSet() throws JobFailed, IOException {

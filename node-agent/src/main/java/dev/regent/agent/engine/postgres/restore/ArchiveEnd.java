@@ -44,6 +44,7 @@ record ArchiveEnd(ArchiveFetcher fetcher, Catalog catalog) {
     for (long segment = (end.lsn().value() - 1) / wal.segmentBytes(); ; segment--) {
       Lsn start = new Lsn(segment * wal.segmentBytes());
       String name = catalog.segmentName(end.timeline(), start);
+      // A segment of an earlier timeline is saved under the last timeline's name, because
       // pg_waldump expects the same timeline in the names of all segments.
       if (!fetcher.fetch(name, wal.directory().resolve(wal.segmentName(end.timeline(), start)))) {
         throw RestoredCopy.lacks(name);

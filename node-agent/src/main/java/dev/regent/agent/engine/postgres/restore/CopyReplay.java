@@ -37,7 +37,7 @@ record CopyReplay(ServerContext server, CopyServer process) {
     }
   }
 
-  /** Waits until the server has replayed all the WAL that it can get. */
+  /** Waits until the server has replayed all the WAL that it can get, or has exited. */
   void awaitEndOfWal() throws JobFailed, IOException {
     await(() -> look().filter(Look::awaitsWal).isPresent());
   }

@@ -54,8 +54,9 @@ public record RestoreSwap(ServerContext server) {
   /** Ends the recovery of an accepted copy on its reserved timeline, and makes it ready for use. */
   public void prepare(RestoredCopy copy, Restore restore, Restore.Accepted accepted)
       throws JobFailed, IOException {
-    // Do nothing if the copy is already prepared or in place. This node's replica of the ledger may
-    // be behind the instruction that moved the copy.
+    // Do nothing if the copy is already prepared or in place. It can be in place already, because
+    // the caller acts on this node's replica of the ledger, which may be behind the instruction
+    // that moved the copy.
     if (files().isDirectory(before())
         || (files().isDirectory(ready()) && preparedFor().equals(Optional.of(restore.since())))) {
       return;
@@ -78,7 +79,9 @@ public record RestoreSwap(ServerContext server) {
    * archives its last WAL.
    */
   public void run(Job.RestoreStep job) throws JobFailed, IOException {
-    // A deposed leader's instruction may concern an earlier restore.
+    // The copy is moved into place or back only by a step that was ordered after this copy was
+    // accepted. An older step can still arrive from a deposed leader, and concerns an earlier
+    // restore.
     boolean isCurrent = preparedFor().filter(job.ordered()::isAbove).isPresent();
     switch (job.kind()) {
       case USE_RESTORE -> use(isCurrent);

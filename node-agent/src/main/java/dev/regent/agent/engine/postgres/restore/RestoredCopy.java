@@ -83,8 +83,9 @@ public final class RestoredCopy {
   }
 
   /**
-   * Restores the copy, and returns when it has paused at the target, closed to clients. A target
-   * that the catalog rules out is refused before an existing copy is touched.
+   * Restores the copy, and returns when it has paused at the target, closed to clients. If the
+   * repository's list of backups and WAL already shows that the target cannot be reached, the
+   * target is refused before an existing copy is touched.
    *
    * @param history the timeline to follow; by default the newest one in the archive
    */
@@ -163,8 +164,10 @@ public final class RestoredCopy {
 
   /**
    * Lets clients read the tables that were locked exclusively at the target, as a table is just
-   * before it is dropped. Only the end of recovery releases such a lock. The copy then runs as a
-   * standby of a timeline that is never used, so the next {@link #restore} begins at a backup.
+   * before it is dropped. Only the end of recovery releases such a lock, so the copy is promoted
+   * and then restarted as a standby. The promotion puts it on a throwaway timeline, from which it
+   * cannot replay the archive any further. The next {@link #restore} therefore begins at a backup
+   * again.
    */
   private void releaseLocks() throws JobFailed, IOException {
     if (process.sql().rows("SELECT 1 FROM pg_locks WHERE mode = 'AccessExclusiveLock'").isEmpty()) {

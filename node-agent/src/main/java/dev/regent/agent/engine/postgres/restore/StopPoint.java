@@ -7,8 +7,9 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * A recovery target in the form of PostgreSQL's settings. Every restore has one, because a server
- * that runs out of WAL before its target then exits with an error.
+ * A recovery target in the form of PostgreSQL's settings. Every restore has one. With a target, a
+ * server that runs out of WAL too early exits with an error, whereas without one it would end its
+ * recovery as if it had succeeded.
  */
 record StopPoint(String setting, String value, boolean isInclusive) {
   private static final DateTimeFormatter TIME =

@@ -101,8 +101,8 @@ record TargetRestore(
       return Optional.empty();
     }
     process.stop();
-    // Keep the last commit time, because replay resumes at a restartpoint, which may be later than
-    // that commit.
+    // Pass on the time of the last commit that the earlier replay has seen. Replay resumes at a
+    // restartpoint, which may be later than that commit, so PostgreSQL may report no such time.
     Optional<Instant> lastCommit = note.stream().skip(3).findFirst().map(Instant::parse);
     return replay(order, backup.get(), stopPoint(order), lastCommit);
   }

@@ -70,8 +70,10 @@ record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
   private record Drop(String object, Lsn start) {}
 
   /**
-   * Returns the record before which recovery must stop instead, if there is one. Fails if the copy
-   * would then lack a transaction that belongs to the target.
+   * Returns the start of the first WAL record of an unfinished DROP, before which recovery must
+   * stop instead, or empty if there is no such DROP. Fails if recovery cannot stop there: if the
+   * record precedes the end of the backup, or if the copy would then lack a transaction that
+   * belongs to the target.
    */
   Optional<Lsn> earlierStop(Backup backup) throws JobFailed, IOException {
     Optional<Drop> first = drops().stream().min(Comparator.comparing(Drop::start));

@@ -66,8 +66,9 @@ record WalDump(ServerContext server, Path directory, TimelineId timeline, Lsn en
     String output = server.helpers().runBeside(Tool.PG_WALDUMP, command, "", LIMIT);
     Matcher status = STATUS.matcher(output);
     Matcher found = RECORD.matcher(output);
-    // These two errors are accepted, because a record may span the whole range or cross its end.
-    // Damage to the first record looks the same, and is found by a search that begins earlier.
+    // Two errors of pg_waldump are accepted: that no record begins in the range, and that a record
+    // continues past its end. A damaged first record also gives the first error, so only a search
+    // that begins earlier finds that damage.
     boolean isRead =
         (status.find() && status.group(1).equals("0"))
             || output.contains("could not find a valid record after")

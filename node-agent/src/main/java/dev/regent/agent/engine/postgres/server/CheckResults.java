@@ -106,7 +106,8 @@ public final class CheckResults {
    * Updates the warning after a health check.
    *
    * @param answered the server's role, or nothing if the health check has failed. No warning is
-   *     needed then, because the status shows that failure, which explains all the others.
+   *     needed then, because the status already shows the failed health check, which explains why
+   *     the other checks fail too.
    */
   public void review(Optional<PostgresStatus> answered) {
     warnings.set(WarningCode.CHECK_FAILING, warning(answered));

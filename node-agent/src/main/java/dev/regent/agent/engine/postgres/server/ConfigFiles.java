@@ -93,8 +93,8 @@ public final class ConfigFiles {
   }
 
   /**
-   * Writes the main configuration file and returns whether it changed, as it does for a server that
-   * an older release started.
+   * Writes the main configuration file, and returns whether its text has changed. The text can
+   * differ even with the same settings, if an older release of Regent started the server.
    */
   public synchronized boolean writeSettings(int major) throws IOException {
     return files.writeIfDifferent(layout.config(), text(major, layout.sharedSettings()));
@@ -196,10 +196,10 @@ public final class ConfigFiles {
   }
 
   /**
-   * Runs a step that may open {@code pg_hba.conf} to clients and waits for the server to reload it.
-   * Meanwhile the server is reported as closed until {@link #markOpen}. Once the step has ended,
-   * even by failing, the file alone decides again, because a server that may admit clients must not
-   * stay reported as closed.
+   * Runs a step that may open {@code pg_hba.conf} to clients and make the server reload it. If the
+   * server was closed, {@link #admitsClients} stays false during the step until {@link #markOpen}
+   * is called. Once the step has ended, even by failing, {@link #admitsClients} depends on the file
+   * alone again, because a server that may admit clients must not stay reported as closed.
    */
   public void whileOpening(JobRunner.Step step) throws JobFailed, IOException {
     isOpening = !isOpen();
@@ -272,8 +272,9 @@ public final class ConfigFiles {
   }
 
   /**
-   * Returns this node's settings without those that Regent owns. {@link SettingsCheck} reports the
-   * ones that are omitted or have no effect.
+   * Returns this node's settings without those that Regent owns. A setting that this major version
+   * has removed is converted to its successor, or left out if it has none. {@link SettingsCheck}
+   * reports the settings that Regent owns or that have no effect.
    */
   private Map<String, String> userSettings(int major) {
     Map<String, String> used = RemovedSettings.translated(settings.extraSettings(), major);

@@ -43,8 +43,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns whether there is no database. A lone signal file does not count, because it remains if
-   * the directory is emptied just as a start creates that file.
+   * Returns whether there is no database. A directory that holds only standby.signal counts as
+   * empty, because Regent may have created that file for a start just after the directory was
+   * emptied.
    */
   public boolean isAbsent() throws IOException {
     return files.holdsOnly(layout.place(), Layout.SIGNAL);
@@ -146,9 +147,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns why the data directory cannot be replaced by a rename, if it cannot. The coordinator
-   * accepts an order to replace the directory in place only if this text mentions {@code
-   * --in-place}.
+   * Returns why the data directory cannot be replaced by a rename, if it cannot. For such a
+   * directory, the coordinator accepts an order to replace it in place only if this text contains
+   * {@code reinit --in-place}.
    */
   public Optional<String> mountPoint() throws IOException {
     Optional<String> inside = volumeInside();
@@ -190,7 +191,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
    */
   public void requireOurs() throws JobFailed, IOException {
     Optional<String> owner = files.read(layout.owner()).map(String::strip);
-    // pg_rewind empties every file that it is going to fetch, and fills it later.
+    // An interrupted rewind can leave the owner marker empty, because pg_rewind first empties every
+    // file that it is going to fetch, and fills it later.
     boolean emptiedByRewind = owner.filter(name -> name.trim().isEmpty()).isPresent() && !isWhole();
     // pgBackRest keeps a manifest here until its restore has ended. The backup that it restores may
     // have no owner marker.

@@ -97,7 +97,7 @@ public final class RegentSettings {
       }
     }
     if (!layout.files().notExists(layout.unarchivedNote())) {
-      // Recycling would overwrite the segments that are kept as hard links (D3).
+      // Recycling would overwrite the unarchived segments that Regent keeps as hard links (D3).
       line(text, "wal_recycle", "off");
     }
     text.append("\ninclude = ").append(path(layout.dynamic())).append('\n');

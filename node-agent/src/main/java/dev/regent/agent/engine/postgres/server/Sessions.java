@@ -113,8 +113,8 @@ public final class Sessions implements AutoCloseable {
 
   /**
    * Makes the next logins try another database first, until {@link #prefer} is called. DROP
-   * DATABASE locks out logins for as long as its checkpoint takes, which looks like a server that
-   * hangs.
+   * DATABASE blocks the logins to the dropped database for as long as its checkpoint takes, which
+   * would otherwise look like a server that hangs.
    */
   public void tryAnotherDatabase() {
     first =

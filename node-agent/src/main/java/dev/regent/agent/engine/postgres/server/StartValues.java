@@ -21,7 +21,8 @@ public final class StartValues {
   private Optional<String> answeredFor = Optional.empty();
 
   /**
-   * Returns a setting's value in its own unit.
+   * Returns a setting's value as {@code postgres -C} prints it: a number is in the setting's base
+   * unit, such as blocks for {@code shared_buffers}.
    *
    * @throws JobFailed {@code setting-failed} with PostgreSQL's message, if a file is invalid
    */

@@ -111,8 +111,9 @@ record OverrideCheck(ServerContext server) {
   }
 
   /**
-   * Returns whether a setting is one that the operator controls. Every distribution's
-   * postgresql.conf has paths, ports and names, which Regent is expected to replace.
+   * Returns whether a setting is one that the operator controls, and is therefore worth a warning
+   * if Regent overrides it. The paths, the port and the cluster name are not: every distribution's
+   * postgresql.conf sets them, and Regent is expected to replace them.
    */
   private boolean isTheOperators(String name) {
     return !ServerParameters.isOwned(name)

@@ -161,8 +161,9 @@ public final class SharedSettings implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns the settings without those that this major version no longer knows. The ledger still
-   * contains such settings until an upgrade has finished.
+   * Returns the settings as this major version accepts them. A setting that the version has removed
+   * is converted to its successor, or left out if it has none. The ledger still contains removed
+   * settings until an upgrade has finished.
    */
   public static ServerSettings known(ServerSettings settings, int major) {
     return new ServerSettings(

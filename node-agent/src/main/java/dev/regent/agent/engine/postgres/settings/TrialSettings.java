@@ -29,7 +29,8 @@ record TrialSettings(ServerContext server, Path config) {
   }
 
   /**
-   * Returns a setting's value in its own unit.
+   * Returns a setting's value as {@code postgres -C} prints it: a number is in the setting's base
+   * unit, such as blocks for {@code shared_buffers}.
    *
    * @throws JobFailed with PostgreSQL's message, if any name or value in the files is invalid
    */

@@ -24,9 +24,10 @@ final class AnchorSchedule {
   private static final Duration STEPS_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * An anchor advances only to the lowest target of this many recent rounds. A failover sets slots
-   * back to the positions in the new primary's {@link SlotNotes}, and the other nodes' anchors must
-   * not be past those positions.
+   * An anchor advances only to the lowest target of this many recent rounds, where a round is one
+   * call of {@link #asPrimary} or {@link #asStandby}. A failover recreates the slots at the
+   * positions in the new primary's {@link SlotNotes}, which may be a few seconds old, and the other
+   * nodes' anchors must not be past those positions.
    */
   private static final int ROUNDS_BEHIND = 3;
 
@@ -37,7 +38,10 @@ final class AnchorSchedule {
   private Optional<Long> advancedAt = Optional.empty();
   private Duration rest = Duration.ZERO;
 
-  /** The primary's position in the previous round. Slots created since then begin after it. */
+  /**
+   * The primary's WAL position at the previous call of {@link #asPrimary} or {@link #asStandby}.
+   * Slots created since then begin after it.
+   */
   private Lsn before = Lsn.ZERO;
 
   private Optional<Long> markedAt = Optional.empty();
@@ -85,10 +89,12 @@ final class AnchorSchedule {
   }
 
   /**
-   * Keeps the anchor within seven eighths of the WAL that a slot may retain, before PostgreSQL 16,
-   * where replacing the anchor takes a restart. The anchor may then pass a user's slot that is
-   * about to be invalidated, which a failover would lose. Otherwise the anchor would be invalidated
-   * with that slot, and a failover would lose all the other logical slots too.
+   * Advances the anchor so that it retains at most seven eighths of the WAL that a slot may retain.
+   * This is done only before PostgreSQL 16, where replacing an invalidated anchor takes a restart.
+   *
+   * <p>The advance may take the anchor past a user's slot that is about to be invalidated, and a
+   * failover would then lose that one slot. Without the advance, the anchor would be invalidated
+   * together with that slot, and a failover would lose all the other logical slots too.
    */
   private void stayWithinLimit(SqlSession standby) throws JobFailed {
     if (AnchorRepair.needsNoRestart(server)) {
@@ -122,7 +128,10 @@ final class AnchorSchedule {
 
   /**
    * Returns how far an anchor may advance: not past any logical slot's position, and not past
-   * {@code before}, after which a slot that is still unknown may begin.
+   * {@code before}.
+   *
+   * @param before a position that the primary had reached before {@code slots} was read. A slot
+   *     that is too new to be in that list begins after it.
    */
   static Lsn target(Lsn before, List<UserSlot> slots) {
     Lsn least = before;

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * demoted primary hands over the slots that its successor never saw, and drops its own logical
  * slots.
  *
- * <p>The work runs on its own thread with its own sessions, so no probe or job waits for it.
+ * <p>This work is repeated every few seconds, and one pass is called a round. A round runs on its
+ * own thread with its own sessions, so no probe or job waits for it.
  */
 public final class SlotFailover {
   private static final Logger LOG = LoggerFactory.getLogger(SlotFailover.class);
@@ -341,8 +342,9 @@ public final class SlotFailover {
   private static void followPhysical(SqlSession own, List<UserSlot> theirs) throws JobFailed {
     for (UserSlot slot : theirs) {
       if (!slot.isLogical()) {
-        // A recreated slot keeps WAL only from the last restartpoint on, so drop the slot only if
-        // that restartpoint is not past the consumer's position.
+        // A copy that holds back VACUUM is dropped and created again. The new slot keeps WAL only
+        // from the last restartpoint on, so this is done only if that restartpoint is not past the
+        // consumer's position.
         if (own.isTrue("SELECT redo_lsn <= ? FROM pg_control_checkpoint()", slot.position())) {
           Slots.dropIfHoldingVacuum(own, slot.name());
         }

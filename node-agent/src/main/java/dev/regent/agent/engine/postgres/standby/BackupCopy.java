@@ -106,8 +106,8 @@ record BackupCopy(ServerContext server) {
     }
     Optional<String> problem = objection(upstream, side);
     if (problem.isEmpty()) {
-      // Remove the restore's signal files. Every start must be a standby's (H1), which continues to
-      // the newest timeline.
+      // Remove the signal files that the program has left. Regent adds its own standby.signal
+      // later, because the server must start as a standby (H1) and follow the newest timeline.
       server.files().deleteUnsynced(Layout.recoverySignal(side));
       server.files().deleteUnsynced(side.resolve(Layout.SIGNAL));
       LOG.info("copied by {}", program);

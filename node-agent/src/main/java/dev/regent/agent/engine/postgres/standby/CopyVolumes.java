@@ -46,7 +46,10 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
         : directory.layout().sibling(BaseBackup.NEW);
   }
 
-  /** Returns the path after which the new WAL directory is named, if pg_wal is a link. */
+  /**
+   * Returns the base path from which the name of the new WAL directory is derived, if pg_wal is a
+   * link.
+   */
   Optional<Path> walOrigin() throws IOException {
     Path wal = server.layout().wal();
     return server.files().isSymbolicLink(wal)
@@ -55,9 +58,9 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the path after which a tablespace's new directory is named. A tablespace that this node
-   * has stays on its present volume. For any other, the path is derived from its location on the
-   * source.
+   * Returns the base path from which the name of a tablespace's new directory is derived. A
+   * tablespace that this node has stays on its present volume. For any other, the path is derived
+   * from its location on the source.
    */
   Path origin(UpstreamServer.Tablespace tablespace) throws IOException {
     Path own = server.layout().data().resolve("pg_tblspc").resolve(tablespace.oid());
@@ -190,10 +193,11 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the error for a volume that cannot hold both directories. In protection mode, a standby
-   * may be unable to leave the synchronous set, and commits would wait for it during a copy in
-   * place. For such a node, the message first names the change after which the coordinator accepts
-   * the command (I14).
+   * Returns the error for a volume that cannot hold both directories, which suggests {@code regent
+   * reinit --in-place}. In protection mode, a standby may be unable to leave the synchronous set.
+   * Commits would wait for it during a copy in place, so the coordinator refuses that command
+   * (I14). For such a node, the message tells the operator to add a standby or to change the mode
+   * first.
    */
   private JobFailed noRoomForTwo(Volumes.Need need, Job.Follow job) {
     String before =

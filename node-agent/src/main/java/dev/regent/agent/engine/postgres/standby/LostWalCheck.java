@@ -27,8 +27,8 @@ record LostWalCheck(ServerContext server, UpstreamServer upstream) {
 
   /**
    * Fails if only an operator may discard this node's diverged WAL. The check is skipped in a site
-   * that follows the other site, because such a site accepts no such command from an operator. Its
-   * nodes take a new copy, and keep the old directory (D1).
+   * that follows the other site, because that site refuses {@code regent reinit}, the command for
+   * discarding that WAL. Its nodes take a new copy, and keep the old directory (D1).
    */
   void requireNoLoss(Job.Follow job, WalPosition end) throws JobFailed, IOException {
     if (job.toOtherSite()) {

@@ -138,8 +138,8 @@ record Overwrite(ServerContext server, DataDirectory directory) {
 
   /**
    * Marks the directory as not intact, kills the server, and deletes the control file, so that the
-   * directory cannot be started by hand either. The record of damaged pages ends with the old files
-   * (Q1).
+   * directory cannot be started by hand either. The record of damaged pages is deleted too, because
+   * it describes the old files (Q1).
    */
   private void begin(String marker) throws JobFailed, IOException {
     directory.markNotIntact(marker);

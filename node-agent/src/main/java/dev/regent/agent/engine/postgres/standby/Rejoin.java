@@ -27,8 +27,8 @@ import java.util.Set;
  * copy (D1, D2).
  *
  * <p>The server is first started without an upstream, so that its exact end of WAL is known. That
- * position is compared with the upstream's history. If it is past the fork, the server has
- * diverged.
+ * position is compared with the upstream's history. If it is past the fork, where that history left
+ * the server's timeline, the server has diverged.
  *
  * <p><b>Failure modes.</b> The main ones are {@code wrong-system-id}, {@code upstream-unreachable}
  * and {@code not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job
@@ -146,10 +146,12 @@ public record Rejoin(
   }
 
   /**
-   * Saves the WAL that this node has not archived (D3). A former primary removes no WAL before it
-   * follows the new primary, because a restartpoint needs a new checkpoint record.
+   * Saves the WAL that this node has not archived (D3). It is enough to do this just before a
+   * former primary follows the new one. Until then its server removes no WAL, because that takes a
+   * restartpoint, and a restartpoint needs a new checkpoint record.
    *
-   * @param modes the values of {@code archive_mode} under which the next step would lose that WAL
+   * @param modes the values of {@code archive_mode} under which the caller's next step would lose
+   *     that WAL
    */
   private void keepUnarchived(UpstreamServer primary, Set<String> modes)
       throws JobFailed, IOException {

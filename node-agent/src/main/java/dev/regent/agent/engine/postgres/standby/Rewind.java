@@ -37,14 +37,16 @@ import java.util.Optional;
  *   <li>The directory is marked as not intact, so that it is no candidate (S2).
  *   <li>The server is stopped cleanly. pg_rewind's own recovery would fail on standby.signal.
  *   <li>The diverged WAL (D1), the {@link CheckpointWal} and the node's own files are saved.
- *   <li>The marker records that pg_rewind begins, and pg_rewind runs.
- *   <li>The node's files, the signal file and the owner are put back, and the marker records that.
+ *   <li>The not-intact marker records that pg_rewind begins, and pg_rewind runs.
+ *   <li>The node's files, the signal file and the owner marker are put back, and the not-intact
+ *       marker records that the rewind is done.
  *   <li>The checkpoint's WAL is put back.
  * </ol>
  *
  * <p>After an interruption before step 4 the next attempt rewinds again, and after one in step 4 or
- * 5 it takes a base backup. Step 6 is repeated. "No rewind required" counts as a failure, because
- * the server would loop forever on its forked timeline.
+ * 5 it takes a base backup. An interrupted step 6 is repeated. pg_rewind's answer "no rewind
+ * required" counts as a failure, because the server would stay on its diverged timeline and try
+ * forever to follow the primary.
  */
 record Rewind(ServerContext server, DataDirectory directory) {
   private static final String BEGUN = "rewind";
@@ -164,8 +166,9 @@ record Rewind(ServerContext server, DataDirectory directory) {
 
   /**
    * Runs pg_rewind, and runs it again with the WAL archive if it could not read a WAL record. After
-   * a restore, the fork can be so far back that its WAL is only in the archive. The second run is
-   * safe, because pg_rewind reads that WAL before it changes anything.
+   * a restore, the timelines can have diverged so long ago that the WAL from that point is only in
+   * the archive. The second run is safe, because pg_rewind reads that WAL before it changes
+   * anything.
    */
   private String runWithArchive(ToolRunner tools, List<String> command)
       throws JobFailed, IOException {

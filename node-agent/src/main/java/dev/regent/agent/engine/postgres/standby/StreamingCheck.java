@@ -24,8 +24,9 @@ import java.util.Optional;
  * standby must also have replayed a record of that timeline, which a server with diverged WAL never
  * can.
  *
- * <p>The check is weaker for a delayed standby, which replays that record much later, and may begin
- * to receive just as late.
+ * <p>A delayed standby replays that record much later, and may start its WAL receiver only after it
+ * has replayed the WAL that it already has. It therefore passes as soon as it streams, or while it
+ * still has that WAL to replay.
  *
  * @param through another standby from which this one may stream instead of the upstream
  */
@@ -80,8 +81,9 @@ record StreamingCheck(ServerContext server, Optional<Upstream> through) {
   }
 
   private boolean follows(Upstream upstream, Lsn target) throws JobFailed, IOException {
-    // The final check also uses latest_end_lsn, because the received LSN does not advance while the
-    // stream repeats WAL that is here already.
+    // Except on a delayed standby, latest_end_lsn must show that the stream has reached the target.
+    // The received LSN cannot always show that, because it does not advance while the stream
+    // repeats WAL that is here already.
     if (RegentSettings.isDelayed(server.layout())) {
       return isReceiving(upstream) || DelayedReplay.appliesFirst(server, server.sql());
     }

@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a standby can get all the WAL that it needs, by making the standby's requests
- * to the primary.
+ * Finds out whether a standby can get all the WAL that it needs, by sending the primary the same
+ * requests as the standby's WAL receiver would.
  *
  * <p>A WAL sender reads the last segment of a timeline from the file of the next timeline. With
  * archiving on, a second promotion in the same segment renames that file to {@code .partial}, and
- * the WAL sender then calls the segment removed. The file of the newest timeline has the same WAL,
- * and recovery prefers it, so this class fetches that file into the standby's pg_wal.
+ * the WAL sender then reports that the segment has been removed. The file of the newest timeline
+ * has the same WAL, and recovery prefers it, so this class fetches that file into the standby's
+ * pg_wal.
  *
  * <p>Source: WalSndSegmentOpen in walsender.c, and XLogFileReadAnyTLI in xlogrecovery.c.
  *
@@ -151,8 +152,9 @@ record WalSupply(
   }
 
   /**
-   * Fetches the missing timeline history files. The newest is fetched first, because recovery hangs
-   * if the newest history file is empty.
+   * Fetches the missing timeline history files, the newest first. The file of a timeline number
+   * that was never used is empty, and recovery would hang if an interruption left such a file as
+   * the newest one.
    */
   private void fetchHistories(TimelineId newest) throws JobFailed, IOException {
     for (int number = newest.number(); number > 1; number--) {

@@ -64,7 +64,8 @@ public final class MajorUpgrade {
   /**
    * Makes the node ready for an upgrade, and returns the new system identifier.
    *
-   * @param systemId the primary's result; absent on the primary, which creates the new cluster
+   * @param systemId the identifier that this method has returned on the primary; absent on the
+   *     primary itself, which creates the new cluster
    */
   public SystemId prepare(int to, Path binaries, Optional<SystemId> systemId)
       throws JobFailed, IOException {
@@ -142,7 +143,7 @@ public final class MajorUpgrade {
     }
     if (own.isPresent()) {
       // Record that the new directory no longer counts as complete, so that a late instruction from
-      // before the abort cannot bring it back.
+      // before the abort cannot move that directory into place again.
       store(own.get().at(Progress.STARTED));
     }
     new UpgradeSwap(server).undo(upgrade, own);

@@ -27,10 +27,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Carries this node's configuration files into a directory of the new version, without the settings
- * that the new version has removed. The original files stay as they are, because the old version
- * may still need them. An included file that has such a setting is therefore copied into the file
- * that includes it.
+ * Carries this node's configuration files into a directory of the new version. A setting that the
+ * new version has removed is converted to its successor, or left out if it has none. The original
+ * files stay as they are, because the old version may still need them. An included file that has
+ * such a setting is therefore copied into the file that includes it.
  */
 public final class NewConfiguration {
   private static final int MOST_NESTED = 10;

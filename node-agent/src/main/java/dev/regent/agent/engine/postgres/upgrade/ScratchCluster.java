@@ -88,7 +88,10 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
     }
   }
 
-  /** Runs psql as the superuser. If {@code settings} is not empty, it replaces PGOPTIONS. */
+  /**
+   * Runs psql as the superuser. Any {@code settings} are passed as connection options, and psql
+   * then ignores Regent's usual options in PGOPTIONS.
+   */
   String psql(ClusterTraits traits, Map<String, String> settings, List<String> arguments)
       throws JobFailed, IOException {
     StringBuilder options = new StringBuilder();

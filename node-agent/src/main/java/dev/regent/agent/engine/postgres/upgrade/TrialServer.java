@@ -105,9 +105,9 @@ public final class TrialServer {
     }
     String name = setting.get(1);
     Map<String, String> options = new TreeMap<>();
-    // Libraries are tested through session_preload_libraries, except those of
-    // local_preload_libraries. Any role can set that parameter, so its restrictions must still
-    // apply.
+    // Libraries are loaded through session_preload_libraries, whichever setting names them. Only
+    // local_preload_libraries is tested as itself. Any role can set it, so PostgreSQL's restriction
+    // on which libraries it may load must still apply.
     options.put(
         name.startsWith("local") ? name : "session_preload_libraries",
         name.endsWith("libraries") ? setting.get(2) : Quote.name(setting.get(2)));
@@ -139,8 +139,9 @@ public final class TrialServer {
    */
   private boolean rejects(HbaRules rules) throws JobFailed, IOException {
     live.files().replaceIfDifferent(cluster.directory().resolve("pg_hba.conf"), rules.text());
-    // Passing an option replaces PGOPTIONS. When switching back, PGOPTIONS may name settings that
-    // the older version does not know.
+    // An option is passed so that psql ignores PGOPTIONS, which is made for the live server's
+    // version. When an online upgrade switches back, this server is older, and may not know all of
+    // those settings.
     Map<String, String> options = Map.of("lc_messages", "C");
     Matcher found =
         REJECTION.matcher(cluster.psql(traits, options, List.of("--command=" + REJECTED_RULE)));

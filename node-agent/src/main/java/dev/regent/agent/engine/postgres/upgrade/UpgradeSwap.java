@@ -125,8 +125,9 @@ record UpgradeSwap(ServerContext server) {
   }
 
   /**
-   * Deletes the old version's database files, which would keep the space of dropped tables in use.
-   * Its configuration, its logs and any WAL that was not archived stay for the retention period.
+   * Deletes the old version's database files. They are hard links to the new version's files, so
+   * they would keep the space of dropped tables in use. The old version's configuration, its logs
+   * and any WAL that was not archived stay for the retention period.
    */
   void deleteOldDatabase(int from) throws IOException {
     for (Path kept : keptDirectories()) {

@@ -88,12 +88,15 @@ public record ContinuedTimelines(Layout layout) {
   }
 
   /**
-   * Returns where this primary's history lacks a whole record that it had streamed to a receiver.
+   * Returns the fork after which this primary's history lacks a whole record that the primary had
+   * streamed to a receiver, if there is such a fork.
    *
-   * <p>A message of the WAL stream ends only at the end of a record or of a page. In the second
-   * case, a crash may have left the record at the fork unfinished, which is no loss. Only the node
-   * that wrote that record has its length for certain, so that case is decided for the newest fork
-   * alone.
+   * <p>A message of the WAL stream ends only at the end of a record or of a page. If {@code
+   * received} is the end of a page, the receiver may have only the first part of the record that
+   * begins at the fork. A crash may have left that record unfinished, which is no loss. The
+   * record's length tells whether the receiver has all of it, but only the node that wrote the
+   * record is certain to have that length. At the end of a page, a loss is therefore reported only
+   * for the newest fork, which this primary made itself.
    *
    * @param received the end of the last message that the receiver has
    */

@@ -61,8 +61,8 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Queues the empty files that have no archive status yet, as after a promotion by another release
-   * of Regent.
+   * Queues the empty files that have a lower number than a real history file and no archive status
+   * yet, as after a promotion by another release of Regent.
    */
   public void offer() throws IOException {
     boolean isBelowFull = false;
@@ -77,8 +77,9 @@ public final class SkippedTimelines {
   }
 
   /**
-   * Returns whether the archiver's last failure concerns an empty history file. If so, that file is
-   * taken off the queue.
+   * Returns whether the archiver's last failure concerns an empty history file that is queued or
+   * was refused before. A queued file is withdrawn at its first refusal, and marked as archived at
+   * its second.
    *
    * @param file the file on which the archiver last failed
    * @param archived the archiver's count of archived files

@@ -56,9 +56,13 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * Returns whether a segment or history file of an earlier timeline is part of this history. A
-   * segment that contains a fork is not, because recovery reads it from the newer timeline. An
-   * empty history file is, if it stands for a skipped number ({@link SkippedTimelines}).
+   * Returns whether a segment or history file of an earlier timeline is part of this history.
+   *
+   * <p>A segment that contains a fork is not part of it, because recovery reads that segment from
+   * the newer timeline. An ancestor's history file is part of it if it lists the same forks as this
+   * history does before that ancestor. Any other history file is part of it only if it is empty:
+   * such a file is the placeholder for a timeline number that a promotion skipped ({@link
+   * SkippedTimelines}).
    */
   public boolean inherits(PostgresFiles files, Path file) throws IOException {
     String name = String.valueOf(file.getFileName());
@@ -102,7 +106,8 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
 
   /**
    * Returns whether all WAL up to {@code end} is part of this history, so that a server at that
-   * position can follow it.
+   * position can follow it. Every position on {@link #timeline} itself counts, because a history
+   * does not say where its newest timeline ends.
    */
   public boolean contains(WalPosition end) {
     return end.timeline().equals(timeline)
@@ -119,8 +124,12 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * Returns where another history diverges from this one. As in pg_rewind, that is the earlier fork
-   * from the newest timeline that both share.
+   * Returns where another history diverges from this one, or empty if they share no timeline. As in
+   * pg_rewind, the result is on the newest shared timeline, at the position where the first of the
+   * two histories leaves that timeline.
+   *
+   * <p>Only the ancestors of {@link #timeline} count as shared, and not that timeline itself. The
+   * other history must therefore neither be on that timeline nor descend from it.
    */
   public Optional<WalPosition> divergence(TimelineHistory other) {
     Optional<WalPosition> last = Optional.empty();
@@ -138,11 +147,14 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
   }
 
   /**
-   * Returns the forks of the timelines whose WAL leads to this one.
+   * Returns {@link #forks} without those that the WAL leading to this timeline never reached.
    *
-   * <p>A recovery can stop before its target timeline begins. PostgreSQL still copies that
-   * timeline's history, so the file then lists forks that lie beyond a later one and were never
-   * reached.
+   * <p>A recovery can stop before its target timeline begins. PostgreSQL still writes the new
+   * history file as a copy of the target timeline's file, plus a line with the LSN at which
+   * recovery stopped. Earlier lines then have a higher LSN than that line, and name forks that
+   * recovery never reached. For example, the lines (2, 0/8000) and (3, 0/7000) mean that recovery
+   * stopped at 0/7000, while it was still on timeline 2. The result has (2, 0/7000) in place of
+   * both.
    */
   public List<WalPosition> lineage() {
     List<WalPosition> reached = new ArrayList<>();

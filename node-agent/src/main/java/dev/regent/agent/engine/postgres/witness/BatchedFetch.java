@@ -120,8 +120,9 @@ final class BatchedFetch {
   }
 
   /**
-   * Returns the start of the first segment to fetch. The standby's last whole record may end before
-   * the store begins, if it has the first segments of a longer record.
+   * Returns the start of the first segment to fetch. The standby's last whole record, which ends at
+   * {@code own}, may end before the store begins. That is no gap if the standby also has the WAL in
+   * between, which is the first part of a long record.
    */
   private Lsn startFor(Lsn own) throws IOException {
     if (own.isAtLeast(source.start())) {

@@ -68,8 +68,8 @@ record FetchRoom(ServerContext server, WalFiles wal) {
       }
       removeReplayed(redo);
     }
-    // One segment is enough to go on, because a small volume may still reach the next checkpoint
-    // record one segment at a time.
+    // Room for one segment is enough to go on. Replay may reach the next checkpoint record one
+    // segment at a time, and more WAL can be removed after that.
     if (Volumes.room(wal.directory(), RESERVE_BYTES) < wal.segmentBytes()) {
       throw new IOException(
           ("the volume of %s has no room for more WAL, although all that recovery no longer needs"

@@ -75,7 +75,10 @@ final class FetchedSegments implements Closeable {
     return new Lsn(at);
   }
 
-  /** Fills the current segment with zeros, because PostgreSQL reads no shorter file. */
+  /**
+   * Completes the current segment, if there is one. Its rest is filled with zeros, because
+   * PostgreSQL reads only full-size segments.
+   */
   void finish() throws IOException {
     if (current.isEmpty()) {
       return;

@@ -23,8 +23,10 @@ record HistoryFile(TimelineId timeline, String text) {
   }
 
   /**
-   * Returns the file of an earlier timeline. PostgreSQL makes each file from its parent's, an empty
-   * line and one entry. A timeline that was skipped has an empty file (S5).
+   * Returns the history file of this timeline or an earlier one. PostgreSQL writes each file as a
+   * copy of its parent's file, followed by an empty line and a line for the parent. An ancestor's
+   * file is therefore the text before that ancestor's own line. A timeline number that a promotion
+   * skipped has no such line, and gets an empty file (S5).
    */
   String textOf(TimelineId earlier) {
     return earlier.equals(timeline)

@@ -24,7 +24,7 @@ final class StoreProbe implements AutoCloseable {
   private volatile boolean isClosed;
   private int failures;
 
-  // The first probe is delayed by one step, so that it does not run in the middle of the role
+  // The first probe is delayed by one INTERVAL, so that it does not run in the middle of the role
   // change that made this node a standby.
   private int stepsLeft = 1;
 

@@ -14,8 +14,8 @@ import java.util.Optional;
 public record Lineage(TimelineId timeline, List<WalPosition> forks) {
 
   /**
-   * Returns {@code end}, or the fork at which the history leaves its timeline if that comes
-   * earlier. Returns empty if the timeline is not in the history.
+   * Returns {@code end}, or the fork at which this history leaves the timeline of {@code end} if
+   * that fork comes earlier. Returns empty if that timeline is not in the history.
    */
   public Optional<WalPosition> clip(WalPosition end) {
     return end.timeline().equals(timeline)

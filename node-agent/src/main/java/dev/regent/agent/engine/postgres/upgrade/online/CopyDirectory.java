@@ -143,7 +143,10 @@ record CopyDirectory(ServerContext live, int major) {
     SideServer.kill(files(), path());
   }
 
-  /** Deletes the copy. The locations that the operator made stay, without this version's files. */
+  /**
+   * Deletes the copy. The tablespace and WAL directories that the operator created stay, without
+   * this version's files.
+   */
   void delete() throws JobFailed, IOException {
     if (exists()) {
       kill();

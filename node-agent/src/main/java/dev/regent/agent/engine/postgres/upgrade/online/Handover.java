@@ -128,12 +128,13 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     Publisher next = new Publisher(copy.server());
     next.dropSlots();
     next.createSlots(switches + 1);
-    // The checkpoint gets its own session. runWithin would leave one of the sessions that stay open
-    // with a timeout that is too short for setting many sequences.
+    // The checkpoint gets its own session, because runWithin resets a session to the usual short
+    // timeout. The sessions that stay open need their longer one for setting many sequences.
     try (SqlSession session = copy.server().sessions().fresh()) {
       session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }
-    // This also warms the caches for the markers that are sent while clients wait.
+    // These markers test that the copy keeps up. They also warm the caches for the markers that are
+    // sent later, while clients wait.
     if (!sendMarkers(true)) {
       throw OnlineUpgrade.failed(behind());
     }

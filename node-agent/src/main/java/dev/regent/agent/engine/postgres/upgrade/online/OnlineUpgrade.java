@@ -76,7 +76,8 @@ public final class OnlineUpgrade {
   /**
    * Makes the node ready for an upgrade, and returns the new system identifier.
    *
-   * @param systemId the primary's result; absent on the primary, which creates the new cluster
+   * @param systemId the identifier that this method has returned on the primary; absent on the
+   *     primary itself, which creates the new cluster
    */
   public SystemId prepare(int to, Path binaries, Optional<SystemId> systemId)
       throws JobFailed, IOException {
@@ -134,8 +135,9 @@ public final class OnlineUpgrade {
   }
 
   private boolean isInPlace(OnlinePlan own, Upgrade upgrade) {
-    // This node's count of switches can be lower than the ledger's, because a node takes no part in
-    // undoing a switch that it has not carried out.
+    // This node's count of switches can be lower than the ledger's. If a switch is undone before
+    // this node has carried it out, the ledger counts both the switch and the switch back, and this
+    // node counts neither.
     return own.switches() <= upgrade.switches()
         && ControlFile.systemIdOf(server.files(), server.layout().data())
             .equals(Optional.of(upgrade.activeSystemId()));

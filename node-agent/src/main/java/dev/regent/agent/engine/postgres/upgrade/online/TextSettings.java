@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  * replication.
  *
  * <p>They are stored ("pinned") for Regent's role in each database, which overrides the settings of
- * the server, the database and the role. A connection string would not reach the apply worker, and
- * some versions replace its options with their own.
+ * the server, the database and the role. Options in the subscription's connection string would not
+ * do: they reach only the WAL sender and not the apply worker, and some versions of PostgreSQL
+ * replace them with their own.
  */
 final class TextSettings {
   /**
@@ -52,9 +53,10 @@ final class TextSettings {
   private static final String NO_LIBRARIES = "local_preload_libraries=";
 
   /**
-   * Selects the databases whose WAL senders would load the owner's libraries. Apply workers never
-   * do, and neither do WAL senders from PostgreSQL 15 on. The empty list is stored only in these
-   * databases, because pg_dump writes an invalid statement for it.
+   * Selects the databases whose WAL senders would load the owner's local_preload_libraries. Apply
+   * workers never do, and neither do WAL senders from PostgreSQL 15 on. Regent overrides that
+   * setting with an empty list only in these databases, because pg_dump writes an invalid statement
+   * for such an override.
    */
   static final String WITH_LIBRARIES =
       "SELECT datname FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase,"
