@@ -38,7 +38,8 @@ public record SyncSet(List<NodeId> members, int confirmations) {
   /**
    * Returns the promise that still holds without the given members. All of them may be among the k
    * members that have a write, so k falls by their number. The result {@linkplain #admits admits}
-   * every rule that this set admits, because k falls by as much as |P \ S| can grow.
+   * every rule that this set admits: the number of the rule's standbys that are outside the set
+   * grows by at most as much as k falls.
    */
   public SyncSet without(List<NodeId> leaving) {
     List<NodeId> staying = members.stream().filter(node -> !leaving.contains(node)).toList();

@@ -94,7 +94,10 @@ public sealed interface Command {
   /** Ends the pause (H6). */
   record Resume(String by) implements Command {}
 
-  /** Confirms that the machine of the revoked or resuming primary is off (V1, H6). */
+  /**
+   * Confirms that a primary's machine is off. That primary has either been revoked, or been told to
+   * take the lease again at the end of a pause (V1, H6).
+   */
   record ConfirmFenced(NodeId node, String by) implements Command {}
 
   /** Confirms that a voter's old journal is permanently lost (L6). */
@@ -318,8 +321,8 @@ public sealed interface Command {
   sealed interface OfService extends Command permits ServiceCommand {}
 
   /**
-   * Runs a command at most once: it is not repeated while the ledger has a receipt for the
-   * idempotency key.
+   * Runs a command at most once. The ledger remembers the idempotency keys of the newest commands,
+   * and a command with one of those keys is not run again.
    */
   record Once(Command command, IdempotencyKey key) implements Command {
     @Override

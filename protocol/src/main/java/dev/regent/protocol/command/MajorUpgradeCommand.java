@@ -22,7 +22,10 @@ public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
   /** Starts an upgrade for which every data node has been prepared. */
   record StartUpgrade(UpgradePlan plan, String by) implements MajorUpgradeCommand {}
 
-  /** Ends an upgrade on the old version, unless the point of no return has passed. */
+  /**
+   * Ends an upgrade and keeps the old version. It is refused once the upgrade can no longer be
+   * undone (U4).
+   */
   record AbortUpgrade(String by) implements MajorUpgradeCommand {}
 
   /** The new primary reports that it has updated statistics and extensions. */

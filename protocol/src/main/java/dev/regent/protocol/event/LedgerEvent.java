@@ -89,7 +89,10 @@ public sealed interface LedgerEvent {
    */
   record Genesis(FormationId formation, List<Voter> voters) implements LedgerEvent {}
 
-  /** A candidate won its term, and proposed the highest accepted state again (L3). */
+  /**
+   * A candidate won the election for its term. Its first entry repeats the state with the highest
+   * revision that it found at a majority of the voters (L3).
+   */
   record LeaderElected(NodeId leader) implements LedgerEvent {}
 
   /** Every data directory was empty, so this node creates the database cluster. */
@@ -125,8 +128,9 @@ public sealed interface LedgerEvent {
       implements LedgerEvent {}
 
   /**
-   * The fence program (STONITH) or a named operator confirmed that the machine of the revoked or
-   * resuming holder is off (V1, H6).
+   * The fence program (STONITH) or a named operator confirmed that the machine of this token's
+   * holder is off. That holder has either been revoked, or been told to take the lease again at the
+   * end of a pause (V1, H6).
    */
   record PrimaryFenced(Token token, String by) implements LedgerEvent {}
 
@@ -192,8 +196,8 @@ public sealed interface LedgerEvent {
    * Begins to end a pause. The event is a grant with its own fencing token: the holder takes the
    * lease and leaves PostgreSQL as it is (H6).
    *
-   * @param ttl the maximum TTL from now on. It may differ from the current one only if this event
-   *     directly ends the paused phase (V3).
+   * @param ttl the maximum TTL from now on. It may change only while no lease exists, so a request
+   *     that replaces an unfinished resume must keep the current value (V3).
    */
   record ResumeRequested(Session holder, TimelineId timeline, Lsn position, Optional<Duration> ttl)
       implements LedgerEvent {}

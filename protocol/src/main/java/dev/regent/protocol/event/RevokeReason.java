@@ -12,8 +12,8 @@ public enum RevokeReason {
   /** The primary's own agent says that PostgreSQL does not answer (R1). */
   POSTGRES_UNRESPONSIVE,
   /**
-   * The primary's own agent says that WAL has not reached its disk for the lease's {@code
-   * patience()}, which is at least the suspect time (R5).
+   * The primary's own agent says that WAL has not reached its disk for the time {@code
+   * LeaseTimings.patience()}, which is at least the suspect time (R5).
    */
   POSTGRES_STALLED,
   /**
@@ -27,7 +27,10 @@ public enum RevokeReason {
   SWITCHOVER,
   /** A switchover was aborted after it had been authorized (R3). */
   SWITCHOVER_ABORTED,
-  /** An operator asked for a failover, or confirmed that a resuming primary is off (H6). */
+  /**
+   * An operator asked for a failover, or confirmed that the machine of the primary that was to take
+   * the lease again after a pause is off (H6).
+   */
   OPERATOR,
   /** The chosen node could not be promoted, or another node can be promoted much sooner. */
   PROMOTION_FAILED,

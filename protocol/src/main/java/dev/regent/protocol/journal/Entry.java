@@ -15,11 +15,12 @@ import java.util.Optional;
 /**
  * One ledger entry: the event and the whole state after it (L2).
  *
- * @param previous the revision of the preceding entry, so that the history can be followed backward
- *     past forks
+ * @param previous the revision of the preceding entry. It lets a reader follow the history
+ *     backward, and skip entries that were proposed but that a later leader did not continue from.
  * @param at when the entry was proposed. It is for display, and no decision depends on it.
- * @param turns for each of the newest terms, in order, the revision of the entry from which its
- *     leader continued the ledger (L3); empty in entries that were stored before this field existed
+ * @param turns for each of the newest terms, in order, the revision of the entry from which that
+ *     term's leader continued the ledger (L3); empty in entries that were stored before this field
+ *     existed
  * @param receipts the receipts of the newest commands that had an idempotency key, oldest first. An
  *     older release drops them.
  */
@@ -80,7 +81,10 @@ public record Entry(
             .isPresent();
   }
 
-  /** Compares two entries for L2. Receipts are ignored, because an older release drops them. */
+  /**
+   * Returns whether two entries have the same content, as entries with the same revision must (L2).
+   * Receipts are ignored, because an older release drops them.
+   */
   public boolean isSameAs(Entry other) {
     return other.equals(new Entry(revision, previous, event, state, at, turns, other.receipts));
   }

@@ -27,12 +27,16 @@ public sealed interface JournalEvent {
    */
   record Created(Incarnation incarnation) implements JournalEvent {}
 
-  /** The voter made a promise to a candidate, or to itself before its first Prepare (L1). */
+  /**
+   * The voter promised a candidate to accept no more entries of a term lower than {@code term}. A
+   * candidate also makes this promise to itself, before it asks the other voters (L1).
+   */
   record PromiseMade(Term term, NodeId to) implements JournalEvent {}
 
   /**
-   * An entry was accepted, which raises the promise to its term (L2). In the journal it may be
-   * abridged against the entry that was accepted before it (M18).
+   * The voter accepted an entry, which also counts as a promise of the entry's term (L2). In the
+   * journal, the entry may omit large settings that can be restored from the entry that was
+   * accepted before it (M18).
    */
   record EntryAccepted(Entry entry) implements JournalEvent {}
 

@@ -75,7 +75,8 @@ public sealed interface Desired {
       implements Holding {}
 
   /**
-   * Stop for a switchover to {@code target} (R3), and keep the lease until told to yield.
+   * Stop for a switchover to {@code target} (R3), and keep the lease until the desired state
+   * becomes {@link Yield}.
    *
    * @param immediateOnBound whether to stop in immediate mode if the shutdown takes too long.
    *     Otherwise the switchover is aborted.
@@ -92,8 +93,9 @@ public sealed interface Desired {
    * The state while there is no primary. The node runs in recovery and is not rewound. It
    * disconnects its WAL receiver before it answers a {@link ReportRequest} (S2).
    *
-   * @param successor present if this node is about to be promoted, so that the same reload can
-   *     refuse new readers. Older releases ignore it.
+   * @param successor present if this node is about to be promoted. The configuration reload that
+   *     disconnects the WAL receiver then also closes the server to new clients, which saves the
+   *     promotion a reload. Older releases ignore it.
    */
   record Stand(@JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> successor)
       implements Desired {

@@ -122,16 +122,22 @@ public sealed interface Message
    */
   record Form(long exchange, Entry genesis) implements Message {}
 
-  /** Asks whether the receiver would promise this term. Neither side persists anything (L8). */
+  /**
+   * Asks whether the receiver would promise this term if it got a {@link Prepare}. Neither side
+   * persists anything (L8).
+   */
   record PreVote(Term term, Revision accepted) implements Message {}
 
   /** Says whether the voter would promise. {@code promised} is its last promised term (L8). */
   record PreVoteReply(Term term, boolean granted, Voter voter, Term promised) implements Message {}
 
   /**
-   * A candidate asks a voter to promise its term (L1).
+   * A candidate asks a voter to promise its term, which means that the voter accepts no more
+   * entries of a lower term (L1).
    *
-   * @param handOver whether the leader asked this candidate to stand, which overrides L8 (R7)
+   * @param handOver whether the leader asked this candidate to stand for election (R7). A voter
+   *     then promises even if it has heard from that leader recently, which otherwise makes it
+   *     refuse (L8).
    * @param settings the revision of the candidate's settings if they are large, so that a promise
    *     can leave them out (M18)
    */
@@ -158,7 +164,10 @@ public sealed interface Message
   /** The voter has stored the entry durably (L2). */
   record Accepted(Revision revision, Voter voter) implements Message {}
 
-  /** The voter refuses the entry, because it has a higher promise or entry (L2, L4). */
+  /**
+   * The voter refuses the entry, because it has promised a higher term or has accepted a higher
+   * revision (L2, L4).
+   */
   record AcceptRefused(Revision revision, Term promised) implements Message {}
 
   /** The voter lacks the settings that an abridged entry builds on, and needs it whole (M18). */

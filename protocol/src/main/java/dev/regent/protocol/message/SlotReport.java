@@ -8,13 +8,13 @@ import java.util.Optional;
  * The state of a voter's lease slot, measured on that voter's clock.
  *
  * @param token the token that holds the slot, if one does and is known
- * @param free whether the slot is empty, has expired or was released, so that V1 would admit a new
- *     token
+ * @param free whether the slot is empty, has expired or was released, so that the voter would grant
+ *     the lease to a new token (V1)
  * @param remainingMillis the time until the slot expires; 0 if it is free
  * @param watched the token in the voter's accepted state, whose renewals it watches
  * @param silentMillis the time since the last renewal of {@code watched}
- * @param opinion whether the voter can judge the holder's silence. It cannot for one maximum TTL
- *     plus the suspect time after a restart (V3).
+ * @param opinion whether the voter can judge the holder's silence. After a restart, it cannot do so
+ *     for one maximum TTL plus the suspect time (V3).
  * @param daemonSilentMillis the time since the last renewal by the holder's daemon, as opposed to
  *     its guard. It is empty if the latest renewal came from the daemon, and from a release without
  *     keepers (G7).

@@ -55,9 +55,10 @@ public record SiteState(
   }
 
   /**
-   * Returns the state after an operator has forced this site to take over (X3). A site that takes
-   * back an epoch that it gave away still waits for the WAL up to that handover, unless it is
-   * forced again.
+   * Returns the state after an operator has forced this site to take over (X3). If this site had
+   * itself stopped so that the other one could take over, {@code handOver} is kept, so the new
+   * primary must still have the WAL up to that position. Forcing the takeover a second time drops
+   * that condition.
    */
   public SiteState forced() {
     return at(owns(epoch + 1) ? epoch + 1 : epoch + 2, handOver.filter(_ -> !isActive()));

@@ -98,8 +98,8 @@ final class MemberChange {
   }
 
   /**
-   * Changes a node's tags. This is allowed in any phase, because a node that its tags exclude may
-   * be the only one left.
+   * Changes a node's tags. This is allowed in any phase, even without a primary, because the
+   * operator may have to lift a tag that keeps the only remaining node from being promoted.
    */
   static DatabaseState tagged(DatabaseState state, LedgerEvent.NodeTagged tagged) {
     if (tagged.tags().maintenance()) {
