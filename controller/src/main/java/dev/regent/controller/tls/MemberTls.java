@@ -108,9 +108,10 @@ public final class MemberTls {
   }
 
   /**
-   * Registers an HTTPS connection, so that {@link #closeRevoked} ends it when the node whose key it
-   * has presented is excluded (K6). The connection of a node that is only removed stays open,
-   * because that node may still be waiting for the answer to the remove-node command.
+   * Registers an HTTPS connection, so that {@link #closeRevoked} ends it when an operator locks the
+   * calling node out with {@code regent security exclude} (K6). The connection of a node that is
+   * only removed stays open, because that node may still be waiting for the answer to the
+   * remove-node command.
    */
   public void watchCaller(Closeable connection, SSLSession session) {
     caller(session).ifPresent(node -> callers.put(connection, node));

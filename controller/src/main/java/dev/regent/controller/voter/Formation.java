@@ -83,8 +83,8 @@ final class Formation {
   }
 
   /**
-   * Returns whether the sender's configuration may differ from ours. That is so once the ledger
-   * names the members, and for a node that is about to be added (M8).
+   * Returns whether the sender's configuration is allowed to differ from ours. That is allowed once
+   * the ledger names the members, and for a node that is about to be added (M8).
    */
   private static boolean isNewcomer(Turn turn, NodeId from) {
     return turn.replica()
@@ -215,8 +215,9 @@ final class Formation {
   }
 
   /**
-   * Returns the event that records a replaced voter's new address (M20). That voter keeps sending
-   * hellos until a leader reaches it, so a change of leader loses nothing.
+   * Returns the event that records the new address of a voter whose machine has been replaced
+   * (M20). The leader learns the address from that voter's hellos. The voter keeps sending them
+   * until a leader reaches it, so after a change of leader the new one learns the address too.
    */
   static Optional<LedgerEvent> relocation(Turn turn, DatabaseState state) {
     return relocation(

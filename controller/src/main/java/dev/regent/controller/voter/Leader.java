@@ -159,7 +159,8 @@ final class Leader {
 
   /**
    * Returns whether the agent is due another Instruction. Instructions also serve as the leader's
-   * heartbeat, which the agent must hear several times within the lease's {@code patience()} (R7).
+   * heartbeat. The agent must hear several of them within {@code LeaseTimings.patience()}, the time
+   * after which the two count as out of contact (R7).
    */
   private static boolean misses(Turn turn, Leadership.Leading leading, NodeReport report) {
     Duration often = turn.setup().lease().patience().dividedBy(WORDS_A_SUSPECT_TIME);

@@ -54,8 +54,8 @@ final class OperatorCommands {
       return;
     }
     NodeId leader = following.leader().get();
-    // Leaders report their format from format 7 on, so one that reports none is taken to read
-    // format 6.
+    // A leader reports the newest ledger format that it can read, unless its release predates
+    // format 7. A leader that reports none is therefore taken to read format 6, which is SCHEDULE.
     if (ask.command().format() > turn.upkeep().leaderFormat().orElse(Format.SCHEDULE)) {
       answer(turn, ask, unreadable(List.of(leader), ask.command().format()));
     } else {
@@ -75,8 +75,9 @@ final class OperatorCommands {
   }
 
   /**
-   * Proposes the event of the oldest acceptable command, and returns whether there was one. Older
-   * commands are answered, unless they are still waiting for a check or a delay to end.
+   * Proposes the event of the oldest command that can be carried out now, and returns whether there
+   * was one. Commands ahead of it in the queue get their answer, such as a refusal, unless they are
+   * still waiting for a check of their settings or are being held back (R8).
    */
   static boolean next(Turn turn, RoleView view) {
     for (VoterState.Ask ask : turn.asks()) {
@@ -203,9 +204,10 @@ final class OperatorCommands {
   }
 
   /**
-   * Refuses a change that needs {@code format} while a node may be unable to read it. A lost node
-   * must not block the commands that cope with its loss, such as set-mode (I14). Their formats are
-   * below {@link Format#SCHEDULE}, and every release since 0.2.0 reads them.
+   * Refuses a change that needs this ledger {@link Format} while a node may be unable to read it. A
+   * silent node causes a refusal only from {@link Format#SCHEDULE} on, because a lost node must not
+   * block the commands that cope with its loss, such as set-mode (I14). Those commands use lower
+   * formats, which every release since 0.2.0 reads.
    */
   private static Optional<CommandRules.Verdict.Settled> refusal(Turn turn, int format) {
     return refusal(turn, format, format >= Format.SCHEDULE);
@@ -260,12 +262,14 @@ final class OperatorCommands {
    */
   static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    // From the format SCHEDULE on, non-voting nodes must be able to read the format too. The result
-    // of a hook is recorded without an operator asking for it, and must not lock such nodes out.
+    // From the format SCHEDULE on, non-voting nodes must be able to read the format too. That
+    // format includes the results of hooks, which are recorded without an operator's command. Such
+    // an entry must not lock out a node that cannot read it.
     List<NodeId> readers =
         format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
-    // No journal is written in the format VOLUMES. A node that has not answered can therefore read
-    // the entries later, and must not block the recovery that needs this format.
+    // The format VOLUMES only decides whether a command is allowed, and no journal is written in
+    // it. A node that has not answered can therefore still read the entries later. It must not
+    // block the commands that need this format, such as the undoing of a failed upgrade.
     boolean isStored = format != Format.VOLUMES;
     return leading.committed().state().format() >= format
         ? List.of()

@@ -52,9 +52,10 @@ public final class PermitRules {
   }
 
   /**
-   * Returns the lease slot after a restart, from a permit that the voter left open before it. The
-   * permit shows which token holds the slot, so that token need not wait (V3). Every other token
-   * waits for the maximum TTL and for the keeper's last extension.
+   * Returns the lease slot after a restart, from a permit that was still open when the voter
+   * stopped. The permit shows which token holds the slot, so that token can be renewed at once
+   * (V3). Every other token waits until the maximum TTL has passed and the keeper's last extension
+   * has expired.
    */
   private static LeaseSlot afterRestart(VoterState voter, Extension extension, MonotonicTime now) {
     PermitTerms terms = extension.terms();
@@ -66,7 +67,10 @@ public final class PermitRules {
         .orElse(new LeaseSlot.Unknown(until));
   }
 
-  /** Returns the accepted phase, if the permit is this voter's own in its current voter set. */
+  /**
+   * Returns the phase in the voter's accepted state. The result is empty unless the permit was
+   * issued by the voter's current incarnation, under the current voter set.
+   */
   private static Optional<Phase> issuedIn(VoterState voter, PermitTerms terms) {
     Replica replica = voter.replica();
     return replica

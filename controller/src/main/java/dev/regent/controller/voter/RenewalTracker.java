@@ -10,8 +10,8 @@ import java.util.Optional;
  * silent (R1).
  *
  * @param since the time of the last renewal, or from which silence is counted
- * @param opinionFrom the time before which the voter started too recently to judge the holder's
- *     silence (V3)
+ * @param opinionFrom the time from which the voter has been running long enough to judge the
+ *     holder's silence (V3)
  * @param told whether the leader has been told that the silence exceeded the suspect time
  * @param daemonSince like {@code since}, but without the renewals that the holder's guard made at
  *     the keeper (G7)
@@ -22,7 +22,10 @@ public record RenewalTracker(
     MonotonicTime opinionFrom,
     boolean told,
     MonotonicTime daemonSince) {
-  /** Creates a tracker that has seen no later renewal at the keeper. */
+  /**
+   * Creates a tracker whose keeper has made no renewal after {@code since}, so that {@code
+   * daemonSince} is the same time.
+   */
   public RenewalTracker(
       Optional<Token> token, MonotonicTime since, MonotonicTime opinionFrom, boolean told) {
     this(token, since, opinionFrom, told, since);

@@ -182,7 +182,8 @@ final class RoleControl {
 
   /**
    * Asks the switchover target to report immediately, because no node is serving now (R3). An
-   * upgrade, in which the holder is its own target, waits for every standby (U2).
+   * upgrade stops the primary like a switchover, but names the holder itself as the target. It
+   * needs the position of every standby (U2), so all of them are asked.
    */
   private static void hurryTarget(
       Turn turn, Phase.SwitchingOver switching, Revision revision, Lsn end) {

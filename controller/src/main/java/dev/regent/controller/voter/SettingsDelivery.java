@@ -60,8 +60,8 @@ final class SettingsDelivery {
   }
 
   /**
-   * Sends the whole entry, but again only after the voter has answered a later heartbeat. The last
-   * transfer has then arrived or been lost.
+   * Sends the whole entry. After one transfer, the next is sent only when the voter has answered a
+   * heartbeat that was sent later, because the earlier transfer has by then arrived or been lost.
    */
   private static void sendWhole(Turn turn, Leadership.Leading leading, NodeId node) {
     MonotonicTime last = transfers(turn).voters().get(node);

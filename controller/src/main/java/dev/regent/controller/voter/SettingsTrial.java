@@ -16,8 +16,8 @@ import java.util.TreeMap;
 
 /**
  * Asks every data node that reports and is not in maintenance to check new settings before they are
- * proposed, so that an invalid value does not reach a running server (M14, M16). A check ends with
- * the leader's term.
+ * proposed, so that an invalid value does not reach a running server (M14, M16). If the leader
+ * steps down during a check, the command is refused.
  */
 final class SettingsTrial {
   /**

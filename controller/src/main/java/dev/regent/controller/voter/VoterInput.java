@@ -17,8 +17,8 @@ public sealed interface VoterInput {
    * The journal has been read. This is the first input after each start.
    *
    * @param fresh the random incarnation to use if the voter starts a new journal
-   * @param mark the high-water mark that is stored outside the journal (L6). It is absent if an
-   *     older release ran last.
+   * @param mark how far the journal had come according to a separate file, which reveals a journal
+   *     that has been rolled back (L6). It is absent if an older release ran last.
    */
   record Recovered(Incarnation fresh, Optional<HighWaterMark> mark) implements VoterInput {}
 

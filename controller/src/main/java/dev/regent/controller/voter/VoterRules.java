@@ -32,7 +32,8 @@ public final class VoterRules {
 
   /**
    * Returns the state at startup of a voter that has certainly granted no lease since {@code
-   * silentSince}. The wait after a restart is counted from that time (V3).
+   * silentSince}. A restarted voter treats its lease slot as taken for one maximum TTL (V3), and
+   * that wait is counted from {@code silentSince}.
    */
   public static VoterState initial(
       VoterSetup file, Replica recovered, MonotonicTime now, MonotonicTime silentSince) {

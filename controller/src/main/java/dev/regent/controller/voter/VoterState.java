@@ -130,7 +130,10 @@ public record VoterState(
     return leadership instanceof Leadership.Leading;
   }
 
-  /** Returns the high-water mark to store outside the journal, once a journal exists (L6). */
+  /**
+   * Returns the {@link HighWaterMark}, which is stored outside the journal to detect a rollback
+   * (L6). The result is empty until a journal exists.
+   */
   public Optional<HighWaterMark> mark() {
     return replica
         .incarnation()

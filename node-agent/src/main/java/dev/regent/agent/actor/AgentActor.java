@@ -140,8 +140,9 @@ public final class AgentActor {
   }
 
   /**
-   * Probes again soon while clients wait for the standbys to catch up (R6), which usually takes
-   * only a fraction of the time between two regular probes.
+   * Probes again soon while a newly promoted primary admits no clients because its standbys have
+   * yet to catch up (R6). That usually takes only a fraction of the time between two regular
+   * probes.
    */
   private void probeSoonIfClientsWait() {
     if (!Agent.awaitsStandbys(state)) {

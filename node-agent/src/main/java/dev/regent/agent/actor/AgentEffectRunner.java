@@ -193,7 +193,7 @@ final class AgentEffectRunner {
     }
   }
 
-  /** Runs a job. An unexpected exception from the engine is reported as a failure of the job. */
+  /** Runs a job. An unexpected exception is reported as a failure of the job. */
   private JobResult outcome(Job job) {
     try {
       Optional<JobResult> refusal =

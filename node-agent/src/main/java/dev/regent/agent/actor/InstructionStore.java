@@ -8,8 +8,8 @@ import java.util.Optional;
  * the lease before it hears from the leader (H3, L5). It need not survive a reboot, because a
  * session does not.
  *
- * <p>The stored Instruction may be outdated or missing, so the reader must compare it with the
- * guard's revision.
+ * <p>The stored Instruction may be outdated or missing, so the caller must compare its revision
+ * with the last obeyed revision, which the guard holds.
  */
 public interface InstructionStore {
   /** Returns the stored Instruction, if it can be read. */

@@ -1,6 +1,6 @@
 /**
- * The actor that connects the agent's decisions to the clock, the guard, the engine and the
- * network.
+ * The actor that connects the agent's decisions to the clock, the guard, the network and the {@link
+ * dev.regent.agent.engine.Engine}, which manages the PostgreSQL server.
  */
 @NullMarked
 package dev.regent.agent.actor;

@@ -20,7 +20,8 @@ public interface SubCommand {
   String usage();
 
   /**
-   * Returns the forms of the command that the shell completion offers. A command need not have any.
+   * Returns the syntax of each form of the command, such as one for each subcommand. The shell
+   * completion offers their options. The list may be empty.
    */
   default List<Syntax> forms() {
     return List.of();

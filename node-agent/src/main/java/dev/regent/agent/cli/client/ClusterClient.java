@@ -186,8 +186,9 @@ public final class ClusterClient {
   }
 
   /**
-   * Returns a client that leaves out the witnesses of a secured cluster, whatever role they claim.
-   * Use it to send a secret, and to read what a data node will sign or act on.
+   * Returns a client that leaves out the witnesses of a secured cluster. It goes by the local
+   * configuration, and not by the role that a node claims. A witness is trusted less than a data
+   * node, so use this client to send a secret, and to read what a data node will sign or act on.
    */
   public ClusterClient withoutWitnesses() {
     return without(node -> node.role() == NodeRole.WITNESS);

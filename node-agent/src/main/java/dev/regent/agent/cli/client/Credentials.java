@@ -56,8 +56,9 @@ record Credentials(Optional<MemberTls> key, Optional<String> token) {
   }
 
   /**
-   * Returns how to reach each node that is not excluded. If an API token is used, witnesses are
-   * left out, because an attacker who controls a witness could steal the token.
+   * Returns how to reach each node, except those that {@code regent security exclude} has locked
+   * out. If an API token is used, witnesses are left out too, because an attacker who controls a
+   * witness could steal the token.
    */
   Map<URI, HttpTransport.Way> ways(LoadResult.Loaded settings) {
     Map<URI, HttpTransport.Way> ways = new LinkedHashMap<>();

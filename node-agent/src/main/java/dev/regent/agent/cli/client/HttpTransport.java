@@ -62,7 +62,8 @@ public final class HttpTransport implements AutoCloseable {
 
   /**
    * Returns a transport that reuses the connections of its reads, and that must be closed. A
-   * command polls during a role change, and a TLS handshake for each read would prolong the outage.
+   * command polls during a role change. A TLS handshake for each read would take CPU time from that
+   * change, and so prolong the outage.
    */
   public HttpTransport keepingConnections() {
     return new HttpTransport(ways, token, true);
@@ -177,7 +178,11 @@ public final class HttpTransport implements AutoCloseable {
         .orElse("");
   }
 
-  /** {@link URI} finds no host or port if the name's last label begins with a digit. */
+  /**
+   * Returns the host of a node's address. {@link URI} finds no host or port in a name whose last
+   * label begins with a digit, such as {@code db.1dc}, so the host is then taken from the
+   * authority.
+   */
   public static String host(URI node) {
     return Optional.ofNullable(node.getHost())
         .orElseGet(() -> node.getAuthority().replaceFirst(":\\d+$", ""));

@@ -49,8 +49,8 @@ public record NodeActions(ClusterClient nodes) {
   }
 
   /**
-   * Returns a client for the data nodes that a command's options select, which uses their current
-   * keys.
+   * Returns a client for the data nodes that a command's options select. The configuration is read
+   * again on each call, so the client knows the keys that the nodes have now.
    */
   public static NodeActions onDataNodes(Arguments arguments, Terminal terminal) throws IOException {
     return switch (NodeAddresses.of(arguments, terminal)) {

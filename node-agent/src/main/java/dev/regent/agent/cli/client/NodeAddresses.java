@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Determines which nodes a command contacts. */
 public final class NodeAddresses {
-  /** The file in which a running demo lists its nodes' addresses, one per line. */
+  /** The file in which a running {@code regent demo} lists its nodes' addresses, one per line. */
   public static final Path DEMO = Path.of(".regent", "demo", "urls");
 
   static final String ENVIRONMENT = "REGENT_URL";

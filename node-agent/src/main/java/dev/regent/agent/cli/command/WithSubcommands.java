@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 /**
  * A command that has subcommands, and that runs {@code plain} if none is named.
  *
- * @param isEarlierForm recognizes arguments of {@code plain} that only look like those of a
- *     subcommand
+ * @param isEarlierForm recognizes arguments that are meant for {@code plain} although their first
+ *     word is the name of a subcommand, as in {@code regent token list --role reader}, which
+ *     creates a token named "list"
  */
 public record WithSubcommands(
     ParsedCommand plain, List<? extends ParsedCommand> parts, Predicate<List<String>> isEarlierForm)

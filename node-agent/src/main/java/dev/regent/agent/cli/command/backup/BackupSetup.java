@@ -61,8 +61,8 @@ record BackupSetup(
       return outcome.end(
           End.REFUSED, "backups can be set up only while a primary serves; see regent status");
     }
-    // A dry run comes before the repository is checked, so that a refusal by the coordinator, as
-    // for a node of an older release, is reported first.
+    // The command is first sent as a dry run, before the repository is checked. If the coordinator
+    // refuses it, for example because a node runs an older release, that is reported first.
     CommandCall trial = configure(RepositoryChecks.name(repository), true);
     if (request().nodes().command(trial.path(), trial.body()) instanceof NodeReply.Answered answer
         && answer.isRefused()) {

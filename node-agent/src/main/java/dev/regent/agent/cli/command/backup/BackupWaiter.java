@@ -88,7 +88,8 @@ final class BackupWaiter {
                   End.DONE,
                   "the backup %s is complete".formatted(ended.get().shown("label"))));
     }
-    // No backup is ordered if only the keys of the same repository have changed.
+    // The status has neither a result nor a running backup. That is normal if the setup has only
+    // changed the credentials of the same repository, because no backup is ordered then.
     return backups.object("running").isPresent()
         ? Optional.empty()
         : Optional.of(waiter.confirm(ordered, "backups go to " + backups.shown("repository")));

@@ -156,7 +156,7 @@ final class CompletionWaiter {
         .orElse("see regent history");
   }
 
-  /** Finds an event of an operation. All nodes are asked if the first one's history lacks it. */
+  /** Finds an event of an operation. All nodes are asked if the first answer lacks that event. */
   static Optional<JsonObject> entry(ClusterClient nodes, String operation, String event) {
     Function<Stream<ClusterClient.Read>, Optional<JsonObject>> search =
         reads ->

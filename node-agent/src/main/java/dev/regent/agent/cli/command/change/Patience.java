@@ -15,8 +15,8 @@ import java.util.Optional;
  */
 public final class Patience {
   /**
-   * A step that has not passed its highest byte count still counts as advancing if its last sign of
-   * progress is more recent than this.
+   * A step whose byte count has not exceeded its earlier maximum still counts as advancing if it
+   * has run for longer than any earlier attempt, and has shown progress within this time.
    */
   private static final long RECENT_MILLIS = 5_000;
 

@@ -15,7 +15,10 @@ public final class ReplacementWait {
   private static final Duration CONNECT_LIMIT = Duration.ofMinutes(2);
   private static final Duration RETRY = Duration.ofMillis(500);
 
-  /** The reasons that name no failing node, and that only another command can end. */
+  /**
+   * Matches those reasons for a cluster not being redundant that name no failing node, and that
+   * only another command of the operator can remove.
+   */
   private static final String NEEDS_OPERATOR =
       "\\S+ is drained|no other node may become the primary|the cluster has only .*";
 
@@ -47,8 +50,9 @@ public final class ReplacementWait {
    * @param before any earlier status
    */
   public int await(JsonObject before) {
-    // Until the ledger lists the members, each daemon uses the addresses that it started with. A
-    // reload is the most harmless command that makes the ledger list them.
+    // Until the ledger lists the members, each daemon keeps using the addresses that it started
+    // with, which may not include the new machine's. A reload is the most harmless command that
+    // makes the ledger list the members.
     before
         .text("primary")
         .ifPresent(primary ->
@@ -107,10 +111,17 @@ public final class ReplacementWait {
         : new CompletionCondition.Progress.Going();
   }
 
-  /** Returns whether the node works, and waiting for it cannot make the cluster redundant. */
+  /**
+   * Returns whether the wait for the node is over although the cluster is not redundant. That is so
+   * if the reasons blame only other nodes, or if they need an operator's command, such as one that
+   * ends a drain or this node's maintenance.
+   *
+   * @param reasons why the cluster is not redundant, according to the status
+   */
   static boolean isFinished(String node, List<String> reasons) {
     String text = String.join("; ", reasons);
-    // The lost machine is still called the primary until the failover has begun.
+    // If the lost machine was the primary, the status keeps calling this node the primary until the
+    // failover has begun. The replacement is not finished then.
     if (text.contains("the primary %s ".formatted(node))) {
       return false;
     }

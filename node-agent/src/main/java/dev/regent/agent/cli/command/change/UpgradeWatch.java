@@ -92,7 +92,8 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
 
   /**
    * Resumes waiting for the upgrade in this status, which an earlier command has started or
-   * switched.
+   * switched. It fails at once if, in an online upgrade, a node warns that its server with the
+   * other major version is not replicating.
    */
   int followAgain(JsonObject status, Function<JsonObject, Progress> judgement) {
     JsonObject upgrade = status.object("upgrade").orElseThrow();

@@ -81,7 +81,7 @@ public final class DrillCommand extends DatabaseCommand {
 
   /**
    * Always uses the nodes of this machine's configuration, so that neither {@code REGENT_URL} nor a
-   * running demo can redirect the drill.
+   * running {@code regent demo} can redirect the drill.
    */
   @Override
   protected NodeAddresses.Found nodes(Arguments arguments, Terminal terminal) {

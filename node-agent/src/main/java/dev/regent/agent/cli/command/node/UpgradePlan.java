@@ -10,8 +10,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The order of a rolling upgrade: witnesses, then standbys, then primaries, which switch over
- * first. Writes therefore stop only during a switchover.
+ * The order in which the nodes get a new release of Regent: witnesses, then standbys, then
+ * primaries, which switch over first. Writes therefore stop only during a switchover.
  *
  * @param release the release that all nodes are to run
  * @param nodes the nodes in the order of their upgrades
