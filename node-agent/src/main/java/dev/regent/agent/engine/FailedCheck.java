@@ -9,8 +9,8 @@ import java.util.Set;
  * Decides what a failed health check proves about a server whose postmaster is running (R9).
  *
  * <p>An SQL error counts as an answer. The server that sent it is alive and may be serving its
- * clients, and the cause is often in the catalogs, so every other node has the same problem. A
- * server is considered unresponsive only if it does not answer.
+ * clients. The cause is often in the catalogs, which every other node has too, so a failover would
+ * not help. A server is considered unresponsive only if it does not answer.
  *
  * @param state the SQLSTATE of the failure
  * @param lastAnswer what this postmaster showed in its last successful check

@@ -38,9 +38,10 @@ public sealed interface Job {
   record Start() implements Job {}
 
   /**
-   * Stops the WAL receiver, and promises that the server will follow no primary older than the next
-   * fencing token. A standby must make this promise before its position counts in a failover (S2).
-   * The promise is stored on disk as the cut marker before the job ends, and survives restarts.
+   * Stops the WAL receiver, and promises that the server will receive no more WAL from any earlier
+   * primary. A standby must make this promise before its WAL position counts in a failover (S2).
+   * Before the job ends, the promise is stored with {@code revision} in a file, the cut marker, so
+   * it survives restarts.
    *
    * @param closes whether the job also refuses new clients, which saves the promotion a reload
    */
@@ -216,14 +217,20 @@ public sealed interface Job {
   /** Makes the server reload its configuration files. */
   record Reload(Revision ordered) implements Ordered {}
 
-  /** Does a task of a restore (B3, B4). It leaves the server stopped if it changes anything. */
+  /**
+   * Does one step of a point-in-time restore, such as putting the restored copy in place of the
+   * data directory (B3, B4). It leaves the server stopped if it changes anything.
+   */
   record RestoreStep(Revision ordered, NodeTask.Kind kind) implements Ordered {}
 
   /** Does this node's part of one stage of an upgrade of PostgreSQL (U1 to U4). */
   record UpgradeStep(Kind kind, Upgrade upgrade) implements Ordered {
     /** What is to be done. Only {@link #SWITCH} changes the data directory. */
     public enum Kind {
-      /** As the primary that is about to stop, check again and list the relations. */
+      /**
+       * As the primary that is about to stop, repeat the checks for obstacles to the upgrade, and
+       * list the relations.
+       */
       INVENTORY,
       /** As the stopped primary, run pg_upgrade on a copy of the catalogs. */
       CONVERT,

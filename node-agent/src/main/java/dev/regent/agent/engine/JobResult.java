@@ -17,8 +17,8 @@ public sealed interface JobResult {
   record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) implements JobResult {}
 
   /**
-   * The synchronous rule is in force for every backend, and {@code x} is the insert LSN that was
-   * read after that (S1).
+   * The {@link SyncRule} is in force for every backend, and {@code x} is the insert LSN that was
+   * read after it took effect (S1).
    */
   record SyncInForce(Revision revision, SyncRule rule, Lsn x) implements JobResult {}
 
@@ -33,7 +33,8 @@ public sealed interface JobResult {
    */
   record Failed(ProblemCode code, String message, boolean retry) implements JobResult {
     /**
-     * Prepares the message for logging, because it may quote PostgreSQL's log or a tool's output.
+     * Hides secrets in the message and limits its length, because it may quote PostgreSQL's log or
+     * a tool's output.
      */
     public Failed {
       message = MessageText.forReaders(message);

@@ -9,7 +9,7 @@ import java.time.Instant;
  * not.
  */
 public interface ManagedEngine extends Engine {
-  /** Returns the warnings to which the checks of this node report. */
+  /** Returns this node's warnings, which its checks set and clear. */
   Warnings warnings();
 
   /**

@@ -34,8 +34,9 @@ public record NodeDirectories(Path state, Path run, Path log) {
 
   /**
    * Waits until the volumes of the data, state and log directories are mounted, so that nothing is
-   * created under an empty mount point. A database whose guard's socket exists is skipped, because
-   * its volume must already be mounted.
+   * created under an empty mount point. A database is skipped if its guard's socket exists, because
+   * a guard has then run since the last boot, and the volume must already be mounted. The method
+   * does not wait at all if no database remains, or if systemd did not start the daemon.
    */
   public void awaitVolumes(LoadResult.Loaded settings) throws Refused {
     List<Path> directories = new ArrayList<>();

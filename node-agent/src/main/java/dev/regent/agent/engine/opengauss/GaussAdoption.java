@@ -125,8 +125,9 @@ public final class GaussAdoption {
   }
 
   /**
-   * Starts the server in its recorded role, removes Regent's ownership marker and notes, and
-   * returns the start command.
+   * Starts the server in the role that {@link #handBack} recorded, and returns the start command.
+   * It also deletes Regent's ownership marker, and the files in which Regent kept that role and the
+   * earlier settings.
    */
   public String startPlain() throws IOException {
     String role = RawText.decode(server.files().readBytes(roleNote()));

@@ -23,7 +23,8 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
   private static final Duration LIMIT = Duration.ofDays(2);
 
   /**
-   * The files that belong to one node, and that {@code gs_ctl build} does not copy (IsSkipPath).
+   * The files that belong to one node, and that {@code gs_ctl build} does not copy (IsSkipPath in
+   * openGauss's source).
    */
   private static final String OWN_FILES = "{postgresql.conf,server.*,*.pem,*.crl}";
 

@@ -29,7 +29,7 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
 
   /**
    * The settings that make commits wait for the standbys. With any other value of one of them, a
-   * commit does not wait (SyncRepWaitForLSN).
+   * commit does not wait (SyncRepWaitForLSN in openGauss's source).
    */
   private static final Map<String, String> WAITING =
       Map.of(
@@ -108,8 +108,9 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   /**
-   * Writes the {@code pg_hba.conf} rules. When closed, they admit only the server's own user on its
-   * Unix socket. Standbys need no rule.
+   * Writes the {@code pg_hba.conf} rules. Unless {@code open} is set, they admit only the server's
+   * own user on its Unix socket. Standbys need no rule, because a primary admits the nodes in its
+   * {@code replconninfo} settings (see {@link GaussLinks}).
    */
   void writeRules(boolean open) throws IOException {
     String own = "local all \"%s\" trust\n".formatted(server.helpers().userName());

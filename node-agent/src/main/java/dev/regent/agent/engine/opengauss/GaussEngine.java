@@ -130,9 +130,9 @@ public final class GaussEngine implements ManagedEngine {
   }
 
   /**
-   * Only warns about a data node that has no {@code replconninfo} setting here (see {@link
-   * GaussLinks}). A primary admits every node in those settings without a password, so they are
-   * derived from this node's own configuration file alone.
+   * Warns about a data node that has no {@code replconninfo} setting here (see {@link GaussLinks}),
+   * but does not add one. A primary admits every node in those settings without a password, so they
+   * are derived from this node's own configuration file alone, and never from the ledger.
    */
   @Override
   public void setDataNodes(List<DataNodeSettings> dataNodes) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 /**
  * The text of a {@code postgresql.conf}. Regent writes its values directly into this file, once
  * each, because {@code gs_ctl build} parses the file itself and refuses includes
- * (check_nested_pgconf).
+ * (check_nested_pgconf in openGauss's source).
  *
  * @param text one character for each byte, since comments may be in any encoding
  */

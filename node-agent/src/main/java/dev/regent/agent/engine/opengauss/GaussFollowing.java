@@ -15,10 +15,10 @@ import java.util.Optional;
 /**
  * Makes a server a standby, using either its present data or a new copy (D1, D2).
  *
- * <p>openGauss itself compares the last local record with the primary's, and neither streams nor
- * acknowledges WAL if they differ (IdentifyConsistence). It reports the same verdict for a standby
- * that has diverged, is ahead or is too far behind. It keeps that verdict until a restart, even if
- * the primary changes (HasBuildReason).
+ * <p>openGauss itself compares the last local WAL record with the primary's, and neither streams
+ * nor acknowledges WAL if they differ (IdentifyConsistence in its source). It reports the same
+ * mismatch whether the standby has diverged, is ahead or is too far behind. It keeps reporting that
+ * mismatch until a restart, even if the primary changes (HasBuildReason).
  */
 final class GaussFollowing {
   private static final List<String> UNFIT = List.of("WAL segment removed", "Timeline not matched");

@@ -39,8 +39,9 @@ record GaussLinks(List<Link> links) {
   }
 
   /**
-   * Returns a link to each peer. A link from the file that predates Regent is kept with its ports.
-   * A new link uses the server's port plus one.
+   * Returns a link to each peer. If {@code before}, the configuration that the server had before
+   * Regent managed it, has a link to that peer, the link is kept with its ports. A new link uses
+   * each server's port plus one.
    */
   static GaussLinks of(PostgresSettings settings, GaussFile before) throws IOException {
     List<Link> links = new ArrayList<>();

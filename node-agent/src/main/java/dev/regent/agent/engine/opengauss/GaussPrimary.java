@@ -15,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 
-/** Promotes a server, applies its synchronous rule, and stops it for a switchover. */
+/**
+ * Promotes a server, sets the standbys for which its commits wait, and stops it for a switchover.
+ */
 record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recovery) {
   private static final Duration PROMOTION_LIMIT = Duration.ofSeconds(20);
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(5);
@@ -66,9 +68,10 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   }
 
   /**
-   * Applies a synchronous rule and proves that it is in force (S1). As in PostgreSQL, the
-   * checkpointer sets the shared flag that makes commits wait. A WAL sender has read the rule once
-   * it has sent WAL that was written after the reload.
+   * Sets {@code synchronous_standby_names} from the job's rule, and proves that the setting is in
+   * force (S1). As in PostgreSQL, the checkpointer sets the shared flag that makes commits wait, so
+   * a checkpoint is run after the reload. A WAL sender has read the setting once it has sent WAL
+   * that was written after the reload.
    */
   JobResult apply(Job.ApplySync job) throws JobFailed, IOException {
     requirePrimary();
@@ -126,8 +129,9 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
       throw JobFailed.stop(
           ProblemCode.NOT_SHUT_DOWN, "openGauss did not shut down cleanly; its state is " + state);
     }
-    // A standby's position is always the end of a record. If it is past the start of the shutdown
-    // checkpoint, the standby therefore has the whole record.
+    // Report one byte past the start of the shutdown checkpoint record instead of its end. A
+    // standby's position is always the end of a record, so a standby that has reached this LSN has
+    // the whole record.
     return new JobResult.Stopped(new Lsn(control.getLong(CHECKPOINT_OFFSET) + 1));
   }
 

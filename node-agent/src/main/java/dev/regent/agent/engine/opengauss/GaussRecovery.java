@@ -85,7 +85,8 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
             "hba_file=" + server.layout().hba(),
             "hot_standby=on",
             "restart_after_crash=off",
-            // Otherwise the primary's postgresql.conf replaces this one (firstSynchStandbyFile).
+            // Otherwise openGauss replaces this server's postgresql.conf with the primary's
+            // (firstSynchStandbyFile in its source).
             "sync_config_strategy=none_node")
         .forEach(setting -> command.addAll(List.of("-c", setting)));
     return command;

@@ -56,7 +56,7 @@ record GaussServer(
 
   /**
    * Returns a command line with the variables that the openGauss installer puts into the user's
-   * profile (getGaussHome).
+   * profile (getGaussHome in openGauss's source).
    */
   List<String> command(String program, String... arguments) {
     Path home = settings.binDirectory().resolveSibling(".").normalize();

@@ -67,7 +67,10 @@ record GaussStatus(
     }
   }
 
-  /** Returns whether the server is writable and its commits obey a synchronous rule. */
+  /**
+   * Returns whether the server is writable and its commits wait as {@code
+   * synchronous_standby_names} demands. A writable server in the role Normal ignores that setting.
+   */
   boolean isPrimary() {
     return !inRecovery && role.equals("Primary");
   }

@@ -20,8 +20,9 @@ import java.util.Optional;
  */
 final class FollowJob {
   /**
-   * How long a repeated job waits before it acts. If the stream ended because the primary stopped,
-   * the role change cancels the job during this wait.
+   * How long a job waits before it acts if it repeats the last successful one, as happens when the
+   * stream of WAL has ended. If the stream ended because the primary stopped, the change of primary
+   * cancels the job during this wait.
    */
   private static final Duration ROLE_CHANGE_FIRST = Duration.ofMillis(200);
 

@@ -174,15 +174,16 @@ final class JobDispatcher {
   }
 
   private void restoreStep(Job.RestoreStep step) throws JobFailed, IOException {
-    // After every step except the archiving of the last WAL, do not delay the start: if the
-    // restored copy is on this node, clients are waiting for it.
+    // Cancel the delay of the next start, unless this step only archives the last WAL. After the
+    // other steps, the restored copy may be on this node, and then clients are waiting for its
+    // start.
     hasSuccessor &= step.kind() == NodeTask.Kind.ARCHIVE_LAST_WAL;
     new RestoreSwap(server).run(step);
   }
 
   private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
-    // After every step except the inventory, do not delay the start: no other node is being
-    // promoted, and clients wait for this one.
+    // Cancel the delay of the next start, unless this step is the inventory. After the other steps,
+    // no other node is being promoted, and clients are waiting for this server.
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
     quiet.begin();
     try {

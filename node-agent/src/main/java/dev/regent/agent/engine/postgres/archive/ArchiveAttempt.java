@@ -40,8 +40,9 @@ record ArchiveAttempt(
     if (row.getFirst().equals("off") || (command.isBlank() && !hasLibrary)) {
       return Optional.of("Archiving is not set up on this node; set it up, or delete the files.");
     }
-    // Use a primary's archiver unless pgBackRest archives asynchronously. A file cannot be
-    // withdrawn from its background process, so Regent then runs archive_command itself.
+    // On a primary, let PostgreSQL's archiver do the work. The exception is asynchronous archiving
+    // by pgBackRest, because a file that its background process has picked up cannot be withdrawn.
+    // Regent then runs archive_command itself, as it does on a standby.
     if (row.getLast().equals("f")
         && (hasLibrary || !new BackgroundPush(server.layout()).isEnabled())) {
       return onPrimary(file);
@@ -70,10 +71,11 @@ record ArchiveAttempt(
   /**
    * Passes the file to this primary's archiver, and returns why it must still be kept, if it must.
    *
-   * <p>The former primary may already have archived a file that this node received. Such a file
-   * counts as archived if the archive refuses it, accepts a new segment, and refuses the file
-   * again. This does not apply to a file that is known to be missing from the archive, such as the
-   * former primary's own copy.
+   * <p>The former primary may already have archived a file that this node received, and many
+   * archives refuse a second copy with the same error as during an outage. To rule out an outage,
+   * the file counts as archived only if the archive refuses it, then accepts a new segment, and
+   * then refuses the file again. A file that is known to be missing from the archive, because this
+   * node's own archiver had not archived it, is kept however often it is refused.
    */
   private Optional<String> onPrimary(Path file) throws JobFailed, IOException {
     PrimaryArchiver archiver = new PrimaryArchiver(server, session);

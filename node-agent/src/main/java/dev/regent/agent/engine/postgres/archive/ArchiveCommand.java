@@ -23,8 +23,9 @@ record ArchiveCommand(ServerContext server, String command) {
   /** Runs the command as PostgreSQL's user in the data directory, as the archiver would. */
   void run(Path file) throws JobFailed, IOException {
     String name = UnarchivedWal.name(file);
-    // A path with special characters is replaced by one through a file descriptor, because the
-    // command may or may not quote %p.
+    // If the path has characters that are special to a shell, %p becomes a path through
+    // /proc/self/fd instead. Quoting is not possible, because the command may or may not have its
+    // own quotes around %p.
     String path =
         PLAIN_PATH.matcher(file.toString()).matches() ? file.toString() : "/proc/self/fd/9/" + name;
     String expanded =

@@ -19,8 +19,8 @@ import java.util.List;
  *
  * <p>With {@code archive_mode = on}, a standby marks each segment that it receives as archived.
  * After its promotion it would skip the segments that the old primary had not archived, and a
- * restore would end at that gap. The standby therefore notes the primary's position beside its data
- * directory, and archives everything after it.
+ * restore would end at that gap. The standby therefore records the primary's position in a file
+ * beside its data directory. Once it is promoted, it archives all WAL after that position.
  *
  * <p>Source: XLogWalRcvClose in walreceiver.c; the same in 13 to 18.
  */
@@ -82,7 +82,8 @@ public record ArchivePosition(ServerContext server) {
     }
     long segmentBytes = FlushPosition.segmentBytes(own);
     Lsn next = new Lsn(WalFiles.startOf(last, segmentBytes).value() + segmentBytes);
-    // The archiver takes the history file of a timeline before its segments.
+    // The archiver takes the history file of a timeline before its segments, so the history files
+    // up to the timeline of the last archived segment are in the archive too.
     TimelineId archived = WalFiles.timelineOf(last);
     if (archived.equals(TimelineId.NONE)) {
       archived = history.ownerOf(next);

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Records which files of {@link UnarchivedWal} this node has archived, for the other data nodes to
  * read. Each such record is called a receipt. Two nodes may keep the same file, and many archives
- * refuse the second copy with the same error as during an outage.
+ * refuse the second copy with the same error as during an outage. The receipt tells the second node
+ * that it can delete its copy.
  */
 record ArchiveReceipts(ServerContext server, SystemId systemId) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveReceipts.class);

@@ -55,8 +55,9 @@ public final class ArchiverPause {
       throw behind();
     }
     boolean isSlow = !isArchived(last) || server.waits().passed(start, QUICK);
-    // Commit once more. If an upgrade ends this archive, recovery needs a later commit to recognize
-    // the archive's last restorable time as a target.
+    // Commit once more. Recovery recognizes a target time only when it finds a later commit. If an
+    // upgrade follows, this archive gets no further commits, and its last restorable time could
+    // otherwise not be reached.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
   }

@@ -127,7 +127,7 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
   }
 
   /**
-   * Archives the kept files, and stops at the first failure. The next round begins after the failed
+   * Archives the kept files, and stops at the first failure. The next call begins after the failed
    * file, so that this file cannot block the others.
    */
   private void archiveAll(SqlSession session) throws JobFailed, IOException {

@@ -89,9 +89,10 @@ public final class HeldSegments {
   /**
    * Archives the held segments that end at or before {@code limit}, and releases their space.
    *
-   * <p>Many archives refuse a file that they already have in the same way as during an outage. A
-   * refused segment is therefore released too, and the primary that wrote it remains responsible
-   * for it. A segment that this node's own archiver had not archived is never given up.
+   * <p>A refusal may only mean that the archive already has the file, and many archives report that
+   * with the same error as an outage. A refused segment is therefore released too, and the primary
+   * that wrote it remains responsible for archiving it. The exception is a segment that was waiting
+   * for this node's own archiver: it is released only once it has been archived.
    */
   public void release(Lsn limit, long segmentBytes) throws JobFailed, IOException {
     List<Path> due =

@@ -65,8 +65,9 @@ record PrimaryArchiver(ServerContext server, SqlSession session) {
             .until(
                 () -> failures() >= failures + ATTEMPTS || !status().isWaiting(name), STEP, LIMIT);
     boolean isDone = status().isDone(name);
-    // This query also proves that the server is still running, so the status file cannot have been
-    // changed by this node's return as a standby.
+    // This query also proves that the server is still running as the primary. A .done file
+    // therefore comes from the archiver, and not from this node's rejoining as a standby, which
+    // marks waiting files as done too.
     List<String> last =
         session.row("SELECT last_archived_wal, last_failed_wal FROM pg_stat_archiver");
     if (isDone || last.getFirst().equals(name)) {

@@ -221,7 +221,10 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Lists the kept files, and withdraws any that a killed daemon had offered to the archiver. */
+  /**
+   * Lists the kept files. Any of them that a killed daemon left in the archiver's queue is taken
+   * off that queue by marking it as done in pg_wal.
+   */
   synchronized List<Path> listForArchiving() throws IOException {
     List<Path> kept = list();
     live.settleAll(kept.stream().map(UnarchivedWal::name).toList());

@@ -67,9 +67,10 @@ public record Catalog(
 
   /**
    * Returns the restorable periods of an archive that receives no more WAL, as after a major
-   * upgrade. Recovery recognizes a target time only by a later commit, and the last segment has no
-   * commit later than the time at which it was archived. A period that cannot grow, because the
-   * archive has ended or has a gap, therefore ends one segment earlier.
+   * upgrade. Recovery recognizes a target time only when it finds a later commit, so it cannot
+   * reach the time at which the last segment was archived. A period to which no WAL will be added,
+   * because the archive has ended or has a gap, therefore ends when its next-to-last segment was
+   * archived.
    */
   public List<RestorablePeriod> endedPeriods(TimelineId timeline) {
     return periods(timeline, Range::previousAt, Range::previousAt);
