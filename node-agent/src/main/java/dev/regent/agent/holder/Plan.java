@@ -22,8 +22,8 @@ import java.util.Optional;
  */
 final class Plan {
   /**
-   * A backlog above this size is replayed before the promotion starts, because only a kill can
-   * interrupt a promotion.
+   * If more WAL than this is waiting to be replayed, it is replayed in a separate job before the
+   * promotion starts. That job can be canceled, whereas only a kill can interrupt a promotion.
    */
   static final long MUCH_TO_REPLAY_BYTES = 64L << 20;
 
@@ -162,9 +162,9 @@ final class Plan {
   }
 
   /**
-   * Returns whether the reload that applies the synchronous rule may also admit clients, because
-   * the ledger requires no synchronous standby (R6). After a failure the steps are separate, so
-   * that faulty pg_hba.conf rules do not hold up the synchronous rule.
+   * Returns whether the reload that applies the {@link SyncRule} may also admit clients, because
+   * the ledger requires no synchronous standby (R6). After a failure the two steps are separate, so
+   * that an error in pg_hba.conf does not keep the SyncRule from being applied.
    */
   private static boolean opensAtOnce(AgentTurn turn, Desired.Serve serve) {
     boolean waitsForNobody = serve.sync().isAlone() && serve.rule().required() == 0;
@@ -175,11 +175,14 @@ final class Plan {
   }
 
   /**
-   * Returns whether the synchronous rule is known to be in force. If the ledger's synchronous set
-   * does not match the rule yet, the leader is waiting for a WAL position that was read with the
-   * rule in force. That position must be read under the current revision, even if the rule is older
-   * (S1). The same applies when the rule waits for no standby, because the ledger may be about to
-   * record that commits are no longer synchronous (M12).
+   * Returns whether the Instruction's {@link SyncRule}, the value of {@code
+   * synchronous_standby_names}, is known to be in force.
+   *
+   * <p>In two cases, the rule must have been confirmed under the current revision, even if it has
+   * not changed since an earlier one. If the ledger's synchronous set does not match the rule yet,
+   * the leader is waiting for a fresh WAL position that was read with the rule in force (S1). If
+   * the rule waits for no standby, the ledger may be about to record that commits are no longer
+   * synchronous (M12).
    */
   static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
@@ -216,8 +219,8 @@ final class Plan {
   }
 
   /**
-   * Orders one checkpoint after the promotion. A rewind of the former primary needs it, and it can
-   * run while that node is still recovering.
+   * Orders one checkpoint after the promotion. A rewind of the former primary needs that
+   * checkpoint, and starting it now lets it run while the former primary is still recovering.
    */
   private static Optional<Job> checkpointOnce(AgentTurn turn, Token token) {
     boolean pending =

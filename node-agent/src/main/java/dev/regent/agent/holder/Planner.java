@@ -51,7 +51,7 @@ final class Planner {
 
   /**
    * Returns whether a probe has started since the last job ended, so that the job's effect is
-   * known. A job that only applied the synchronous rule needs no new probe.
+   * known. A job that only applied {@code synchronous_standby_names} needs no new probe.
    */
   private static boolean hasLookedSince(AgentTurn turn) {
     return turn.work()
@@ -62,8 +62,9 @@ final class Planner {
   }
 
   /**
-   * Returns whether the WAL receiver is to be stopped after an attempt to follow. That needs no new
-   * probe, because it is right in whatever state the attempt has left the server.
+   * Returns whether the last job tried to follow a primary, and the next one is to disconnect the
+   * WAL receiver. No new probe is needed in between, because disconnecting is right in whatever
+   * state the last job has left the server.
    */
   private static boolean cutsAfterFollowing(AgentTurn turn) {
     return turn.work().last().filter(last -> last.job() instanceof Job.Follow).isPresent()
@@ -74,7 +75,8 @@ final class Planner {
   private static void start(AgentTurn turn, Job job) {
     AgentState.Work work = turn.work();
     if (job instanceof Job.ApplySync) {
-      // Once the job starts, the previous rule is no longer certain to be in force.
+      // Once the job starts, the previous synchronous_standby_names is no longer certain to be in
+      // force.
       turn.become(turn.facts().withoutSync());
     }
     long number = work.counter() + 1;
@@ -121,8 +123,8 @@ final class Planner {
               .isPresent();
       case Job.StopForSwitchover stop ->
           desired.filter(Desired.HandOff.class::isInstance).isPresent();
-      // A checkpoint is canceled when the synchronous rule changes. It can take an hour, and
-      // commits may be waiting for the new rule.
+      // A checkpoint is canceled when synchronous_standby_names must change. The checkpoint can
+      // take an hour, and commits may be waiting for that change.
       case Job.Checkpoint checkpoint ->
           desired
               .filter(d -> d instanceof Desired.Serve serve && Plan.isInForce(turn, serve))
@@ -170,7 +172,7 @@ final class Planner {
 
   /**
    * Returns whether the server has neither answered nor advanced its recovery for {@code
-   * LeaseTimings.patience()}, which is the suspect time with a lower limit.
+   * LeaseTimings.patience()}, the time for which Regent waits for a slow server.
    */
   static boolean isHung(AgentTurn turn) {
     MonotonicTime advanced = turn.facts().progress().advancedAt();

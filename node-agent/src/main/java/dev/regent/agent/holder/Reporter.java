@@ -91,8 +91,9 @@ final class Reporter {
 
   /**
    * Returns the server's state for a report. An unresponsive server is at first reported as PRIMARY
-   * if this node has the lease, and otherwise as STARTING (I12). That lasts for {@code
-   * LeaseTimings.patience()}, which is the suspect time with a lower limit.
+   * if this node has the lease, and otherwise as STARTING, so that a short delay causes no role
+   * change (I12). That lasts for {@code LeaseTimings.patience()}, the time for which Regent waits
+   * for a slow server.
    */
   private static PostgresView patient(AgentState state, PostgresView view, MonotonicTime now) {
     boolean early =

@@ -39,10 +39,11 @@ final class VipRules {
   /**
    * Removes the VIP, because this node should no longer serve.
    *
-   * <p>A new daemon must assume that the previous one added the VIP, which stays until the guard's
-   * deadline. Otherwise it could kill PostgreSQL and release the lease while the address remains,
-   * and the next primary would add it a second time. Before its first Instruction it leaves the VIP
-   * alone, because the previous lease may continue.
+   * <p>A new daemon must assume that the previous one added the VIP, which the guard would keep
+   * until its deadline. Without that assumption, the new daemon could kill PostgreSQL and release
+   * the lease while the address remains, and the next primary would add the address a second time.
+   * Before its first Instruction, the new daemon leaves the VIP alone, because the previous lease
+   * may continue.
    */
   static void drop(AgentTurn turn) {
     boolean mayBeHere =

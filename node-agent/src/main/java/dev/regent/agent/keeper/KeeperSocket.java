@@ -73,7 +73,8 @@ public final class KeeperSocket implements AutoCloseable {
             datagrams.signed(Datagrams.Kind.REQUEST, permit.key(), round),
             address(permit.keeper()));
       } catch (IllegalArgumentException unusableAddress) {
-        // This keeper never answers, which the daemon reports as the warning no-datagrams.
+        // The keeper with this address gets no request and so never answers. The daemon reports
+        // that as the warning no-datagrams.
       }
     }
   }

@@ -87,9 +87,10 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   /**
    * Adds the address, or changes its lifetime.
    *
-   * <p>IPv6 has no secondary addresses, so it needs two precautions. The preferred lifetime is
-   * zero, or else the address would become the source of the machine's own connections. The address
-   * also leaves the subnet's route alone, or else that route would expire with it.
+   * <p>Unlike IPv4, IPv6 does not treat a further address in a subnet as secondary, so it needs two
+   * precautions. The preferred lifetime is zero, or else the address would become the source of the
+   * machine's own connections. And if another address already provides the route to the subnet,
+   * this one is added without that route, or else the route would expire with this address.
    *
    * @param lifetime whole seconds after which the kernel removes the address, or zero for no limit
    */

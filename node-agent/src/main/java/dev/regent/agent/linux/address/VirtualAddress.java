@@ -20,7 +20,10 @@ public final class VirtualAddress {
   /** Resetting connections only helps clients, so it must not delay the removal for long. */
   private static final Duration RESET_LIMIT = Duration.ofMillis(300);
 
-  /** A client repeats an unanswered attempt to connect after this time. */
+  /**
+   * How long new connections are refused after a removal. A client repeats an unanswered attempt to
+   * connect after this time.
+   */
   private static final Duration REFUSAL_TIME = Duration.ofSeconds(1);
 
   private final String address;

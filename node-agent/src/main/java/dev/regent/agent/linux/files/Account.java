@@ -112,8 +112,9 @@ public record Account(int uid, int gid, List<Integer> groups) {
 
   /**
    * This user's processes whose working directory is {@code directory} (V4). A child of this
-   * process counts too, because it may be about to become that user. Other users' processes cannot
-   * be this PostgreSQL server, and a link in place of the directory must not get them killed.
+   * process counts too, because it may be about to switch to this user. Other users' processes are
+   * left out. They cannot be this PostgreSQL server, and replacing the directory with a link to
+   * their working directory must not get them killed.
    */
   public List<ProcessStat> processesIn(Path directory) {
     long self = ProcessHandle.current().pid();

@@ -13,8 +13,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes an archive for {@link FileTrees#unpack}: a header, followed by files. It consists of ZIP
- * entries without a central directory, for which the writer would have to remember every entry.
+ * Writes an archive for {@link FileTrees#unpack}: a header, followed by files. The archive consists
+ * of ZIP entries. It has no central directory, because writing one would require the writer to
+ * remember every entry.
  */
 public record ArchiveWriter(PostgresFiles files, Path archive) {
   private static final int BUFFER_BYTES = 1 << 16;

@@ -33,7 +33,8 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
       if (fields.length < 2 || fields[0].startsWith("#") || !fields[1].startsWith("/")) {
         continue;
       }
-      // Other mount points are not resolved: a dead network volume would block the caller.
+      // Links are resolved only in the mount points that contain the directory, because accessing
+      // an unrelated network volume that is dead would block the caller.
       Optional<Path> volume =
           path(Mounts.unescaped(fields[1]))
               .filter(point -> place.startsWith(point) || directory.startsWith(point));

@@ -59,9 +59,10 @@ record FileAccess(Account account, List<Path> configured) {
 
   /**
    * Returns the file or directory that root may open for the user if the directories above it are
-   * closed to that user. It is either the configured log file, or the parent of a configured path,
-   * which a container mounts. The user must be unable to redirect the path to it, and the kernel
-   * checks the user's permissions from there on.
+   * closed to that user. It is either the configured log file, or the parent of a configured path.
+   * (If PostgreSQL runs in a container, that parent is mounted into the container, so the user need
+   * not be able to reach it on the host.) The user must be unable to redirect the path to it, and
+   * the kernel checks the user's permissions from there on.
    */
   private Optional<Path> entrance(Path path, boolean onContent) throws IOException {
     for (Path place : account.isSelf() ? List.<Path>of() : configured) {

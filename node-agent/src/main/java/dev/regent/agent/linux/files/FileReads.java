@@ -310,8 +310,9 @@ public abstract sealed class FileReads permits PostgresFiles {
   }
 
   /**
-   * Never reads past the file's reported size. Files in /proc report a size of zero, so a link to
-   * this process's own /proc files reveals nothing.
+   * Never reads past the file's reported size. Files in /proc report a size of zero, so
+   * PostgreSQL's user cannot obtain this process's own /proc files by replacing a file with a link
+   * to one of them.
    */
   private static byte[] bytesAt(SeekableByteChannel file, long position, int length)
       throws IOException {

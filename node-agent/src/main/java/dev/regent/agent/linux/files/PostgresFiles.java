@@ -93,7 +93,7 @@ public final class PostgresFiles extends FileReads {
     return differs;
   }
 
-  /** Like {@link #writeIfDifferent} without fsync, for files written before every start. */
+  /** Like {@link #writeIfDifferent} without fsync, so a power failure can lose the change. */
   public boolean replaceIfDifferent(Path path, String text) throws IOException {
     byte[] content = RawText.encode(text);
     boolean differs = differs(path, content);

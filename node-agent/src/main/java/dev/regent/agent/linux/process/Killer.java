@@ -97,8 +97,9 @@ public final class Killer {
   }
 
   /**
-   * Stops the postmaster, kills its children, and kills the postmaster last, because its death
-   * would end the children's waits for a synchronous standby (S6).
+   * Suspends the postmaster, kills its children, and kills the postmaster last. If the postmaster
+   * died first, backends would stop waiting for a synchronous standby, and their unconfirmed
+   * commits would become visible (S6).
    */
   private static void kill(List<ProcessStat> found) {
     List<ProcessStat> roots = Processes.roots(found);

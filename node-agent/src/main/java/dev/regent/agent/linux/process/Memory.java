@@ -61,7 +61,8 @@ public record Memory(long totalBytes, long hugePageBytes) {
     for (Path at = group; at != null && at.startsWith(mount); at = at.getParent()) {
       for (String name : LIMITS) {
         String value = Files.exists(at.resolve(name)) ? Files.readString(at.resolve(name)) : "";
-        // No limit is written as "max" in version 2, and with 19 or 20 digits in version 1.
+        // The absence of a limit is written as "max" in version 2, and as a number with 19 or 20
+        // digits in version 1.
         if (value.strip().matches("\\d{1,18}")) {
           least = Math.min(least, Long.parseLong(value.strip()));
         }

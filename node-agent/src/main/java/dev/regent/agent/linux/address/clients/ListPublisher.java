@@ -20,7 +20,10 @@ import java.util.concurrent.locks.LockSupport;
  * arrives.
  */
 final class ListPublisher implements AutoCloseable {
-  /** The pause between the parts of a long list, which lets the voters' messages pass. */
+  /**
+   * The pause between the parts of a long list, so that the list does not hold up the voters'
+   * messages, which use the same transport.
+   */
   private static final Duration BETWEEN_PARTS = Duration.ofMillis(5);
 
   /** The longest wait for a SYN. It is limited because an interrupt does not end that wait. */

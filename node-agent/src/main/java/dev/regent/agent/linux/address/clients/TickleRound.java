@@ -8,11 +8,16 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends one bare ACK to each client of an address's previous holder. */
+/**
+ * Sends one bare TCP ACK to each client of an address's previous holder. The client's answer makes
+ * this machine's kernel reset the connection, so the client reconnects at once; see {@link
+ * TickleSocket}.
+ */
 final class TickleRound {
   /**
-   * Each batch has a socket of its own. Packets for a neighbor that does not answer fill their
-   * socket's buffer for seconds, and would otherwise block those for the other clients.
+   * The number of connections that share a socket. Packets for a client whose hardware address
+   * cannot be resolved stay in their socket's buffer for seconds, so with a single socket they
+   * would block the packets for all other clients.
    */
   private static final int BATCH = 64;
 

@@ -110,7 +110,8 @@ public final class Connections {
 
     /**
      * Adds a connection, unless the client has the server's address. Such a client runs on the
-     * address's holder, and is lost with it.
+     * machine that holds the address, so it fails together with that machine and need not be
+     * notified.
      */
     public void add(byte[] client, int clientPort, int serverPort) {
       int row = rowBytes(server.length);

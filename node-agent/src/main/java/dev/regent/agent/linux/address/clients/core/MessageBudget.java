@@ -7,8 +7,8 @@ import java.time.Duration;
  * Limits the rate of messages about new connections. Below the limit, each connection is reported
  * at once. Above it, the connections of one {@link #INTERVAL} share a message.
  *
- * @param spentUntil the time at which the messages so far would have ended at a pace of one per
- *     interval
+ * @param spentUntil the time until which the budget is used up. Each message moves it one interval
+ *     further, and the next message must wait while it is more than {@link #BURST} ahead.
  */
 public record MessageBudget(MonotonicTime spentUntil) {
   public static final Duration INTERVAL = Duration.ofMillis(10);

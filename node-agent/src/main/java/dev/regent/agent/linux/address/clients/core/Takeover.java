@@ -6,8 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rounds of bare ACKs that an address's new holder still has to send to the previous holder's
- * clients (E2).
+ * The bare TCP ACKs that an address's new holder still has to send to the previous holder's clients
+ * (E2).
+ *
+ * <p>If the previous holder has failed, nothing has closed its connections, and a client that is
+ * waiting for a reply would wait until its own timeout. The client's kernel answers the ACK, and
+ * the new holder's kernel, which does not know the connection, replies with a reset. The client can
+ * then reconnect at once. The ACKs are sent in several rounds, each of which is one ACK for every
+ * connection.
  *
  * @param round how many rounds have been sent
  * @param due the time of the next round
@@ -46,9 +52,10 @@ public record Takeover(Connections clients, int round, MonotonicTime due) {
   }
 
   /**
-   * Returns this round's sequence number. A client must answer if it is outside of the receive
-   * window. Inside, the client may stay silent, or be subject to its kernel's limit on challenge
-   * ACKs. No window contains both of the numbers that alternate here.
+   * Returns the TCP sequence number for this round's ACKs. A client must answer an ACK whose number
+   * is outside of its receive window. If the number is inside the window, the client may stay
+   * silent, or its kernel's limit on challenge ACKs may suppress the answer. The rounds therefore
+   * alternate between two numbers that are too far apart for one window to contain both.
    */
   public int sequence() {
     return round % 2 == 0 ? 0 : Integer.MIN_VALUE;
