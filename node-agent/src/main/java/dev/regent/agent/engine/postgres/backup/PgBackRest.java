@@ -35,7 +35,10 @@ public final class PgBackRest {
   private static final Logger LOG = LoggerFactory.getLogger(PgBackRest.class);
   private static final Duration QUERY_LIMIT = Duration.ofMinutes(10);
 
-  /** The time limit of a backup or restore. It is long, as pgBackRest times each read and write. */
+  /**
+   * The time limit of a backup or restore. It can be this long because pgBackRest has its own
+   * timeout for each read and write, which detects a hang.
+   */
   static final Duration COPY_LIMIT = Duration.ofDays(30);
 
   private static final String CONFIG = "pgbackrest.conf";
@@ -65,7 +68,10 @@ public final class PgBackRest {
     this.limit = QUERY_LIMIT;
   }
 
-  /** Configures the repository that this node archives into, from its next reload on. */
+  /**
+   * Configures the repository into which this node's server archives. The change takes effect at
+   * the server's next reload.
+   */
   public static PgBackRest inForce(PostgresSettings settings, Repository repository)
       throws BackupFailed {
     PgBackRest tool = configured(settings, repository, settings.runDirectory().resolve(CONFIG));
@@ -219,8 +225,8 @@ public final class PgBackRest {
   }
 
   List<String> restoring(String label, Path directory) {
-    // Each target has its own lock directory, because newer releases of pgBackRest allow only one
-    // restore per lock directory.
+    // Each directory that is restored has its own lock directory, because newer releases of
+    // pgBackRest allow only one restore per lock directory.
     Path lock = settings.runDirectory().resolve("pgbackrest-lock-" + directory.getFileName());
     return command(
         "restore",
@@ -289,7 +295,10 @@ public final class PgBackRest {
     return new CatalogReader(this).read(info());
   }
 
-  /** Reads the catalogs from before each major upgrade and each --switch-back, oldest first. */
+  /**
+   * Reads the catalogs from before each major upgrade and each {@code regent upgrade-postgres
+   * --switch-back}, oldest first.
+   */
   public List<Catalog> earlierCatalogs() throws BackupFailed {
     List<Catalog> catalogs = new ArrayList<>();
     for (StanzaInfo earlier : info().earlier()) {

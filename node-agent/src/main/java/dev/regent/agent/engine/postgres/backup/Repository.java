@@ -132,8 +132,8 @@ public record Repository(
             second
                 .withDefaults()
                 .forEach((name, value) -> all.put(name.replace("repo1-", "repo2-"), value)));
-    // These options stay out of the configuration file. Regent passes them only to the commands
-    // that are set up for them.
+    // These options stay out of the configuration file, where they would apply to every command.
+    // Regent adds them to the command line of an archive-push or a backup that can use them.
     all.keySet().removeAll(List.of("archive-async", "backup-standby", "pg2-host-port"));
     return all;
   }

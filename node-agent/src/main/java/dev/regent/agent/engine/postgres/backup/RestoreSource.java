@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * The part of a pgBackRest stanza from which a target is restored. Each major upgrade, and each
- * {@code --switch-back} of an upgrade, begins a new part with its own backups and WAL.
+ * return to the old version with {@code regent upgrade-postgres --switch-back}, begins a new part
+ * with its own backups and WAL.
  *
  * @param timeline the history to follow in that part
  * @param current the part that currently receives the WAL

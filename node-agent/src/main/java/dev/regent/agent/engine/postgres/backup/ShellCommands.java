@@ -10,8 +10,9 @@ final class ShellCommands {
   /**
    * Shell code that sets {@code $a} if the file may be archived asynchronously. pgBackRest's
    * background process sends every file that is waiting in pg_wal, and no other. A file outside
-   * pg_wal is therefore archived directly, and so is every file while an empty placeholder history
-   * file is still unarchived.
+   * pg_wal is therefore archived directly. So is every file while an empty history file is still
+   * unarchived, because the background process would send that file without the check that {@link
+   * #archive} describes.
    */
   private static final String CHOOSE_MODE =
       "case $1 in pg_wal/*) a=y;; *) a=;; esac; for h in pg_wal/*.history; do"
@@ -21,10 +22,11 @@ final class ShellCommands {
   private ShellCommands() {}
 
   /**
-   * Returns the script that archives the file with the path {@code $1} and the name {@code $2}. An
-   * empty file stands in for the history file of a timeline number that a promotion skipped (see
-   * {@code ReservedTimelines}). pgBackRest would let it replace the real history of a lost node's
-   * timeline, so it is archived only if no repository has that file.
+   * Returns the script that archives the file with the path {@code $1} and the name {@code $2}.
+   * When a promotion skips timeline numbers, each of them gets an empty history file (see {@code
+   * ReservedTimelines}). A node that was lost may have used such a number and archived its real
+   * history file, which pgBackRest would overwrite. An empty file is therefore archived only if no
+   * repository has a file of that name.
    */
   static String archive(PgBackRest tool, Layout layout) {
     StringBuilder script = new StringBuilder();

@@ -45,8 +45,8 @@ public record StanzaInfo(
   }
 
   /**
-   * Converts a stanza's JSON, after checking its status. {@code pgbackrest info} succeeds even if
-   * it cannot read the repository, and reports the error only there.
+   * Converts a stanza's JSON, after checking its status field. {@code pgbackrest info} succeeds
+   * even if it cannot read the repository, and reports the error only in that field.
    */
   private static StanzaInfo of(JsonNode stanza) throws BackupFailed {
     JsonNode status = stanza.path("repo").path(0).path("status");

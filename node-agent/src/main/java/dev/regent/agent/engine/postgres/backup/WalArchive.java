@@ -14,8 +14,9 @@ import java.util.SortedMap;
  * The WAL in the repository.
  *
  * @param ranges the segments that exist
- * @param histories one for each history file; it has no forks if the file is empty, or if no
- *     segment depends on it and it was therefore not read
+ * @param histories the history of each timeline that has a history file. A history lists no
+ *     ancestors if its file is empty, or if the file was not read because no archived segment
+ *     depends on it.
  */
 public record WalArchive(
     long segmentBytes, List<Range> ranges, SortedMap<TimelineId, TimelineHistory> histories) {
@@ -23,9 +24,12 @@ public record WalArchive(
   /**
    * Consecutive segments, numbered by their LSN divided by the segment size.
    *
+   * <p>A range that {@link WalArchive#runs} has cut off at a timeline switch keeps the times of the
+   * whole archived range. They then refer to segments after {@code last}.
+   *
    * @param previousAt when the segment before the last was archived, or {@link Instant#EPOCH} if
    *     there is only one
-   * @param archivedAt when the last of them was archived
+   * @param archivedAt when the last segment was archived
    */
   public record Range(
       TimelineId timeline, long first, long last, Instant previousAt, Instant archivedAt) {

@@ -10,7 +10,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Releases waiting commits once no standby is required, without waiting for the checkpointer (S8).
+ * Releases waiting commits once no standby is required (S8). PostgreSQL leaves that to the
+ * checkpointer, which may be busy with a checkpoint.
  *
  * <p>A checkpointer that has read the old settings can make commits wait again after the release.
  * As a periodic check, this class therefore repeats the release while commits wait.
@@ -36,7 +37,7 @@ public final class CommitRelease implements PeriodicChecks.Check {
 
   /**
    * Releases the waiting commits, and lets the periodic check repeat the release. The ledger must
-   * have committed a synchronous rule that requires no standby.
+   * already have recorded that commits need no synchronous standby.
    */
   public synchronized void begin() throws JobFailed {
     isAllowed = true;

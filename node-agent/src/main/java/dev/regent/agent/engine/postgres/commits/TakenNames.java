@@ -30,7 +30,8 @@ final class TakenNames implements PeriodicChecks.Check {
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
-    // An adopted server keeps its own synchronous standbys until Regent sets a rule.
+    // A server that Regent has taken over keeps its own synchronous_standby_names until Regent sets
+    // that parameter.
     if (server.config().dynamic().syncNames().isEmpty()) {
       clear();
       return;

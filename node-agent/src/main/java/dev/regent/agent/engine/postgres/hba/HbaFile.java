@@ -10,8 +10,8 @@ import java.nio.file.Path;
 /**
  * The pg_hba.conf in the run directory, which the server reads. Jobs rewrite it to open the server,
  * so that it admits clients, or to close it, so that it admits only Regent's own roles. {@link
- * HbaReloader} applies changes of the operator's rules. Neither waits for the other for longer than
- * one write.
+ * HbaReloader} applies changes of the operator's rules. A job and the reloader block each other for
+ * no longer than one write of the file takes.
  */
 public final class HbaFile {
   private final Layout layout;
@@ -135,7 +135,11 @@ public final class HbaFile {
     }
   }
 
-  /** Rewrites the file with the current rules and addresses, and returns whether it changed. */
+  /**
+   * Rewrites the file with the current addresses and, if the server is open, the last rules that it
+   * accepted. Returns whether the file changed. An open server's file is left alone if no accepted
+   * rules have been saved yet.
+   */
   public synchronized boolean refresh() throws IOException {
     if (!isOpen()) {
       return close();

@@ -58,9 +58,11 @@ public final class HbaText {
 
   /**
    * Returns the text of {@link #open} plus rules for the managed poolers, which have already
-   * checked the client's address and authenticate with a certificate. Only trailing {@code reject}
-   * rules come after the rule for pooled clients, so a direct connection is admitted or refused
-   * exactly as it would be without that rule.
+   * checked the client's address and authenticate with a certificate. The rule for pooled clients
+   * comes after all of the operator's rules except trailing {@code reject} rules. It therefore
+   * matches only connections that would otherwise be refused, and it refuses those too unless they
+   * have a certificate from the cluster's authority. A direct connection is thus admitted or
+   * refused exactly as it would be without that rule.
    */
   static String openToPoolers(Set<String> peers, HbaRules users) {
     StringBuilder lookups = new StringBuilder();

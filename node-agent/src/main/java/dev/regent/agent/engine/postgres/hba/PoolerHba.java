@@ -26,8 +26,9 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
   private static final String ALL = "all";
 
   /**
-   * The first rule, which rejects PgBouncer's own lookup role. PgBouncer knows that role without
-   * asking PostgreSQL, with an empty password.
+   * The first rule, which rejects the role with which PgBouncer looks up passwords. PgBouncer would
+   * not ask PostgreSQL about a client that logs in as this role, and would take its password to be
+   * empty.
    */
   private static final String FIRST =
       "host all \"%s\" all reject\n".formatted(RolePasswords.POOLER_ROLE);

@@ -129,7 +129,8 @@ public final class Observer {
     Optional<Step> replaying = recoveries.step(view);
     return new Observation(
         view,
-        // Hide the marker of the stopped WAL receiver while a receiver is about to connect (S2).
+        // Do not report the standby's promise to receive no more WAL (the cut) while a WAL receiver
+        // is about to connect (S2).
         markers.cut().filter(_ -> !connecting),
         markers.isIntact(),
         view.status().answers() && markers.isOpen(),
@@ -322,8 +323,9 @@ public final class Observer {
     if (!FailedCheck.isAnswer(state)) {
       return view;
     }
-    // Hide the marker of the stopped WAL receiver. The reused view may hold a position from before
-    // the stop, and a failover must not judge a candidate by that position (S2).
+    // Set this flag so that the standby's promise to receive no more WAL (the cut) is not reported.
+    // The reused view may hold a position from before the WAL receiver stopped, and a failover must
+    // not judge a candidate by that position (S2).
     connecting = true;
     warnIfLasting(failure);
     return newSessions.areRefused(postmaster) ? stateOnly(PostgresStatus.UNRESPONSIVE) : view;

@@ -15,8 +15,9 @@ import java.util.stream.Gatherers;
  */
 public final class Binaries {
   /**
-   * Replaces the {@code bin-directory} value in entries that are kept only for older backups. It
-   * equals no real value, so a daemon never starts with those binaries.
+   * Takes the place of the {@code bin-directory} value when a directory is recorded only because
+   * older backups need its binaries (see {@link #entries}). It equals no real value of that
+   * setting, so a daemon never starts with those binaries.
    */
   private static final String SUPERSEDED = "superseded";
 

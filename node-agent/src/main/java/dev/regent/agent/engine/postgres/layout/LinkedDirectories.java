@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
  * copies, and those that it has replaced. Several of them can link to the same location.
  */
 public record LinkedDirectories(Layout layout) {
-  /** Segments, backup labels, timeline histories, temporary files and the two subdirectories. */
+  /**
+   * Matches what PostgreSQL creates in a WAL directory: segments, backup history files, timeline
+   * history files, temporary files and its two subdirectories.
+   */
   private static final Pattern WAL_ENTRY =
       Pattern.compile(
           "[0-9A-F]{24}(\\.partial|\\.[0-9A-F]{8}\\.backup)?|[0-9A-F]{8}\\.history"
@@ -146,8 +149,10 @@ public record LinkedDirectories(Layout layout) {
         && files().isDirectory(location)
         && RelocatedDirectories.mountIn(files(), location).isEmpty()
         && usersOf(location).stream().allMatch(directory::equals)
-        // The version may be unknown, because an interrupted rewind can leave a data directory
-        // without PG_VERSION.
+        // Keep a location that still has the tablespace directory of another major version. If this
+        // data directory's version is unknown, as after an interrupted rewind has removed
+        // PG_VERSION, its own files could not be picked out above, so the location is deleted as a
+        // whole.
         && (major.isEmpty()
             || files().list(location, one -> hasName(one, ANY_VERSION)).isEmpty())) {
       files().deleteTree(location);

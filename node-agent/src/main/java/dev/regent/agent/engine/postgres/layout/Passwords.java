@@ -25,8 +25,8 @@ public final class Passwords {
   /**
    * Replaces the passwords.
    *
-   * @param others the superuser's previous and next passwords. A standby receives role changes by
-   *     replay, so its server can be behind or ahead of its own daemon.
+   * @param others the superuser's previous and next passwords. A standby receives a new password by
+   *     replaying WAL, so its server can get it earlier or later than its daemon does.
    */
   public void use(RolePasswords next, List<String> others) {
     List<String> all =

@@ -35,7 +35,7 @@ import java.util.TreeMap;
  * @param logFile the server's log
  * @param osUser the user that runs PostgreSQL if the daemon is root; ignored otherwise
  * @param passwords the passwords of Regent's roles
- * @param mode the protection mode
+ * @param mode the replication mode
  * @param leaseTtl the lease duration, from which the replication and TCP timeouts are derived
  * @param pgbouncers the PgBouncer instances in front of this server
  * @param copyProgram a program that puts a base backup into the directory that it is given

@@ -9,7 +9,10 @@ import java.util.List;
 public final class RelationDirectories {
   private RelationDirectories() {}
 
-  /** Returns base, and this version's directory in each other tablespace. */
+  /**
+   * Returns the directory {@code base}, and this major version's subdirectory in each other
+   * tablespace.
+   */
   public static List<Path> tablespaces(Layout layout) throws IOException {
     List<Path> found = new ArrayList<>(List.of(layout.data().resolve("base")));
     for (Path link : layout.files().list(layout.data().resolve("pg_tblspc"))) {

@@ -62,7 +62,8 @@ public record Bootstrap(ServerContext server) {
         List.of(server.settings().program("postgres"), "--single", "-D", side.toString());
     List<String> whole = new ArrayList<>(command);
     for (String setting : RecoveryMinimums.SETTINGS) {
-      // Store the user's value in pg_control now, because no later start can lower it.
+      // Store the user's value in pg_control now. Every later start begins in recovery, which needs
+      // at least the value in pg_control, so a value below initdb's default could not take effect.
       String value = server.settings().extraSettings().get(setting);
       if (value != null) {
         whole.addAll(List.of("-c", setting + "=" + value));

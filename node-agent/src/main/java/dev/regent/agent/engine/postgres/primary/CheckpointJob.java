@@ -33,8 +33,9 @@ public record CheckpointJob(ServerContext server) {
   public void run(Job.Checkpoint job) throws JobFailed, IOException {
     if (job.afterPromotion()) {
       hurryFirstCheckpoint();
-      // Turn WAL recycling on again. If the job ends before this point, the next change of the
-      // synchronous rule, the next start or the next attempt of this job does so.
+      // Turn WAL recycling on again. If the job ends before this point, recycling is turned on by
+      // the next change of the synchronous standbys, the next start or the next attempt of this
+      // job.
       if (server.config().allowRecycling(true)) {
         server.reload();
       }

@@ -104,9 +104,10 @@ public final class PgBouncers {
   }
 
   /**
-   * Pauses one instance, after limiting its pool size to 1 and waiting for its running server
-   * logins. PgBouncer counts a login that PAUSE interrupts as failed, and after RESUME it would
-   * disconnect clients until a login has succeeded.
+   * Pauses one instance. It first limits the pool size to 1, so that PgBouncer opens no further
+   * connections to the server, and waits for the logins that are under way. PgBouncer counts a
+   * login that PAUSE interrupts as failed, and after RESUME it would disconnect clients until a
+   * login has succeeded.
    */
   private void pause(PgBouncer one) {
     Optional<String> size = poolSize(one);
@@ -136,8 +137,8 @@ public final class PgBouncers {
   }
 
   /**
-   * Pauses the poolers before a restart. On a standby, only the managed poolers are drained,
-   * because no other instance has clients there.
+   * Pauses the poolers before a restart. On a standby, only the poolers that Regent runs itself are
+   * drained, because the operator's own instances send no clients to a standby.
    */
   public void pauseForRestart() {
     boolean primary;

@@ -228,7 +228,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
           new HostRequirements(server.sessions(), server.sessions().own())
               .unshared(new HostRequirements(server.sessions(), target.endpoint()).findings());
     } catch (JobFailed unknown) {
-      // Continue, because the next check decides by the target's replication whether it is alive.
+      // Continue, because requireTargetNear finds out from pg_stat_replication whether the target
+      // is alive.
       LOG.warn(
           "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
       return;
@@ -273,8 +274,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       if (endsClients) {
         server.close();
       } else {
-        // No reload is needed. The file makes the probes report a closed server, and the shutdown
-        // itself refuses new clients.
+        // No reload is needed. Probes read from pg_hba.conf whether the server is closed, and the
+        // shutdown itself refuses new clients.
         server.config().writeHba(false);
       }
       drain.afterClose();

@@ -41,7 +41,10 @@ final class PidFd {
 
   private PidFd() {}
 
-  /** Blocks the calling platform thread until the process exits, if it exists at all. */
+  /**
+   * Blocks the calling platform thread until the process exits or the thread is interrupted.
+   * Returns at once if no pidfd can be opened, as when the process does not exist.
+   */
   static void awaitExit(long pid) {
     try (Arena arena = Arena.ofConfined()) {
       long fd = (long) SYSCALL.invokeExact(PIDFD_OPEN, pid, 0L);

@@ -38,8 +38,8 @@ public record RecoveryTarget(ServerContext server) {
 
   /**
    * Updates the warning about a recovery target. While the cluster is paused, no job runs and
-   * {@link #requireNone} is not called, so this warning is what keeps the operator from ending the
-   * pause.
+   * {@link #requireNone} is not called. The leader refuses to end the pause while a node reports
+   * this warning.
    *
    * @return whether the directory has a {@code recovery.signal}
    */

@@ -193,8 +193,9 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   }
 
   /**
-   * Returns whether the start has failed. On a busy machine, a new process may need seconds to
-   * enter the data directory, so an empty scan alone proves nothing.
+   * Returns whether the start has failed. Processes are recognized by their working directory, and
+   * on a busy machine a new one may need seconds to enter the data directory. Finding none
+   * therefore counts only after the guard has reported an exit, or after {@link #SPAWN_LIMIT}.
    */
   private boolean isGone(long start, long deaths) {
     boolean reported = server.deaths().get() > deaths && server.waits().passed(start, EXIT_LIMIT);
