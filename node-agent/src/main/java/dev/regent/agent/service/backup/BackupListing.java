@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** The backups and restorable periods of one repository as the API shows them, oldest first. */
+/**
+ * The backups of one repository and the periods to which they can restore, as the API shows them,
+ * oldest first.
+ */
 record BackupListing(List<BackupListView.Item> backups, List<BackupsView.Period> periods) {
   private static final int MAX_LISTED = 1000;
 

@@ -226,7 +226,9 @@ final class BackupRun {
       if (!has.contains(true) && server.files().exists(file)) {
         task.tool().archivePush(file);
       } else if (has.contains(true) && has.contains(false)) {
-        // The local file may be a placeholder, which must not replace the archived history.
+        // The local file may be an empty placeholder for a timeline number that a promotion
+        // skipped. It must not stand in for the real history, so the file is copied from the
+        // repository that has it.
         Path fetched = server.layout().run().resolve(file.getFileName());
         if (task.tool()
             .each()

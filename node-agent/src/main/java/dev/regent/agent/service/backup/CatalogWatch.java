@@ -82,8 +82,9 @@ final class CatalogWatch implements AutoCloseable {
   }
 
   /**
-   * Notes the current system identifier, and the one that a major upgrade has replaced. The primary
-   * upgrades a stanza that still has the replaced identifier.
+   * Notes the current system identifier, and the one that a major upgrade has replaced. If the
+   * repository's pgBackRest stanza still has the replaced identifier, the primary runs
+   * stanza-upgrade.
    */
   void follow(DatabaseState state) {
     own = state.systemId();
@@ -179,9 +180,10 @@ final class CatalogWatch implements AutoCloseable {
   }
 
   /**
-   * Returns whether the cluster was rebuilt from a backup that was taken before a major upgrade. It
-   * then has an earlier system identifier of the stanza, and a timeline far above the archive's
-   * highest. Only {@code regent setup --from-backup} produces that combination.
+   * Returns whether the cluster was rebuilt from a backup that was taken before a major upgrade.
+   * The cluster's system identifier is then one that the stanza had before that upgrade, and its
+   * timeline is far above the highest one in the archive. Only {@code regent setup --from-backup}
+   * produces that combination.
    */
   private boolean isRebuiltFromEarlier(PgBackRest tool, Catalog catalog, Tenure primary)
       throws BackupFailed {

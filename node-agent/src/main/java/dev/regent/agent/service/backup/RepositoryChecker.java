@@ -70,7 +70,8 @@ record RepositoryChecker(ServerContext server, RepositoryStore store) {
       if (!cancels) {
         store.stage(repository);
       }
-      // The retention applies to both repositories, so the one with the oldest backup counts.
+      // Report the repository with the oldest backup. The caller uses that backup's age to check
+      // whether the retention, which applies to both repositories, would expire existing backups.
       return parts.stream()
           .filter(part -> part.oldestBackup().isPresent())
           .min(Comparator.comparing(part -> part.oldestBackup().orElseThrow()))

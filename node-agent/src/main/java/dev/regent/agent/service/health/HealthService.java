@@ -188,7 +188,9 @@ public final class HealthService implements Service, HealthAccess {
             .filter(other -> other.impairment().isEmpty())
             .map(this::probed)
             .toList();
-    // Probe again, because a faulty shared setting may have been corrected since the last probe.
+    // Try a login again, because a faulty setting that all nodes share may have been corrected
+    // since the last attempt. A standby that works now would then wrongly suggest that the fault is
+    // this node's own.
     if (sessions.hasFault()) {
       sessions.probe();
     }

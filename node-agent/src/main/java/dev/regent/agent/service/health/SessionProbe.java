@@ -89,7 +89,7 @@ final class SessionProbe {
       if (role.get().isEmpty()) {
         forgetUnlessProven();
       } else if (failed.state().startsWith("28")) {
-        // The refusal of Regent's own role says nothing about other clients.
+        // Authentication has failed for Regent's own role, which says nothing about other clients.
         report(LoginFailures.NONE, "");
         throw failed;
       } else {

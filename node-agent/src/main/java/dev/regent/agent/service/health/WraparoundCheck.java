@@ -92,9 +92,11 @@ final class WraparoundCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns whether autovacuum is overdue. It lets the ages grow to autovacuum_freeze_max_age and
-   * autovacuum_multixact_freeze_max_age, which may be above half of the wraparound limit. An age is
-   * overdue when it exceeds its setting by a tenth, and always at three quarters of the limit.
+   * Returns whether autovacuum is overdue. Autovacuum lets the ages grow to
+   * autovacuum_freeze_max_age and autovacuum_multixact_freeze_max_age. These settings may be above
+   * half of the wraparound limit, where warnings begin. An age beyond that half is therefore
+   * overdue only if it also exceeds its setting by a tenth. At three quarters of the limit, it is
+   * always overdue.
    */
   static boolean isOverdue(NodeHealth.Ages now, long freezeMaxAge, long multixactFreezeMaxAge) {
     NodeHealth.Ages beyondSettings =

@@ -61,7 +61,10 @@ final class FenceHook {
     }
   }
 
-  /** Returns whether the node reports again. If so, it may become the next primary. */
+  /**
+   * Returns whether the revoked node sends reports again. If so, it may become the next primary, so
+   * a fence program that is still running against it must be killed.
+   */
   private static boolean isBack(NodeId node, VoterState voter, MonotonicTime now) {
     return voter.observations().hasReported(node, voter.setup().election().electionTimeout(), now);
   }

@@ -79,8 +79,8 @@ final class RoleHook implements Service {
           HookResult result = tell(next);
           warnings.set(
               WarningCode.HOOK, Optional.of(result.outcome()).filter(_ -> !result.succeeded()));
-          // Until the server has run once, a call only reflects the daemon's start, so the history
-          // omits it.
+          // The history omits the calls up to and including the first one for a running server,
+          // because they only reflect the daemon's start.
           if (hasRun) {
             history.accept(result);
           }

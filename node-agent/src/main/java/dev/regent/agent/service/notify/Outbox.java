@@ -116,8 +116,8 @@ final class Outbox implements AutoCloseable {
   }
 
   /**
-   * Pauses before a retry. A new message ends the pause, so that a refused message does not delay
-   * it.
+   * Pauses before a retry. A new message ends the pause, so that it need not wait for the retry of
+   * a message that the receiver has refused.
    */
   private synchronized void pause(Duration length, long seen) throws InterruptedException {
     long end = System.nanoTime() + length.toNanos();

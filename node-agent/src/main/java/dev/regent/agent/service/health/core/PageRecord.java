@@ -30,8 +30,9 @@ public record PageRecord(
   }
 
   /**
-   * Records a checksum failure, which marks the directory as damaged and makes a scan due. A time
-   * no later than the known one is ignored, because a crash resets PostgreSQL's statistics.
+   * Records a checksum failure. The first one marks the directory as damaged and makes a scan due.
+   * A time that is no later than the known one is ignored. A crash resets PostgreSQL's statistics,
+   * so the reported time can go back although the damage remains.
    */
   public PageRecord withFailureAt(Instant failure) {
     if (!failure.isAfter(lastFailure)) {

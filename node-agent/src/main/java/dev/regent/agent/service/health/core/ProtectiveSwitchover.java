@@ -66,8 +66,9 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
   }
 
   /**
-   * Returns whether a node's damage dates from its time as a standby (Q3). Damage that is found on
-   * a primary is left to a repair, which scans the standby first.
+   * Returns whether a node's damage dates from its time as a standby (Q3). Damage that is first
+   * found on a primary causes no automatic switchover. It is left to {@code regent repair}, which
+   * first scans the standby to make sure that the standby is undamaged.
    *
    * @param before the previous result
    */

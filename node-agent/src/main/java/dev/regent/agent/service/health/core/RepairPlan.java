@@ -11,7 +11,12 @@ import java.util.Optional;
  * @param reinitialize the nodes to copy from the primary, one after another
  */
 public record RepairPlan(boolean switchover, List<NodeId> reinitialize) {
-  /** Returns the plan, or nothing unless a scan has just found some node undamaged (Q5). */
+  /**
+   * Returns the plan, or nothing if there is no undamaged source for the copies (Q5). The source is
+   * the primary, or another node if the primary is damaged.
+   *
+   * @param sound the nodes that a scan has just found undamaged
+   */
   public static Optional<RepairPlan> of(NodeId primary, List<NodeId> sound, List<NodeId> damaged) {
     boolean hasSource = sound.contains(primary) || (damaged.contains(primary) && !sound.isEmpty());
     return hasSource

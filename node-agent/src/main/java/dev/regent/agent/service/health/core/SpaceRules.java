@@ -10,10 +10,12 @@ import java.util.Optional;
 /**
  * Decides what a node does about one volume that is filling up (F2 to F7). Every data node applies
  * the rules to itself, without the ledger, whose disk may be full too. A standby that is short of
- * space is therefore read-only from the moment of its promotion.
+ * space stops writes too, and is therefore read-only from the moment of its promotion.
  *
  * <p>{@code room} is the free space, and {@code threshold} is the free space below which Regent
- * stops writes by making new transactions read-only.
+ * stops writes by making new transactions read-only. The threshold is normally {@link
+ * #lowestThreshold}. During a burst of writes, it rises with the rate at which the free space
+ * shrinks, up to a tenth of the volume.
  */
 public final class SpaceRules {
   private static final long MEGABYTE = 1 << 20;
@@ -29,7 +31,10 @@ public final class SpaceRules {
    */
   private static final Duration SLOT_NOTICE = Duration.ofSeconds(30);
 
-  /** Stopped writes are reconsidered after the free space has been steady for this long. */
+  /**
+   * After writes have been stopped and the free space has been steady for this long, writes resume
+   * if there is enough space, and otherwise a switchover is considered.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
   private final SpaceState before;
@@ -114,7 +119,7 @@ public final class SpaceRules {
 
   /**
    * Returns whether the trend of the last half hour will soon fill the volume. The trend is ignored
-   * on a mostly empty volume, such as a new one, where it predicts too little.
+   * on a mostly empty volume, such as a new one, where it is not a reliable forecast.
    */
   private boolean isFullSoon() {
     Duration time = before.low() ? WARNING_TIME.multipliedBy(2) : WARNING_TIME;
@@ -167,7 +172,7 @@ public final class SpaceRules {
 
   /**
    * Returns whether giving up the slot that retains the most WAL would free enough space.
-   * Unarchived WAL does not count, because PostgreSQL would keep it anyway.
+   * Unarchived WAL does not count as freed, because PostgreSQL would keep it anyway.
    */
   private boolean isSlotToBlame(SpaceUsage usage) {
     return usage.slotBytes() - Math.max(usage.unarchived(), FOUR_SEGMENTS) >= missing();

@@ -24,7 +24,10 @@ record PageRecordFile(Layout layout) {
     return layout.pageRecord();
   }
 
-  /** Returns false after the data directory has been overwritten in place. */
+  /**
+   * Returns whether the file exists. Regent deletes it when it overwrites the data directory in
+   * place.
+   */
   boolean exists() throws IOException {
     return layout.files().exists(file());
   }

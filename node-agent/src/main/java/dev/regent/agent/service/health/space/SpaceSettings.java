@@ -18,7 +18,10 @@ import java.util.function.Consumer;
 final class SpaceSettings {
   private static final String READ_ONLY = "default_transaction_read_only";
 
-  /** Tells the commit library why the default is read-only. Without the library, it is ignored. */
+  /**
+   * Tells the commit library that transactions are read-only by default for lack of disk space.
+   * Without the library, the setting has no effect.
+   */
   private static final String STOP_WRITES = "regent.stop_writes";
 
   private static final String SLOT_LIMIT = "max_slot_wal_keep_size";

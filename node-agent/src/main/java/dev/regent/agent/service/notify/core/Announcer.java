@@ -128,8 +128,9 @@ public final class Announcer {
 
   /** Returns what the ledger should record, given the messages that wait for each receiver. */
   public Announced toRecord(SortedMap<String, List<Notification>> waiting) {
-    // The longest queue determines the order. A shorter queue may begin with an older message that
-    // only its own receiver has refused.
+    // The messages are listed in the order of the longest queue, followed by those that only other
+    // queues have. The order is not always chronological: a shorter queue may hold an older message
+    // that only its own receiver has refused.
     List<Notice> undelivered =
         waiting.values().stream()
             .sorted(Comparator.comparingInt(queue -> -queue.size()))

@@ -11,7 +11,10 @@ import java.time.Duration;
  * @param patience how long the problem must last before it is announced
  */
 public record Cause(String name, boolean planned, Duration patience) {
-  /** Any change must last this long, so that a brief disturbance causes no messages. */
+  /**
+   * How long a fault must last before it is announced, and how long a problem must at least be gone
+   * before its end is announced. A brief disturbance therefore causes no messages.
+   */
   static final Duration STEADY = Duration.ofSeconds(3);
 
   public static final Cause FAULT = fault("");
