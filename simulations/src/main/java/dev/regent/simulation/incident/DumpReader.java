@@ -85,14 +85,14 @@ final class DumpReader {
 
   /**
    * Returns whether the replay skips this event because it changes no role. This applies to the
-   * events of backups and restores, and to each {@link ServiceEvent} that is not also a {@link
-   * TransitionKind}.
+   * events of backups, restores, major upgrades and signatures of orders, and to each {@link
+   * ServiceEvent} that is not also a {@link TransitionKind}.
    */
   private static boolean isLeftOut(String event) {
     boolean isOfService =
         Arrays.stream(ServiceEvent.class.getAnnotation(JsonSubTypes.class).value())
             .anyMatch(type -> !event.isEmpty() && type.name().equals(event));
-    return event.matches("(backups?|repository|restore)-.*")
+    return event.matches("(backups?|repository|restore|upgrade|order)-.*")
         || (isOfService && TransitionKind.named(event).isEmpty());
   }
 

@@ -3,9 +3,12 @@ package dev.regent.simulation.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import dev.regent.protocol.event.DrainEvent;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.ServiceEvent;
+import dev.regent.protocol.event.UpgradeEvent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DumpReaderTest {
   private static final String GOOD =
@@ -124,6 +128,16 @@ class DumpReaderTest {
         .isNotEmpty()
         .map(event -> GOOD.replace(entry, plain.replace("primary-revoked", event) + "," + entry))
         .allSatisfy(history -> assertThat(refusal(history)).isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {UpgradeEvent.class, OrderEvent.class})
+  void upgradesAndSignaturesAreLeftOut(Class<?> family) throws BadDump {
+    for (JsonSubTypes.Type event : family.getAnnotation(JsonSubTypes.class).value()) {
+      String more = GOOD.replace("[{", "[{\"event\": \"%s\"}, {".formatted(event.name()));
+
+      assertThat(DumpReader.read("history.json", more).transitions()).hasSize(1);
+    }
   }
 
   private static Stream<String> eventsOfServices() {
