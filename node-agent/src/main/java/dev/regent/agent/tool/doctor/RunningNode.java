@@ -48,12 +48,20 @@ public final class RunningNode {
   private static boolean hasOpen(Path process, Path file) {
     try (DirectoryStream<Path> open = Files.newDirectoryStream(process.resolve("fd"))) {
       for (Path descriptor : open) {
-        if (Files.readSymbolicLink(descriptor).equals(file)) {
+        if (refersTo(descriptor, file)) {
           return true;
         }
       }
       return false;
     } catch (IOException | DirectoryIteratorException ended) {
+      return false;
+    }
+  }
+
+  private static boolean refersTo(Path descriptor, Path file) {
+    try {
+      return Files.readSymbolicLink(descriptor).equals(file);
+    } catch (IOException closedMeanwhile) {
       return false;
     }
   }

@@ -77,6 +77,10 @@ class ServerChecksTest {
     Files.createDirectories(process.resolve("fd"));
     Files.writeString(process.resolve("comm"), "java\n");
     Files.createSymbolicLink(process.resolve("fd/7"), state.resolve("journal.db"));
+    for (int closedMeanwhile = 9; closedMeanwhile < 99; closedMeanwhile++) {
+      // Reading a plain file as a link fails, as it does for a descriptor that was just closed.
+      Files.createFile(process.resolve("fd/" + closedMeanwhile));
+    }
 
     assertThat(RunningNode.manages(state, root)).isFalse();
     Files.createSymbolicLink(process.resolve("fd/8"), state.resolve(".regent-lock"));
