@@ -114,8 +114,14 @@ public final class ScenarioReader {
   }
 
   private SchemeSettings scheme(ScenarioText section) {
-    return new SchemeSettings(
-        section.required("model"), section.others(SCHEME), expectations(section));
+    List<Expectation> expected = expectations(section);
+    if (expected.stream()
+        .map(Expectation::claim)
+        .anyMatch(List.of(Claim.VIP_OUTAGE_AT_MOST, Claim.VIP_OUTAGE_AT_LEAST)::contains)) {
+      section.refuseKey(
+          "expect", "the models of other deployments do not measure vip outage", "outage");
+    }
+    return new SchemeSettings(section.required("model"), section.others(SCHEME), expected);
   }
 
   private RealSettings real(ScenarioText section) {

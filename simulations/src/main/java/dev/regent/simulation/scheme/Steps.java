@@ -22,8 +22,6 @@ import java.util.function.Function;
  * are rejected.
  */
 final class Steps {
-  private static final long JITTER = 500 * Nanos.MICRO;
-
   private final SchemeCluster cluster;
   private final Scheme scheme;
   private final Common common;
@@ -96,7 +94,7 @@ final class Steps {
 
   private static Consumer<Link> delay(Step step) {
     long delay = nanos(step.places().getFirst());
-    return link -> link.delaying(delay, delay + JITTER);
+    return link -> link.delaying(Nanos.MILLI, delay);
   }
 
   private void putMachines() {

@@ -166,6 +166,15 @@ class ScenarioReaderTest {
         .hasMessageContaining("not understood: 0s power off zone north");
   }
 
+  @Test
+  void anExpectationThatAModelCannotMeasureIsRefused() {
+    String text =
+        "title = t, source = s, steps = [], scheme { model = patroni, expect = [vip outage at least 5s] }";
+
+    assertThatThrownBy(() -> ScenarioReader.read("x.conf", text))
+        .hasMessageContaining("do not measure vip outage");
+  }
+
   private static Scenario zoned(String zones, String steps) throws BadScenario {
     return ScenarioReader.read(
         "x.conf",
