@@ -263,9 +263,12 @@ final class ScenarioRun {
 
   /** Checks that in a recovered cluster the primary has the VIP and no other node does. */
   private Optional<String> vipTrouble(Observed observed, LabProbes watch) {
+    if (observed.redundantAfter().isEmpty()) {
+      return Optional.empty();
+    }
     List<String> holders = watch.lastHolders();
     String primary = Scene.of(cluster).primary().node().name();
-    return observed.redundantAfter().isEmpty() || holders.equals(List.of(primary))
+    return holders.equals(List.of(primary))
         ? Optional.empty()
         : Optional.of("in the end the VIP is on %s, the primary is %s".formatted(holders, primary));
   }
