@@ -57,6 +57,6 @@ record KeyWithChain(PrivateKey secret, List<X509Certificate> chain) {
   /** Leaves out the private key. */
   @Override
   public String toString() {
-    return "ShownKey[" + chain.getFirst().getSubjectX500Principal() + "]";
+    return "KeyWithChain[" + chain.getFirst().getSubjectX500Principal() + "]";
   }
 }

@@ -17,7 +17,7 @@ public final class SearchMain {
 
   public static void main(String[] arguments) {
     if (arguments.length != 2) {
-      System.err.println("usage: SearchMain ledger|lease|all small|large");
+      System.err.println("usage: SearchMain ledger|lease|keeper|all small|large");
       System.exit(GAVE_UP);
     }
     int worst = 0;

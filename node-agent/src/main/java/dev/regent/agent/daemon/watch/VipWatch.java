@@ -70,7 +70,8 @@ public final class VipWatch implements Service {
       }
       return device.isUp() ? Optional.empty() : unfit("its network device %s is down");
     } catch (SocketException unknown) {
-      return unfit("its network device %s cannot be checked: " + unknown.getMessage());
+      return unfit("its network device %s cannot be checked")
+          .map(text -> text + ": " + unknown.getMessage());
     }
   }
 

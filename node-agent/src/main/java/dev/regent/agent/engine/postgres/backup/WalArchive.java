@@ -25,7 +25,7 @@ public record WalArchive(
    * Consecutive segments, numbered by their LSN divided by the segment size.
    *
    * <p>A range that {@link WalArchive#runs} has cut off at a timeline switch keeps the times of the
-   * whole archived range. They then refer to segments after {@code last}.
+   * whole archived range. They can then refer to segments after {@code last}.
    *
    * @param previousAt when the segment before the last was archived, or {@link Instant#EPOCH} if
    *     there is only one
