@@ -22,15 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the timelines that a primary began at the end of its own previous timeline, as it does
- * after a restart (D4).
+ * Lists the timelines that a primary began at the end of its own previous timeline (D4). That
+ * happens when a primary is restarted, because Regent starts every server in recovery and then
+ * promotes it.
  *
  * <p>A primary sends only WAL that it has flushed. No standby can therefore be past the fork of
- * such a timeline, unless the primary has lost flushed WAL. At any other fork, a standby that is
- * past it merely has WAL that was never acknowledged, or whose loss was permitted.
+ * such a timeline, unless the primary has lost flushed WAL. Being past any other fork proves no
+ * such loss: the standby's extra WAL was never acknowledged, or the failover was allowed to lose
+ * it.
  *
  * <p>The list is a file in the data directory, so base backups and rewinds carry it to other nodes.
- * Timelines are unique (S5), so an entry is true on every node.
+ * No timeline number is used twice (S5), so an entry is true on every node.
  */
 public record ContinuedTimelines(Layout layout) {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuedTimelines.class);

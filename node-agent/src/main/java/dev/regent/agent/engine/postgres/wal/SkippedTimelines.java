@@ -15,17 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the empty history files in pg_wal, which stand for timeline numbers that a promotion
- * skipped ({@link ReservedTimelines}).
+ * Manages the empty history files in pg_wal. The ledger assigns each promotion its timeline number,
+ * whereas PostgreSQL takes the first number that has no history file. Regent therefore makes
+ * PostgreSQL skip the numbers in between by creating empty files for them ({@link
+ * ReservedTimelines}).
  *
- * <p>The empty files with lower numbers than a real history file must be archived. The archive may
+ * <p>The empty files with lower numbers than a real history file must be archived, because a
+ * restore stops its search for the newest timeline at the first missing number. The archive may
  * already have such a name, from a node that used the number and died before the others learned of
  * it. Most archives refuse a second file with the same name, so the archiver would retry forever
  * and archive nothing else.
  *
- * <p>A refused file is therefore withdrawn from the queue. Once another file has been archived,
- * which proves that the archive works, the refused file gets a second attempt. If it is refused
- * again, it is assumed to be in the archive.
+ * <p>A refused file is therefore withdrawn from the archiver's queue. Once another file has been
+ * archived, which proves that the archive works, the refused file gets a second attempt. If it is
+ * refused again, it is assumed to be in the archive.
  */
 public final class SkippedTimelines {
   private static final Logger LOG = LoggerFactory.getLogger(SkippedTimelines.class);

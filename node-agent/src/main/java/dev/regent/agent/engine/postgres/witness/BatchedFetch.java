@@ -28,8 +28,9 @@ final class BatchedFetch {
   private static final Logger LOG = LoggerFactory.getLogger(BatchedFetch.class);
 
   /**
-   * A fetch up to this size is done in one step, without keeping its segments for the archive
-   * ({@link HeldSegments}). It takes only a moment, and {@code wal_keep_size} retains its segments.
+   * A fetch up to this size is done in one step, if it fits on the volume. A larger fetch protects
+   * its segments from removal until they can be archived ({@link HeldSegments}). A small one need
+   * not, because it takes only a moment, and {@code wal_keep_size} retains its segments.
    */
   private static final long SMALL_BYTES = 64 << 20;
 
@@ -57,7 +58,10 @@ final class BatchedFetch {
     this.wal = new WalFiles(server.layout().wal(), FlushPosition.segmentBytes(server.sql()));
   }
 
-  /** Returns when PostgreSQL has replayed the store's last whole record. */
+  /**
+   * Fetches and replays the WAL after {@code own}, the end of the standby's last whole record.
+   * Returns when PostgreSQL has replayed the store's last whole record.
+   */
   void run(Lsn own) throws JobFailed, IOException {
     FetchedSegments.deleteDrafts(server.layout());
     Lsn from = startFor(own);

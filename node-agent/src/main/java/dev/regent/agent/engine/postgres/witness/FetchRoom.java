@@ -33,9 +33,9 @@ record FetchRoom(ServerContext server, WalFiles wal) {
 
   /**
    * Returns the size of a batch in bytes, rounded down to whole segments. A batch takes at most
-   * half of the free space, which leaves the other half for the tables to grow during replay. It
-   * crosses the threshold at which Regent stops writes only if not even one segment fits below that
-   * threshold.
+   * half of the free space, which leaves the other half for the tables to grow during replay.
+   * Regent stops client writes when the free space falls below a threshold, so a batch also leaves
+   * that much free, unless not even one segment would then fit.
    */
   long batchBytes() {
     long half = Volumes.room(wal.directory(), RESERVE_BYTES) / 2;
@@ -133,8 +133,9 @@ record FetchRoom(ServerContext server, WalFiles wal) {
   }
 
   /**
-   * Removes the segments that neither recovery nor a slot needs. PostgreSQL would keep {@code
-   * wal_keep_size} of them, and removes nothing until it has replayed another checkpoint record.
+   * Deletes the segments that neither recovery nor a replication slot needs. This cannot be left to
+   * PostgreSQL, which would keep {@code wal_keep_size} of them, and removes nothing until it has
+   * replayed another checkpoint record.
    */
   private void removeReplayed(Lsn redo) throws JobFailed, IOException {
     String oldest =

@@ -25,7 +25,10 @@ import java.util.Optional;
 final class FetchedSegments implements Closeable {
   private static final int PADDING_BYTES = 64 << 10;
 
-  /** PostgreSQL deletes files that begin with "xlogtemp." when it starts after a crash. */
+  /**
+   * The prefix of the temporary names. PostgreSQL deletes files that begin with "xlogtemp." when it
+   * starts after a crash.
+   */
   private static final String DRAFT = "xlogtemp.regent.";
 
   private final Layout layout;
@@ -46,8 +49,9 @@ final class FetchedSegments implements Closeable {
   }
 
   /**
-   * Writes those of the bytes that lie between {@code next} and {@code end} and belong to the
-   * history.
+   * Writes the part of {@code bytes}, the WAL that begins at {@code start}, that lies between
+   * {@code next} and {@code end}. Bytes past the point at which a later timeline of the history
+   * forks off are left out.
    *
    * @return the position that is needed next
    */

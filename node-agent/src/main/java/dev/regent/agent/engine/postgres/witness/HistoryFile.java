@@ -25,8 +25,8 @@ record HistoryFile(TimelineId timeline, String text) {
   /**
    * Returns the history file of this timeline or an earlier one. PostgreSQL writes each file as a
    * copy of its parent's file, followed by an empty line and a line for the parent. An ancestor's
-   * file is therefore the text before that ancestor's own line. A timeline number that a promotion
-   * skipped has no such line, and gets an empty file (S5).
+   * file is therefore the text before that ancestor's own line. An earlier timeline that is not an
+   * ancestor has no such line, and gets an empty file, which marks its number as taken (S5).
    */
   String textOf(TimelineId earlier) {
     return earlier.equals(timeline)

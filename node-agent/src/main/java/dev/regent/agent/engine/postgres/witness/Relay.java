@@ -76,8 +76,8 @@ final class Relay implements AutoCloseable {
   }
 
   /**
-   * Adopts a newer order and returns true, unless that order is for another promotion or endpoint
-   * and so needs a new relay.
+   * Adopts the coordinator's newer instructions about the witness, and returns true. Returns false
+   * if they are for another promotion or another endpoint of the store, and so need a new relay.
    */
   boolean follow(WitnessOrder next) {
     boolean isSame = next.relay().equals(order.relay()) && next.endpoint().equals(order.endpoint());
@@ -240,7 +240,8 @@ final class Relay implements AutoCloseable {
       disconnect();
     }
     if (stored.isPresent() && meter.needsSamples() && !isWaiting && server.config().isOpen()) {
-      // An idle primary would give the meter no flush to measure, so a WAL record is written.
+      // The status shows how long the witness takes to flush. An idle primary causes no flush that
+      // could be measured, so a WAL record is written.
       session.run("SELECT pg_logical_emit_message(false, 'regent', '')");
     }
   }

@@ -100,7 +100,8 @@ final class RelayConnection {
    * Streams WAL to the store. It returns only if the store should be replaced, and otherwise ends
    * with an exception.
    *
-   * @param stall how the previous connection failed, if the store answered and had room
+   * @param stall why the previous connection could not send the pending WAL although the store was
+   *     reachable and had room, if that happened. It can lead to a new store.
    */
   void run(StoreKeys keys, Optional<Stall> stall) throws JobFailed, IOException {
     Target target = open(keys, stall);
@@ -135,8 +136,9 @@ final class RelayConnection {
   }
 
   /**
-   * Returns the cause of a stall if PostgreSQL could not read the WAL. Other errors, such as a
-   * refused login or a shutdown, return empty, because a new store would not help.
+   * Returns the cause if the error means that PostgreSQL has removed the WAL or cannot read it. A
+   * new store that begins after that WAL gets around such an error. Other errors, such as a refused
+   * login or a shutdown, return empty, because a new store would not help.
    */
   private static Optional<Stall.Cause> causeOf(JobFailed.Sql failed) {
     return switch (failed.state()) {
@@ -219,8 +221,8 @@ final class RelayConnection {
   }
 
   /**
-   * Returns whether the store's encryption key is outdated and may be replaced. A store on which
-   * commits depend keeps its key.
+   * Returns whether the store's encryption key is outdated and may be replaced. A new key requires
+   * a new, empty store, so a store on which acknowledged commits depend keeps its key.
    */
   private boolean needsNewKey() {
     return relay.order().counted().isEmpty()
@@ -251,7 +253,8 @@ final class RelayConnection {
       flush = beginFlush(next.lsn().bytesSince(sent.lsn()));
       sent = next;
     }
-    // This is done while the witness flushes, so that it delays no commit.
+    // The preparations for the next batch are made while the witness flushes, so that they delay no
+    // commit.
     boolean continues = continuesAt(stream, sent);
     target.cipher().prepareFor(sent);
     Receipt receipt = store.awaitFlush();

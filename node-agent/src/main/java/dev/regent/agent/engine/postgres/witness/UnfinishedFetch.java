@@ -12,8 +12,9 @@ public final class UnfinishedFetch {
   private UnfinishedFetch() {}
 
   /**
-   * Deletes temporary segments and puts back those that were held for the archive. This must be
-   * called before the server follows a primary or is promoted.
+   * Deletes the fetch's temporary segments, and returns to pg_wal the segments that the fetch set
+   * aside so that they could still be archived ({@link HeldSegments}). This must be called before
+   * the server follows a primary or is promoted.
    */
   public static void cleanUp(ServerContext server) throws IOException {
     HeldSegments held = new HeldSegments(server);

@@ -24,8 +24,9 @@ import javax.crypto.spec.SecretKeySpec;
  * store's ID, the system identifier, the timeline and the LSN are all authenticated, so the witness
  * can neither alter a frame nor move it.
  *
- * <p>Each gigabyte of WAL has a key of its own, which keeps random nonces far from repeating. On a
- * machine without the NSS library, AES-GCM would be four times slower.
+ * <p>Nonces are random. Each gigabyte of WAL has a key of its own, so that a nonce is very unlikely
+ * to repeat under one key. AES-GCM is not used, because it would be four times slower on a machine
+ * that lacks the native cryptography library NSS.
  */
 final class WalCipher {
   static final int LARGE_BYTES = 6 << 10;
@@ -56,8 +57,8 @@ final class WalCipher {
   }
 
   /**
-   * Draws a nonce and initializes the cipher for a small frame that begins at {@code start}. A
-   * caller can do this in advance, while no commit is waiting.
+   * Draws a nonce and initializes the cipher for a frame that begins at {@code start} and is
+   * shorter than {@link #LARGE_BYTES}. A caller can do this in advance, while no commit is waiting.
    */
   void prepareFor(WalPosition start) {
     beginEncryption(small, start);

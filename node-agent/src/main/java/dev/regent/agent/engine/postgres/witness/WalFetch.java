@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives a standby the WAL that only the witness has (N5). WAL is verified before it is put into
- * pg_wal, and PostgreSQL's replay position is the proof that there was no gap.
+ * pg_wal. PostgreSQL would take a gap for the end of the WAL, so the fetch succeeds only when
+ * replay has reached the witness's last whole record.
  */
 record WalFetch(ServerContext server, StoreConnection store, Starter starter) {
   private static final Logger LOG = LoggerFactory.getLogger(WalFetch.class);

@@ -20,8 +20,9 @@ import java.util.Optional;
 import org.postgresql.copy.CopyDual;
 
 /**
- * A physical replication connection to the local server, under the witness's name. It reads one
- * range of WAL, a {@link Lineage.Stretch}, for the {@link Relay}.
+ * A physical replication connection to the local server. Its application_name is the witness's
+ * name, so that PostgreSQL can count the witness as a synchronous standby. It reads one range of
+ * WAL, called a stretch ({@link Lineage.Stretch}), for the {@link Relay}.
  *
  * <p>The JDBC driver's own replication stream is not used, because it cannot choose a timeline, and
  * may confirm WAL by itself.
@@ -136,7 +137,9 @@ final class WalStream implements AutoCloseable {
     }
   }
 
-  /** Returns whether the last message has announced more WAL. */
+  /**
+   * Returns whether the last message showed that the server has more WAL of this stretch to send.
+   */
   boolean isBehind() {
     return isBehind;
   }

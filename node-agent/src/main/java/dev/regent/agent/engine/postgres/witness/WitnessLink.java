@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Connects a data node to a witness that keeps WAL. A primary sends its WAL to the witness's WAL
- * store ({@link Relay}), and a standby probes that store or fetches from it. Without a {@link
- * WitnessOrder}, this class does nothing.
+ * store ({@link Relay}), and a standby probes that store or fetches from it. This class does
+ * nothing until the coordinator's Instruction names such a witness in a {@link WitnessOrder}.
  */
 public final class WitnessLink {
   private final ServerContext server;
@@ -45,8 +45,9 @@ public final class WitnessLink {
   }
 
   /**
-   * Sets the condition that a witness must meet to receive WAL, and applies it to the current order
-   * (W3).
+   * Sets the condition that a witness must meet to receive WAL, and stops a running relay whose
+   * witness does not meet it. The daemon uses this to send WAL only to a witness that a signed
+   * order names (W3).
    */
   public synchronized void relayOnlyIf(Predicate<WitnessPlan> condition) {
     isAllowed = condition;

@@ -49,8 +49,9 @@ public record Stall(StoreMark at, Cause cause, MonotonicTime since) {
   }
 
   /**
-   * Returns where a new store begins, or nothing while the present one is to be kept. The new store
-   * must not need the WAL that PostgreSQL has failed to send.
+   * Returns where a new store begins, or nothing while the present one is to be kept. If PostgreSQL
+   * has failed to send the WAL, the new store begins after the position of that failure, so that
+   * the failure is not repeated.
    *
    * @param starts the positions at which a store can begin
    */

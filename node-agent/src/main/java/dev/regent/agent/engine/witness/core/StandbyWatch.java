@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Tracks the standbys' flush positions on the primary, to notice a silent standby sooner than the
- * agents' reports do (N2).
+ * Tracks the standbys' flush positions on the primary, to notice sooner than the agents' reports do
+ * that the synchronous standbys are silent (N2). They are silent if none is connected, or if none
+ * has confirmed anything for {@link #SILENCE} while WAL was waiting.
  *
- * @param confirmed the highest position of a data node in the synchronous set
- * @param waitingSince since when WAL has waited while that position has not advanced
+ * @param confirmed the highest flush position among the data nodes in the synchronous set
+ * @param waitingSince the time since which the primary has had WAL beyond {@code confirmed} without
+ *     {@code confirmed} advancing
  * @param troubledAt when the synchronous standbys were last silent, or the synchronous set last had
  *     no data node
  * @param needed the position before which no standby needs WAL from the witness (N9)

@@ -18,8 +18,9 @@ public final class StoreRules {
   private StoreRules() {}
 
   /**
-   * Returns whether the witness's own ledger lets this token write. The {@link Seal} alone would
-   * not suffice, because it can be lost together with the store (N3).
+   * Returns whether the witness's own ledger lets this fencing token write. The store also refuses
+   * old tokens by itself, with a lower limit that it keeps on disk ({@link Seal}). That alone would
+   * not suffice, because the limit can be lost together with the store's files (N3).
    */
   public static boolean mayWrite(DatabaseState state, Token token) {
     return !(state.phase() instanceof Phase.Revoked)
@@ -31,9 +32,11 @@ public final class StoreRules {
   }
 
   /**
-   * Returns whether the relay may run. It does not run until the new primary admits clients, so
-   * that it does not delay a promotion. The exception is a primary that admits clients only after a
-   * confirmation (R6), which the witness may have to give in place of a standby.
+   * Returns whether the relay may run. Normally it does not run until the new primary admits
+   * clients, so that it does not delay a promotion. It runs earlier if the synchronous set has a
+   * member. The primary then admits clients only after the synchronous set has confirmed its WAL up
+   * to the end of recovery (R6), and the witness may have to confirm that WAL in place of a
+   * standby.
    */
   public static boolean mayRelay(WitnessOrder order, boolean admitsClients) {
     return admitsClients || order.counted().isPresent() || !order.synchronous().isEmpty();
@@ -58,7 +61,9 @@ public final class StoreRules {
   }
 
   /**
-   * Returns whether this is the store in the synchronous set, and has not been rolled back (N6).
+   * Returns whether {@code store} is the store that {@code counted} identifies, and still has the
+   * WAL up to the position that {@code counted} records. It may not, for example after the
+   * witness's disk was restored from a snapshot (N6).
    */
   public static boolean isCounted(Extent store, StoreMark counted) {
     return store.id().equals(counted.id()) && store.end().compareTo(counted.flushed()) >= 0;

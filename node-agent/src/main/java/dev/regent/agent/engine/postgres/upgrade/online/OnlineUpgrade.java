@@ -45,8 +45,8 @@ public final class OnlineUpgrade {
   private volatile Optional<Handover> handover = Optional.empty();
 
   /**
-   * The revision of the last stage in which a switch took control of the copy. {@link #maintain}
-   * does nothing until this node's ledger shows a later stage.
+   * The revision that began the upgrade stage in which a switch last took control of the copy.
+   * {@link #maintain} leaves the copy alone until this node's ledger shows a later stage.
    */
   private Revision heldAt = Revision.NONE;
 
@@ -204,7 +204,10 @@ public final class OnlineUpgrade {
         .orElseThrow(() -> failed("the copy is not running; regent status shows why"));
   }
 
-  /** Does one step of a switch. A failure before the commit cancels the switch. */
+  /**
+   * Does one step of a switch. Until the ledger has committed the change of version, a failure
+   * cancels the switch. After that, a failed step is tried again.
+   */
   public void run(Job.UpgradeStep step) throws JobFailed, IOException {
     boolean isCommitted = step.kind() == Job.UpgradeStep.Kind.SWITCH;
     try (var _ = locked()) {
@@ -231,7 +234,8 @@ public final class OnlineUpgrade {
   }
 
   /**
-   * Returns the steps that this stop of the primary must take so that the copy has every change.
+   * Returns what the primary must do while it shuts down for a switch, so that the copy has every
+   * change. A shutdown for any other purpose needs no such steps.
    */
   public Switchover.Drain drain(Job.StopForSwitchover stop) throws JobFailed {
     if (!stop.drainsCopy()) {

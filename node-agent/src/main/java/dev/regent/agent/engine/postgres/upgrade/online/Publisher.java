@@ -38,9 +38,10 @@ record Publisher(ServerContext server) {
    * Creates the upgrade's objects in one database. The triggers act only while the upgrade's
    * replication slots exist, so they never block DDL on a restored backup.
    *
-   * <p>Most statements are refused at their end, when it is known whether their objects are
-   * temporary. A rollback cannot undo a statement that commits in steps or acts on another server,
-   * so these are refused at their start.
+   * <p>DDL on temporary objects stays allowed. Most statements are therefore refused only at their
+   * end, when it is known whether their objects are temporary, and are then rolled back. A rollback
+   * cannot undo a statement that commits in steps or acts on another server, so those statements
+   * are refused at their start.
    */
   private static final String OBJECTS =
       """
@@ -145,8 +146,9 @@ record Publisher(ServerContext server) {
   }
 
   /**
-   * Waits for the CONCURRENTLY statements that began before the triggers were turned on. They are
-   * allowed to finish. A statement whose text PostgreSQL has cut short could be one of them.
+   * Waits for the CONCURRENTLY statements that began before the event triggers were turned on, and
+   * that the triggers therefore did not refuse. It also waits for any statement of that age whose
+   * text is truncated in pg_stat_activity, because the missing part could contain that keyword.
    */
   void awaitConcurrentStatements() throws JobFailed, IOException {
     try (SqlSession session = databases().open()) {

@@ -9,16 +9,18 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * Puts snapshots of one database on the live server and on its copy ({@link CopyServer}) into a
- * known order.
+ * Waits until the live server or its copy ({@link CopyServer}) has caught up with the other, in one
+ * database. A snapshot that is then taken on the server that has caught up sees every transaction
+ * that the other server showed before the wait.
  */
 record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
   private static final Duration STEP = Duration.ofMillis(2);
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   /**
-   * A transaction that stays busy for this long is assumed to be running a statement, and not to be
-   * committing.
+   * How long a commit is assumed to take at most, unless it waits for a synchronous standby. A
+   * transaction that matches {@link #BUSY} for longer is assumed to be running a statement, so
+   * {@link #awaitLive} stops waiting for it.
    */
   private static final Duration LONGEST_COMMIT = Duration.ofSeconds(3);
 
@@ -44,8 +46,8 @@ record ReplicationBarrier(SqlSession live, SqlSession copy, Waits waits) {
 
   /**
    * Waits until every transaction that is visible on the copy now is visible on the live server.
-   * The copy can be ahead, because a commit is sent to it before the synchronous standby has
-   * confirmed that commit.
+   * The copy can be ahead, because it receives a commit at once, whereas the live server makes that
+   * commit visible only after the synchronous standby has confirmed it.
    */
   void awaitLive() throws JobFailed, IOException {
     String busy = live.value("SELECT coalesce(array_agg(backend_xid), '{}')" + BUSY);

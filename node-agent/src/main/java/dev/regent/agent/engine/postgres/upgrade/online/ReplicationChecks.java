@@ -146,7 +146,8 @@ public record ReplicationChecks(ServerContext server) {
                     databases
                         + SPARE_SENDERS
                         + count(session.value("SELECT count(*) FROM pg_stat_replication")),
-                // A switch holds a session in each database, beside those of the clients.
+                // While Regent switches the clients to the other version, it holds a session of its
+                // own in each database.
                 "max_connections",
                     databases
                         + count(
@@ -222,8 +223,9 @@ public record ReplicationChecks(ServerContext server) {
   }
 
   /**
-   * Lists the tables without a key that have a column without an equality operator. In such a
-   * table, the subscriber would have to find a row by comparing all of its columns.
+   * Lists the tables in which the subscriber could not find a row to update or delete. A table
+   * without a key is searched by comparing all columns, which fails if a column's type has no
+   * equality operator.
    */
   private static Optional<String> incomparable(SqlSession session) throws JobFailed {
     FewNames found = new FewNames();

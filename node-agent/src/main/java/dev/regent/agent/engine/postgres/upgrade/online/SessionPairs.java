@@ -11,8 +11,9 @@ import java.util.TreeMap;
 
 /**
  * A session on the live server and one on the copy ({@link CopyServer}), for each database of the
- * copy. As many pairs as fit into a quarter of the heap stay open, so that a switch does not keep
- * clients waiting while Regent logs in. The others are opened for each use.
+ * copy. Clients wait while an online upgrade switches them from one server to the other. To save
+ * the time for logins then, as many pairs as fit into a quarter of the heap stay open. The others
+ * are opened for each use.
  */
 final class SessionPairs implements AutoCloseable {
   /** The heap that one pair needs. The JDBC driver keeps about 48 kB for each connection. */

@@ -48,8 +48,9 @@ record Subscriber(CopyServer copy, int switches) {
   }
 
   /**
-   * Overrides local_preload_libraries for the WAL senders of each database whose owner has set it
-   * since the subscription was created. Those libraries can keep a WAL sender from starting.
+   * Overrides local_preload_libraries for the WAL senders of each database in which the owner has
+   * set that parameter, because those libraries can keep a WAL sender from starting. {@link
+   * #subscribe} does the same, but an owner can set the parameter later.
    */
   void overrideLibraries() throws JobFailed {
     Databases live = new Databases(copy.live());
@@ -61,8 +62,9 @@ record Subscriber(CopyServer copy, int switches) {
   }
 
   /**
-   * Stores the {@link TextSettings} on both servers, and restarts the apply worker if they have
-   * changed. A running subscription reads them only when it reconnects.
+   * Stores on both servers the settings that decide how replicated values are converted to text and
+   * back ({@link TextSettings}). If they have changed, it restarts the apply worker, because a
+   * running subscription reads them only when it reconnects.
    */
   private static void pinSettings(SqlSession live, SqlSession own) throws JobFailed {
     boolean hasSenderChanged = TextSettings.pinSender(live);

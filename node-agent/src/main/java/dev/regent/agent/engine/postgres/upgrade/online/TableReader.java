@@ -11,18 +11,22 @@ import java.util.BitSet;
 import java.util.HexFormat;
 
 /**
- * A session that reads the hashes of one table's rows at a time, for {@link ContentComparison}.
- * Each query takes its snapshot at once, and does its work when the first row is fetched.
+ * A session that reads the hashes of one table's rows at a time, so that {@link ContentComparison}
+ * can compare the live server's rows with the copy's. Each query is a cursor, which takes its
+ * snapshot when it is declared, but scans the table only when the first row is fetched.
  */
 final class TableReader implements AutoCloseable {
-  /** Rows are divided into this many buckets by their key. */
+  /**
+   * Rows are divided into this many buckets by a hash of their primary key or replica identity, or
+   * of all columns if the table has neither.
+   */
   static final int BUCKETS = 1 << 14;
 
   private static final Duration SCAN_LIMIT = Duration.ofDays(7);
 
   /**
-   * Hashes a row. It uses an anonymous row, because a user can define a cast to text for a table's
-   * row type.
+   * Hashes the text form of a row. The columns are wrapped in ROW(...), because the table's own row
+   * type could have a user-defined cast to text.
    */
   private static final String HASH = "hashtextextended(ROW(%2$s)::text COLLATE \"C\", 0)";
 
@@ -54,9 +58,11 @@ final class TableReader implements AutoCloseable {
    * Begins the transaction for one query. It locks the table against TRUNCATE, which is not
    * MVCC-safe.
    *
-   * <p>The planner evaluates constant parts of index and statistics expressions. It must do so with
-   * the rights of the table's owner, so such a query is declared in a SECURITY DEFINER function.
-   * With SET ROLE, the owner's code could run RESET ROLE.
+   * <p>The planner evaluates the constant parts of index and statistics expressions, which can run
+   * functions of the table's owner. Those must run with the owner's rights and not with Regent's.
+   * If the table has such expressions, this method therefore creates a SECURITY DEFINER function of
+   * the owner, in which the query is declared. SET ROLE would not do, because the owner's code
+   * could run RESET ROLE.
    */
   void begin(ComparedTable table) throws JobFailed {
     if (!table.plannedAs().isEmpty()) {
