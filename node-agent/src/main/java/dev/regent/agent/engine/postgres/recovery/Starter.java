@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts the server, always in recovery (H1) and always through the guard.
  *
- * <p><b>Failure modes.</b> {@code died-at-start} includes the end of the log. {@code
- * processes-left} is reported while any process of the directory is alive, since a new postmaster
- * would refuse to start. Recovery has no time limit as long as it makes progress.
+ * <p><b>Failure modes.</b> If the server exits during its start, the job fails with {@code
+ * died-at-start}, and the message quotes the end of the server's log. It fails with {@code
+ * processes-left} while any process of an earlier server on this data directory is alive, since a
+ * new postmaster would refuse to start. Recovery has no time limit as long as it makes progress.
  */
 public record Starter(ServerContext server, DataDirectory directory, SyncControl sync, int major) {
   private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
@@ -135,7 +136,8 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
   /**
    * Removes stale lock files that PostgreSQL would not replace by itself. After a power loss, the
    * PID in a lock file may belong to an unrelated process, and PostgreSQL refuses to start while
-   * that process exists. The same happens if a server that was taken over has become a zombie.
+   * that process exists. The same happens if the previous postmaster has exited but remains as a
+   * zombie.
    *
    * <p>This is called when no process of the directory is left. No other postmaster can start in
    * the meantime, because the stale file stops it too.

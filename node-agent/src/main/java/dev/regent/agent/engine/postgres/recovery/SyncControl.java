@@ -21,26 +21,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts {@code synchronous_standby_names} in force for every backend (S1).
+ * Puts a rule, which is a value of {@code synchronous_standby_names}, in force for every backend
+ * (S1).
  *
  * <p>Three kinds of process decide whether a commit waits. A backend reloads its settings before
- * its next statement. The checkpointer sets the shared flag that makes commits wait at all. Each
- * WAL sender releases commits by the rule that it has read. A stricter rule is therefore in force
- * when:
+ * its next statement. The checkpointer sets the flag in shared memory that makes commits wait at
+ * all. Each WAL sender releases commits by the rule that it has read. A stricter rule is therefore
+ * in force after these steps:
  *
  * <ol>
- *   <li>a new backend has it;
- *   <li>the commit library shows that the flag is set, or else a CHECKPOINT has completed;
- *   <li>every streaming WAL sender has sent WAL that was written after that. A WAL sender reads its
- *       settings before it looks at replies. The insert LSN in the job's result is read after this
- *       step.
+ *   <li>A new backend shows the rule.
+ *   <li>The commit library shows that the flag is set, or else a CHECKPOINT has completed.
+ *   <li>Every streaming WAL sender has sent WAL that was written after the first two steps. It then
+ *       applies the new rule, because it reloads its settings before it looks at its standby's
+ *       replies. The insert LSN in the job's result is read after this step.
  * </ol>
  *
- * <p>A weaker rule needs no proof, and must be quick, because commits are waiting. If it still
- * requires a standby, the standby's next reply releases them, so a WAL message is written to
+ * <p>A weaker rule needs no proof, and must take effect quickly, because commits are waiting. If it
+ * still requires a standby, the standby's next reply releases them, so a WAL message is written to
  * trigger a reply. If it requires none, {@link CommitRelease} releases them (S8).
  *
- * <p>{@code sync_state} in pg_stat_replication proves nothing; see docs/internals/postgres.md.
+ * <p>{@code sync_state} in pg_stat_replication does not prove that a rule is in force; see
+ * docs/internals/postgres.md.
  */
 public final class SyncControl {
 
@@ -74,7 +76,8 @@ public final class SyncControl {
   /**
    * Tests whether the flag is unset and the checkpointer is still working. A working checkpointer
    * may yet set the flag, because it reads its settings before it next sleeps. The test is always
-   * false in PostgreSQL 13, which does not show every sleep.
+   * false in PostgreSQL 13, where a sleeping checkpointer does not always show a wait event, and so
+   * cannot be told from a working one.
    */
   private static final String CHECKPOINTER_IS_BUSY =
       "SELECT current_setting('regent.commits_wait', true) = 'off'"
@@ -133,8 +136,8 @@ public final class SyncControl {
     boolean lessAsked =
         rule.required() == 0 || (flagIsSet && proven.filter(old -> implies(old, rule)).isPresent());
     proven = Optional.empty();
-    // Record now that the flag may be cleared, because the job may fail or be canceled after that
-    // has happened.
+    // If the new rule requires no standby, the checkpointer will clear the flag. Record that first,
+    // because the job may fail or be canceled after the flag has been cleared.
     flagIsSet &= rule.required() > 0;
     if (rule.required() > 0 && !flagIsSet) {
       release.stopAndAwaitEnd();

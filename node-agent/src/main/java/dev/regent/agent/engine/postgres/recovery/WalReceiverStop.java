@@ -16,8 +16,8 @@ import java.util.List;
 
 /**
  * Stops the receipt of WAL durably (S2). Afterwards primary_conninfo is empty on disk, no WAL
- * receiver is running, and none can start. The marker file is written last, so that its presence
- * proves all of this.
+ * receiver is running, and none can start. The marker file that records this promise, the cut, is
+ * written last, so that its presence proves all of this.
  */
 public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   private static final Duration STEP = Duration.ofMillis(2);
@@ -65,10 +65,11 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   /**
    * Waits until no WAL receiver runs or can start.
    *
-   * <p>The startup process stops the receiver when it next waits for WAL. If a query or a pause
-   * blocks replay, it may never get there, so the receiver is then terminated directly. The startup
-   * process may also be about to start a receiver with the old setting. The receiver's absence is
-   * therefore checked again, after the startup process was seen asleep or a short wait has passed.
+   * <p>The startup process stops the receiver when it next waits for WAL. If replay is paused or
+   * blocked by a query, the startup process may never reach that wait, so the receiver is then
+   * terminated directly. The startup process may also be about to start a receiver with the old
+   * setting. The receiver's absence is therefore checked again, after the startup process was seen
+   * asleep or a short wait has passed.
    */
   private void endReceiver() throws JobFailed, IOException {
     long start = server.waits().now();

@@ -52,7 +52,8 @@ record CopyFiles(Layout live, String name) {
   }
 
   /**
-   * Restores a backup. Files that an earlier copy has in common with it are not fetched again.
+   * Restores a backup into the copy's directory. If an earlier copy is still there and has no
+   * tablespace or WAL directory elsewhere, its files that match the backup are not fetched again.
    *
    * @param mapped the directories that the operator has chosen for tablespaces, by OID
    */
@@ -83,7 +84,8 @@ record CopyFiles(Layout live, String name) {
       if (!failed.reason().contains("unable to remap invalid tablespace")) {
         throw failed;
       }
-      // Replaying the tablespace's creation would write into the live server's directory.
+      // pgBackRest was told to relocate a tablespace that the live server has and the backup lacks.
+      // Replaying that tablespace's creation would write into the live server's directory.
       throw RestoredCopy.failed(
           "a tablespace was created after the backup %s, and the copy would share its directory"
                   .formatted(backup.label())
@@ -106,8 +108,8 @@ record CopyFiles(Layout live, String name) {
         needs.merge(Layout.beside(origin.getValue(), name), bytes, Long::sum);
         rest -= bytes;
       } else {
-        // The size of this tablespace is unknown, so assume that it fills all free space on its
-        // volume.
+        // The live server does not have this tablespace, so its size is unknown. Assume that it
+        // fills all free space on its volume, and that the rest of the backup goes elsewhere.
         rest -= Math.min(rest, Room.spare(origin.getValue()));
       }
     }
@@ -148,8 +150,8 @@ record CopyFiles(Layout live, String name) {
   }
 
   /**
-   * Returns the base path from which the directory name of each tablespace's copy is derived, by
-   * OID.
+   * Returns a path for each tablespace's OID. The copy's directory for that tablespace is created
+   * beside this path, and is named after it.
    */
   private Map<String, Path> origins(Map<String, Path> mapped) throws IOException {
     Map<String, Path> origins = new TreeMap<>();

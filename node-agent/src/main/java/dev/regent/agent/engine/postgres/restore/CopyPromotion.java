@@ -41,10 +41,11 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
   }
 
   /**
-   * Puts a timeline's history file into the copy's pg_wal, and queues it for archiving. PostgreSQL
-   * promotes onto the first timeline that has no history file, and standbys ask for all earlier
-   * files. An empty file marks a number that was never used, and is written only if no real file is
-   * found.
+   * Puts a timeline's history file into the copy's pg_wal, and queues it for archiving. Every
+   * timeline below the wanted one needs such a file, because PostgreSQL promotes onto the first
+   * timeline that has none, and because standbys ask for all earlier files. If neither the live
+   * server nor the archive has the file, an empty one is written, which stands for a timeline
+   * number that was never used.
    */
   private void provideHistory(TimelineId timeline) throws JobFailed, IOException {
     String name = TimelineHistory.fileName(timeline);
@@ -62,8 +63,8 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
   }
 
   /**
-   * Shuts the copy down, and marks the WAL of its new timeline for archiving once the copy runs as
-   * the primary.
+   * Shuts the promoted copy down, and queues the history file and the completed WAL segments of its
+   * new timeline for archiving. They are archived later, when the copy runs as the primary.
    */
   void finish() throws JobFailed, IOException {
     replay.process().stop();
@@ -83,7 +84,10 @@ record CopyPromotion(Layout live, ArchiveFetcher fetcher, CopyReplay replay) {
     DataDirectory.of(server()).mark(server().layout().data());
   }
 
-  /** Starts a finished copy in recovery again, without the archive. */
+  /**
+   * Starts a copy that was promoted and shut down in recovery again, without the archive, and waits
+   * until it has replayed its own WAL.
+   */
   void restart() throws JobFailed, IOException {
     replay.process().start(Optional.empty(), ControlFile.read(server()).timeline());
     replay.awaitEndOfWal();

@@ -53,8 +53,9 @@ record CopyReplay(ServerContext server, CopyServer process) {
   }
 
   /**
-   * Returns a measure of progress. In standby mode that is the replay position, because repeatedly
-   * asking for a missing segment would count as work of the startup process.
+   * Returns a number that changes while recovery makes progress. This is normally the work that the
+   * startup process has done. In standby mode it is the replay position instead, because a standby
+   * that keeps asking for a missing segment does work without making progress.
    */
   private long progress() throws JobFailed, IOException {
     Optional<Look> look = look();
@@ -63,7 +64,7 @@ record CopyReplay(ServerContext server, CopyServer process) {
         : server.processes().recoveryWork().orElse(0L);
   }
 
-  /** Returns nothing while the server accepts no connection. */
+  /** Returns the state of the replay, or nothing while the server accepts no connection. */
   Optional<Look> look() throws JobFailed, IOException {
     if (!process.isConsistent()) {
       return Optional.empty();

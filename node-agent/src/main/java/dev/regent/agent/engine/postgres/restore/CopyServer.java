@@ -145,7 +145,10 @@ final class CopyServer {
     return process.isReady();
   }
 
-  /** Returns whether replay has stopped at WAL that needs higher settings than the server has. */
+  /**
+   * Returns whether replay has reached WAL that needs a higher value of a setting, such as {@code
+   * max_connections}, than the server was started with.
+   */
   boolean needsHigherSettings() throws JobFailed, IOException {
     return !new RecoveryMinimums(server).raised().equals(minimums);
   }

@@ -27,8 +27,8 @@ record CopyVersion(ServerContext live, ServerContext copy) {
     }
     String problem =
         "the backups are of PostgreSQL %d, but this node has %d".formatted(major, present);
-    // Without a live database, the copy starts a new cluster, which must run with the configured
-    // binaries.
+    // Without a live database, the copy becomes the first data directory of a new cluster, so it
+    // must run with the configured binaries.
     if (systemId(live).isEmpty()) {
       throw RestoredCopy.failed(problem + "; give regent setup that version with --bin-directory");
     }
@@ -61,8 +61,8 @@ record CopyVersion(ServerContext live, ServerContext copy) {
   }
 
   /**
-   * Fails if the copy's system identifier differs from the live server's, because the ledger would
-   * never promote it (D2).
+   * Fails if the copy's system identifier differs from the live server's, because Regent never
+   * promotes a data directory with another identifier (D2).
    */
   void requireSameSystem() throws JobFailed, IOException {
     if (systemId(live).isPresent() && !systemId(live).equals(systemId(copy))) {

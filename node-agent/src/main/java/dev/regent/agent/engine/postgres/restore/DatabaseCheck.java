@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Connects to every database of a {@link RestoredCopy} that allows connections, and reads its list
- * of tables (B6). The copy must hold no replayed exclusive lock, because such a lock on a system
- * catalog blocks logins.
+ * of tables (B6). The caller must first have released any exclusive locks that recovery has taken
+ * while replaying the WAL, because such a lock on a system catalog blocks logins.
  */
 record DatabaseCheck(ServerContext copy, PlainSql sql) {
   private static final Duration LIMIT = Duration.ofMinutes(5);

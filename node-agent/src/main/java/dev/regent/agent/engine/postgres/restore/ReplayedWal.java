@@ -8,8 +8,8 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
 
 /**
- * The last segments that a paused {@link RestoredCopy} has replayed, as far as they are still in
- * its pg_wal.
+ * The last WAL segments that a {@link RestoredCopy} replayed before its recovery paused at the
+ * target, as far as they are still in its pg_wal.
  */
 record ReplayedWal(WalDump dump, Lsn start) {
 

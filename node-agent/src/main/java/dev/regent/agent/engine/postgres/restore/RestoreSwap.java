@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
  * Exchanges the data directory for a {@link RestoredCopy} that the operator has accepted, and
  * undoes that exchange (B3, B4).
  *
- * <p>The directory names beside the data directory show how far the exchange has progressed, so
- * every step can be repeated after a crash. The prepared copy is {@code restore_ready}. The node's
- * own directory is {@code before_restore} until the ledger records the restore's outcome, and is
- * then kept for the retention period (D1).
+ * <p>The names of the directories beside the data directory show how far the exchange has
+ * progressed, so every step can be repeated after a crash. The name of the prepared copy ends in
+ * {@code restore_ready}. The original data directory is renamed to end in {@code before_restore}
+ * until the ledger records the restore's outcome, and is then kept for the retention period (D1).
  */
 public record RestoreSwap(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(RestoreSwap.class);
@@ -51,7 +51,10 @@ public record RestoreSwap(ServerContext server) {
     return new CopyFiles(live, "restore");
   }
 
-  /** Ends the recovery of an accepted copy on its reserved timeline, and makes it ready for use. */
+  /**
+   * Ends the recovery of an accepted copy on the timeline that the ledger has reserved for it, and
+   * shuts the copy down, ready to be moved into place.
+   */
   public void prepare(RestoredCopy copy, Restore restore, Restore.Accepted accepted)
       throws JobFailed, IOException {
     // Do nothing if the copy is already prepared or in place. It can be in place already, because
@@ -188,7 +191,8 @@ public record RestoreSwap(ServerContext server) {
 
   /**
    * Cleans up once the ledger records a restore's outcome. Never call this while the copy may be in
-   * place without having been promoted.
+   * place without having been promoted as the primary, because the exchange cannot be undone
+   * afterward.
    */
   public void tidy() throws IOException {
     if (files().isDirectory(before())) {

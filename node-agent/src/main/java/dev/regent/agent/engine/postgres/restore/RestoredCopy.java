@@ -163,8 +163,8 @@ public final class RestoredCopy {
   }
 
   /**
-   * Lets clients read the tables that were locked exclusively at the target, as a table is just
-   * before it is dropped. Only the end of recovery releases such a lock, so the copy is promoted
+   * Lets clients read the tables that were locked exclusively at the target, such as a table that
+   * was about to be dropped. Only the end of recovery releases such a lock, so the copy is promoted
    * and then restarted as a standby. The promotion puts it on a throwaway timeline, from which it
    * cannot replay the archive any further. The next {@link #restore} therefore begins at a backup
    * again.
@@ -186,7 +186,10 @@ public final class RestoredCopy {
     followAccessRules();
   }
 
-  /** Gives a copy that admits clients the rules that the live server has now. */
+  /**
+   * Applies the live server's current pg_hba.conf rules for clients to the copy. This opens the
+   * copy to those clients, or keeps an open copy's rules up to date.
+   */
   public void followAccessRules() throws IOException {
     process.admit(live.config().access().toOpenWith().text());
   }

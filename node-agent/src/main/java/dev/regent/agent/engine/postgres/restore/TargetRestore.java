@@ -56,8 +56,9 @@ record TargetRestore(
   private record Order(RestoreTarget target, TimelineId timeline, Catalog catalog) {}
 
   /**
-   * Returns the backups to try, newest first. A transaction or restore point may need several,
-   * because only the WAL shows whether it lies after a backup.
+   * Returns the backups to try, newest first. If the target is a transaction or a named restore
+   * point, several backups may have to be tried, because only replaying the WAL shows whether that
+   * target lies after a given backup.
    */
   private List<Backup> candidates(Order order) throws JobFailed, IOException, BackupFailed {
     Catalog catalog = order.catalog();
@@ -142,7 +143,10 @@ record TargetRestore(
     };
   }
 
-  /** Returns nothing if the server exits before the stop point. */
+  /**
+   * Replays the archive up to the stop point, and returns the point that was reached, or nothing if
+   * the server exits before it.
+   */
   private Optional<RestorePoint> replay(
       Order order, Backup backup, StopPoint stop, Optional<Instant> earlierCommit)
       throws JobFailed, IOException, BackupFailed {
@@ -155,8 +159,8 @@ record TargetRestore(
       live.files().delete(files.targetNote());
       return Optional.empty();
     }
-    // Delete the note during the following check, so that a copy that has left the wanted timeline
-    // history is never resumed.
+    // The note file is what allows a later restore to resume this replay. Delete it during the
+    // following check, so that a copy that has left the wanted timeline history is never resumed.
     live.files().delete(files.targetNote());
     WalArchive archive = order.catalog().archive();
     Lsn lsn = reached.get().position();

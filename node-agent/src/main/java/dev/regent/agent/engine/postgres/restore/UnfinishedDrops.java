@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the databases and tablespaces that a paused {@link RestoredCopy} has lost to a DROP that
- * had not committed at the target (B6).
+ * Finds the databases and tablespaces that a {@link RestoredCopy} has lost to a DROP that had not
+ * committed at the recovery target (B6). The copy's replay must be paused at that target.
  *
  * <p>{@code DROP DATABASE} marks its database as invalid and deletes the files before it commits,
- * and {@code DROP TABLESPACE} deletes its directory first. Recovery to a time stops only at the
- * next commit, so it can replay those steps even if they came long after that time.
+ * and {@code DROP TABLESPACE} deletes its directory first. Recovery to a target time stops only at
+ * the first commit after that time, so it can replay those steps even if they came long after the
+ * target.
  */
 record UnfinishedDrops(PlainSql sql, ReplayedWal wal) {
   private static final Logger LOG = LoggerFactory.getLogger(UnfinishedDrops.class);

@@ -66,9 +66,10 @@ record WalDump(ServerContext server, Path directory, TimelineId timeline, Lsn en
     String output = server.helpers().runBeside(Tool.PG_WALDUMP, command, "", LIMIT);
     Matcher status = STATUS.matcher(output);
     Matcher found = RECORD.matcher(output);
-    // Two errors of pg_waldump are accepted: that no record begins in the range, and that a record
-    // continues past its end. A damaged first record also gives the first error, so only a search
-    // that begins earlier finds that damage.
+    // Two errors of pg_waldump are accepted: that no record begins in the range, and that the last
+    // record continues beyond the range. If the first record of the range is damaged, pg_waldump
+    // also reports that no record begins there, so only a search that begins earlier finds that
+    // damage.
     boolean isRead =
         (status.find() && status.group(1).equals("0"))
             || output.contains("could not find a valid record after")

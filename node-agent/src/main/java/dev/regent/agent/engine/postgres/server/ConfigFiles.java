@@ -29,13 +29,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the server's configuration files. Later layers override earlier ones, in this order: the
- * data directory's postgresql.conf, Regent's settings, the cluster-wide settings, this node's
- * settings, the dynamic file, and postgresql.auto.conf, from which Regent's own settings are
- * removed.
+ * Writes the server's configuration files. The settings come from these sources, each of which
+ * overrides the ones before it: the data directory's postgresql.conf, Regent's settings, the
+ * cluster-wide settings, this node's settings, the dynamic file, and postgresql.auto.conf, from
+ * which Regent's own settings are removed. The dynamic file has the settings that Regent changes
+ * while the server runs: its upstream and its synchronous standbys.
  */
 public final class ConfigFiles {
-  /** A standby name that never matches, because node names begin with a letter (S4). */
+  /**
+   * A name for {@code synchronous_standby_names} that makes every commit wait (S4). No standby has
+   * it, because node names begin with a letter.
+   */
   static final String NOBODY = "\"_regent_nobody\"";
 
   private static final int FIRST_WITH_FAILOVER_SLOTS = 17;
@@ -137,9 +141,10 @@ public final class ConfigFiles {
   }
 
   /**
-   * Returns the dynamic settings of a standby. In a synchronous mode they include the blocking
-   * rule, under which every commit waits, so that the checkpointer has read a rule before any
-   * promotion (S4).
+   * Returns the dynamic settings of a standby. In a synchronous mode they include a {@code
+   * synchronous_standby_names} that no standby can satisfy. Commits wait only after the
+   * checkpointer has read that setting, so setting it in advance ensures that they wait from the
+   * moment of a promotion (S4).
    */
   public Dynamic following(Optional<Upstream> upstream) {
     SyncRule rule = settings.mode().isSynchronous() ? SyncRule.BLOCK : SyncRule.NONE;
@@ -162,8 +167,9 @@ public final class ConfigFiles {
   }
 
   /**
-   * Turns {@code wal_recycle} off in the dynamic file, or removes that override, as {@link
-   * #writeDynamic} also does. Returns whether the file changed and needs a reload.
+   * Turns {@code wal_recycle} off in the dynamic file or, if {@code isAllowed} is true, removes
+   * that override. Any call of {@link #writeDynamic} removes the override too. Returns whether the
+   * file changed and needs a reload.
    */
   public boolean allowRecycling(boolean isAllowed) throws IOException {
     return files.replaceIfDifferent(
@@ -226,9 +232,9 @@ public final class ConfigFiles {
   }
 
   /**
-   * Returns whether {@code pg_hba.conf} admits clients and its reload has been requested. A pooler
-   * that resumed between the write and the reload would be refused, and would pass that error on to
-   * all its waiting clients.
+   * Returns whether {@code pg_hba.conf} admits clients and its reload has been requested. The file
+   * alone is not enough: a pooler that connected between the write and the reload would be refused,
+   * and would pass that error on to all its waiting clients.
    */
   public boolean admitsClients() {
     return isOpen() && !isOpening;

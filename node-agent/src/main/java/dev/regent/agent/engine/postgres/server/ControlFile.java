@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The contents of a stopped server's global/pg_control. They are read with pg_controldata, which
- * knows the format of its version.
+ * The contents of a server's global/pg_control. They are read with pg_controldata, which knows the
+ * format of its version.
  */
 public record ControlFile(
     String state,

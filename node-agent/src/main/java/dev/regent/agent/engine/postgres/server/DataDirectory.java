@@ -16,16 +16,26 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Inspects and replaces the data directory, and keeps the durable markers of its state. */
+/**
+ * Inspects and replaces the data directory, and keeps the marker files that record its state.
+ *
+ * <p>The owner marker names the database cluster that the directory belongs to. The not-intact
+ * marker exists while a rewind or a replacement of the directory is unfinished, and contains the
+ * reason. The cut marker records the standby's promise to follow no older primary.
+ */
 public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFiles files) {
   public static final String KEPT_BEFORE = "kept_before";
 
   public static final String KEPT = "kept";
 
-  /** The start of the suffix that names a data directory which a restore has replaced. */
+  /**
+   * A data directory that a restore has replaced is renamed with a suffix that begins with this.
+   */
   public static final String KEPT_BY_RESTORE = "kept_restore_";
 
-  /** The start of the suffix that names a data directory which an upgrade has replaced. */
+  /**
+   * A data directory that an upgrade has replaced is renamed with a suffix that begins with this.
+   */
   public static final String KEPT_BY_UPGRADE = "kept_upgrade_";
 
   /** The reason in the not-intact marker when a rewind is planned but has changed nothing yet. */
@@ -243,8 +253,8 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Writes the signal file as a plain file, because pg_rewind refuses a link where its source
-   * appears to have a file.
+   * Writes the signal file as a plain file instead of a link. pg_rewind sees the source server's
+   * standby.signal as a plain file, and refuses to run if the same name is a link here.
    */
   public void putPlainStandbySignal() throws IOException {
     files.write(layout.standbySignal(), "");
@@ -256,8 +266,9 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns whether all data is still here, so that the server can start. This is weaker than
-   * {@link #isIntact}, and must not decide whether the node may become the primary (S2).
+   * Returns whether all data is still here, so that the server can start. Unlike {@link #isIntact},
+   * this is also true while a rewind is planned but has not begun, so it must not decide whether
+   * the node may become the primary (S2).
    */
   public boolean isWhole() throws IOException {
     return isIntact() || isNotIntactFor(TO_BE_REWOUND);

@@ -25,8 +25,8 @@ public final class FastShutdown {
   /**
    * Performs a fast shutdown, and returns whether all processes exited within the bound.
    *
-   * <p>PostgreSQL does not signal the processes of clients that connected too late, or when the
-   * server was full. If such a client stays silent, the shutdown waits for up to
+   * <p>PostgreSQL does not signal the processes of clients that connected after the shutdown began,
+   * or when the server was full. If such a client stays silent, the shutdown waits for up to
    * authentication_timeout. This method therefore terminates those processes once everything is on
    * disk.
    */
@@ -34,8 +34,9 @@ public final class FastShutdown {
     server.sessions().dropWorking();
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     server.processes().signalPostmaster(Libc.SIGINT);
-    // Wait for the postmaster's exit between scans. A scan of all processes competes with the
-    // shutdown, so it should be rare while the postmaster is alive.
+    // Each test of whether the shutdown is over scans all processes of the machine, which competes
+    // with the shutdown. Wait for the postmaster's exit between the tests, so that they are rare
+    // while it is alive.
     Optional<Thread> exit = postmaster.map(one -> ProcessExitWatch.start(one.pid(), () -> {}));
     try {
       return server
@@ -80,7 +81,10 @@ public final class FastShutdown {
     return server.waits().until(() -> isOver(server), STEP, PATIENCE.multipliedBy(2));
   }
 
-  /** Stops the server, or fails if its shutdown checkpoint or its archiver needs more time. */
+  /**
+   * Stops the server, or fails if it is still shutting down after {@link #RESTART_LIMIT}, because
+   * its shutdown checkpoint or its archiver needs more time.
+   */
   public static void forRestart(ServerContext server) throws JobFailed, IOException {
     if (!stopDespiteSessions(server, RESTART_LIMIT)) {
       throw JobFailed.retry(

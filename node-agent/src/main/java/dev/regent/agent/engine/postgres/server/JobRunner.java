@@ -14,8 +14,10 @@ import java.time.Instant;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Runs an engine's jobs one at a time, and turns each expected failure into a result. {@link
- * Job.Kill} does not wait for the running job, because fencing must never wait.
+ * Runs jobs one at a time, and turns each expected failure into a result. A job is one operation on
+ * the local server, such as a start or a promotion, and an engine is the code that implements the
+ * jobs for one kind of server. {@link Job.Kill} does not wait for the running job, because fencing
+ * must never wait.
  */
 public final class JobRunner {
   private final ReentrantLock oneJob = new ReentrantLock();
@@ -59,7 +61,11 @@ public final class JobRunner {
     return new JobResult.Done();
   }
 
-  /** See {@link ManagedEngine#expireKept}. */
+  /**
+   * Deletes the replaced data directories that have been kept for longer than {@code retention}
+   * (D1). While a job is running, it only completes a deletion that has already begun. See {@link
+   * ManagedEngine#expireKept}.
+   */
   public synchronized void expireKept(DataDirectory directory, Duration retention, Instant now)
       throws IOException {
     ReplacedDirectories copies = new ReplacedDirectories(directory.layout(), directory);

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repairs Regent's roles when PostgreSQL refuses the agent's own login. It connects over the Unix
- * socket as the operating system user that runs PostgreSQL. A temporary rule admits only this user,
- * and only as the role of the same name. That user has full control of the data directory anyway.
+ * socket as the operating system user that runs PostgreSQL. A temporary pg_hba.conf rule admits
+ * only this user, and only as the role of the same name. The rule is safe, because that user has
+ * full control of the data directory anyway.
  *
  * <p><b>Failure modes.</b> Nothing can be repaired on a standby, whose roles come from the primary.
  * A failed repair raises a warning and is retried.

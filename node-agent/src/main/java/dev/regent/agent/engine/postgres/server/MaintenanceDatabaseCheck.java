@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves Regent's sessions to the preferred {@link MaintenanceDatabase}. If the database {@code
- * postgres} is unavailable, the primary creates the substitute database, and raises a warning that
- * says how to restore {@code postgres}.
+ * Moves Regent's sessions to the best available {@link MaintenanceDatabase}, the database in which
+ * Regent does its own work. That is normally {@code postgres}. If {@code postgres} is unavailable,
+ * the primary creates the substitute {@code regent_maintenance}, and raises a warning that says how
+ * to restore {@code postgres}.
  */
 final class MaintenanceDatabaseCheck implements PeriodicChecks.Check {
   /** Before PostgreSQL 15, CREATE DATABASE waits for two checkpoints. */

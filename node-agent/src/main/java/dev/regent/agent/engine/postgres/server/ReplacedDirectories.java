@@ -20,13 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires replaced data directories (D1). Such a directory is kept for {@code aside-retention}
- * after it was moved aside, and does not expire until the present directory is intact. It is
- * deleted sooner if a new base backup lacks room, or if the operator asks for that.
+ * Expires the old data directories that a base backup, a restore or an upgrade has replaced (D1).
+ * Such a directory is kept for {@code aside-retention} after it was moved aside, and does not
+ * expire until the present directory is intact. It is deleted sooner if a new base backup lacks
+ * room, or if the operator asks for that.
  *
  * <p>An expired directory is first renamed, which is instant, and then deleted, which may take
- * long. A base backup that begins in the meantime can therefore reuse its name. An interrupted
- * deletion is completed by the next deletion.
+ * long. A base backup that begins during the deletion can therefore move the data directory aside
+ * under the name that has become free. An interrupted deletion is completed by the next deletion.
  */
 record ReplacedDirectories(Layout layout, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedDirectories.class);

@@ -199,9 +199,9 @@ public record ServerContext(
   }
 
   /**
-   * Reloads, and waits until the running job's session has the new settings. The postmaster signals
-   * that session during its own reload, and forks no backend before it has finished. Other
-   * processes may reload a moment later.
+   * Reloads, and waits until the running job's session has the new settings. Every later connection
+   * then has them too, because the postmaster signals that session during its own reload, and forks
+   * no backend before it has finished. Other running processes may reload a moment later.
    */
   public void reloadSeen() throws JobFailed, IOException {
     reloadSeen(() -> {});

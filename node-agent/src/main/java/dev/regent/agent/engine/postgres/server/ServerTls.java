@@ -77,8 +77,8 @@ public record ServerTls(PostgresSettings settings) {
   }
 
   /**
-   * Returns the setting that lets the server verify the poolers' certificates. Any other value of
-   * that setting overrides it.
+   * Returns the {@code ssl_ca_file} setting that lets the server verify the poolers' certificates.
+   * It has the lowest precedence, so an operator's own value overrides it.
    */
   Map<String, String> forPoolers() {
     return mode() != PostgresTls.OFF && settings.files().exists(Layout.of(settings).poolerMarker())
@@ -171,8 +171,8 @@ public record ServerTls(PostgresSettings settings) {
 
   private void check(ServerContext server, SqlSession session, boolean isFirst)
       throws JobFailed, IOException {
-    // The certificate is corrected here and not at the daemon's start, where running keytool would
-    // delay the renewal of the lease.
+    // A certificate that is valid from a date before 1970 is replaced here and not at the daemon's
+    // start, where running keytool would delay the renewal of the lease.
     if (isFirst && settings.security().orElseThrow().correctCertificate()) {
       writeFiles(server.files());
     }

@@ -53,8 +53,8 @@ public final class Sessions implements AutoCloseable {
   private volatile boolean wasIdle;
 
   /**
-   * The {@link MaintenanceDatabase} that was found to be the preferred one at the last check of
-   * this node's catalog.
+   * The {@link MaintenanceDatabase}, in which Regent does its own work, that the last check of this
+   * node's catalog found to be the best available one.
    */
   private volatile String preferred = MaintenanceDatabase.USUAL;
 
@@ -69,7 +69,10 @@ public final class Sessions implements AutoCloseable {
     this(settings, _ -> false);
   }
 
-  /** Creates an instance that opens no session on the server of an excluded node (K6). */
+  /**
+   * Creates an instance that opens no session on the server of an excluded node, which is a node
+   * whose keys an operator has revoked (K6).
+   */
   Sessions(PostgresSettings settings, Predicate<Endpoint> isExcluded) {
     this.settings = settings;
     this.isExcluded = isExcluded;
@@ -123,7 +126,10 @@ public final class Sessions implements AutoCloseable {
             : MaintenanceDatabase.LAST_RESORT;
   }
 
-  /** Returns whether a held session should be opened again in another database. */
+  /**
+   * Returns whether a session that is kept open should be opened again, because its database is
+   * neither the preferred one nor the one that logins try first.
+   */
   boolean isElsewhere(SqlSession session) {
     return !session.database().equals(first) && !session.database().equals(preferred);
   }

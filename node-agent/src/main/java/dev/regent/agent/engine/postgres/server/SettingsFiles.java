@@ -17,8 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Concatenates the configuration files that a server reads. If two texts are equal, so are the
- * settings, except for those of {@link ConfigFiles.Dynamic}.
+ * Concatenates the configuration files that a server reads. If two results are equal, so are the
+ * settings, except for the upstream and the synchronous standbys, whose file is left out (see
+ * {@link ConfigFiles.Dynamic}).
  */
 public final class SettingsFiles {
   /** PostgreSQL's own limit on nested includes. */

@@ -12,10 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distinguishes a clean change of primary from a failover, by the last WAL record before the new
- * timeline. A timeline's first segment starts with a copy of its parent's last records.
+ * Distinguishes a clean change of primary from a failover: after a clean change, the last WAL
+ * record before the new timeline is a shutdown checkpoint. That record is read from the new
+ * timeline's first segment, which starts with a copy of the parent timeline's last records.
  *
- * @param tool names the log file of pg_waldump, which two callers must not share
+ * @param tool determines the name of the file that receives pg_waldump's output. Each caller must
+ *     use a different one.
  */
 public record TimelineStart(ServerContext server, Tool tool) {
   private static final Logger LOG = LoggerFactory.getLogger(TimelineStart.class);

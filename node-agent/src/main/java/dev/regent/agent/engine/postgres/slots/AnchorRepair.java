@@ -160,8 +160,8 @@ final class AnchorRepair {
   }
 
   /**
-   * Creates the anchor on a separate thread, so that the {@link SlotNotes} stay current while the
-   * creation waits.
+   * Creates the anchor on a separate thread. The creation can wait for a long time, and the caller
+   * must meanwhile keep updating this standby's list of the primary's slots ({@link SlotNotes}).
    */
   private void create(SqlSession primary) throws JobFailed {
     if (creation.filter(Thread::isAlive).isPresent()) {

@@ -14,8 +14,9 @@ import java.util.Optional;
 
 /**
  * Decides when and how far the {@link LogicalAnchor}s advance. An anchor that is behind is safe,
- * but retains WAL. Each advance decodes again from the start of the oldest transaction, so a
- * regular advance on this node is followed by a pause that is twenty times as long.
+ * but retains WAL. Advancing is costly, because each advance decodes the WAL again from the start
+ * of the oldest open transaction. After a routine advance on this node, the next one therefore
+ * waits twenty times as long as that advance took.
  */
 final class AnchorSchedule {
   private static final int SHARE = 20;
@@ -24,10 +25,11 @@ final class AnchorSchedule {
   private static final Duration STEPS_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * An anchor advances only to the lowest target of this many recent rounds, where a round is one
-   * call of {@link #asPrimary} or {@link #asStandby}. A failover recreates the slots at the
-   * positions in the new primary's {@link SlotNotes}, which may be a few seconds old, and the other
-   * nodes' anchors must not be past those positions.
+   * Each call of {@link #asPrimary} or {@link #asStandby} computes a target, and the anchor
+   * advances only to the lowest target of this many recent calls. The reason is that a failover
+   * recreates the users' slots at the positions that the new primary last recorded in its {@link
+   * SlotNotes}. Those positions may be a few seconds old, and the other nodes' anchors must not be
+   * past them.
    */
   private static final int ROUNDS_BEHIND = 3;
 

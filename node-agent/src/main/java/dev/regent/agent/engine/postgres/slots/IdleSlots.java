@@ -50,8 +50,9 @@ public final class IdleSlots {
    * logical slots are left out, because they only follow other slots, or belong to an upgrade that
    * has its own warning.
    *
-   * @param followed the primary's slots. Their copies on a standby never have a consumer, so they
-   *     are returned only if they have an {@code xmin}.
+   * @param followed the primary's slots, if the server is a standby. Regent keeps copies of them on
+   *     the standby and advances those itself, so it is normal that they have no consumer. Such a
+   *     copy is returned only if it has an {@code xmin}.
    */
   static List<Slot> of(SqlSession session, List<UserSlot> followed) throws JobFailed {
     return session

@@ -141,8 +141,8 @@ public record LogicalAnchor(ServerContext server) {
 
   /**
    * Copies this node's anchor from the upstream into a stopped data directory that has none, as
-   * after a rewind or a base backup. Slots that the anchor cannot serve are reported in a warning
-   * before the server starts.
+   * after a rewind or a base backup. Before the server starts, a warning names the users' slots
+   * that could not be recreated from this anchor.
    */
   public void place(Endpoint upstream) throws JobFailed, IOException {
     AnchorRepair.withdrawRequest(server);
@@ -153,8 +153,8 @@ public record LogicalAnchor(ServerContext server) {
       if (!isPossible(session)) {
         return;
       }
-      // A node at a second site does not track the upstream's slots, so it records none: the list
-      // would go stale.
+      // Record the upstream's slots only if it is this cluster's primary. The slots of a standby or
+      // of a server at the other site are not tracked afterward, so the list would go stale.
       boolean follows =
           server.peers().now().stream().anyMatch(peer -> peer.endpoint().equals(upstream))
               && !session.isTrue("SELECT pg_is_in_recovery()");
@@ -176,8 +176,8 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /**
-   * Makes sure that the upstream has an anchor for this node, whose WAL this data directory either
-   * has or will receive by streaming.
+   * Makes sure that the upstream has an anchor for this node, and that this data directory either
+   * has the WAL which that anchor needs or will receive it by streaming.
    */
   private void prepare(SqlSession upstream) throws JobFailed, IOException {
     NodeId self = server.settings().node();
@@ -285,9 +285,9 @@ public record LogicalAnchor(ServerContext server) {
   }
 
   /**
-   * Drops the anchors that belong to a database other than the present {@link MaintenanceDatabase}.
-   * Before PostgreSQL 17, a slot can be advanced only from its own database, so they would retain
-   * WAL forever.
+   * Drops the anchors that belong to a database other than the one in which Regent works at present
+   * (its {@link MaintenanceDatabase}). Before PostgreSQL 17, a slot can be advanced only from its
+   * own database, so they would retain WAL forever.
    */
   static void dropStranded(SqlSession session) throws JobFailed {
     session.run(

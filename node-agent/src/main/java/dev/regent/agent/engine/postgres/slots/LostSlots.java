@@ -16,9 +16,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes the list of the users' slots that a change of primary has lost, and passes that list on
- * to each new primary. It uses the {@link SlotRegister}, because {@link SlotTakeover} can name only
- * the slots in this node's own {@link SlotNotes}, which are outdated if the node was down or could
- * not reach the old primary.
+ * to each new primary.
+ *
+ * <p>At a promotion, {@link SlotTakeover} recreates the slots that this node last saw on the old
+ * primary, and records those that it could not recreate. It misses any slot that was created while
+ * this node was down or could not reach the old primary. This class finds such slots in the {@link
+ * SlotRegister}, a list of slot names that each primary stores in the database, and that therefore
+ * reaches the standbys through the WAL.
  */
 final class LostSlots {
   private static final Logger LOG = LoggerFactory.getLogger(LostSlots.class);
@@ -39,11 +43,12 @@ final class LostSlots {
   }
 
   /**
-   * Compares the former primary's register with this server's slots, and then replaces the
-   * register.
+   * Writes this primary's register. The first call after a promotion begins by recording as lost
+   * the slots that the former primary's register lists and this server did not get.
    *
-   * @param notes the notes as the takeover left them, and not the current slots, because a client
-   *     may have created a slot since
+   * @param notes this node's record of its slots as the promotion left them. The server's current
+   *     slots are not compared, because a client may since have created a slot with a lost one's
+   *     name.
    * @param hasLogical whether this server can have logical slots
    */
   void asPrimary(SqlSession own, SlotNotes notes, boolean hasLogical)

@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the users' replication slots follow the primary.
  *
- * <p>A standby keeps {@link SlotNotes} on the primary's slots, a copy of each physical slot, and
- * the {@link LogicalAnchor} for the logical ones. {@link SlotTakeover} uses these at a promotion. A
- * demoted primary hands over the slots that its successor never saw, and drops its own logical
- * slots.
+ * <p>A standby keeps a file that lists the primary's slots and their positions (the {@link
+ * SlotNotes}), a copy of each physical slot, and the {@link LogicalAnchor} for the logical ones.
+ * From these, {@link SlotTakeover} recreates the slots at a promotion. A demoted primary recreates
+ * on its successor the slots that the successor never saw, and drops its own logical slots.
  *
  * <p>This work is repeated every few seconds, and one pass is called a round. A round runs on its
  * own thread with its own sessions, so no probe or job waits for it.
@@ -41,7 +41,11 @@ public final class SlotFailover {
   private static final Duration INTERVAL_WITH_LOGICAL = Duration.ofSeconds(2);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
 
-  /** The time that a new primary has to recreate the old primary's slots. */
+  /**
+   * The time that is allowed for the old primary's slots to appear on a new primary. A demoted
+   * primary tries for this long to recreate them there, and a node that has just become a standby
+   * waits this long before it drops its copy of a slot that the primary lacks.
+   */
   private static final Duration GRACE = Duration.ofSeconds(60);
 
   /** A standby warns when it has been unable to follow the primary's slots for this long. */
@@ -104,7 +108,8 @@ public final class SlotFailover {
   }
 
   /**
-   * Waits briefly for a running round, so that it writes no notes after the engine has been closed.
+   * Waits briefly for a running round, so that the round does not write the slot notes after this
+   * method has returned.
    */
   void close() {
     try {
@@ -230,7 +235,8 @@ public final class SlotFailover {
     Optional<SlotNotes> superseded = SwitchoverSlots.received(server);
     SlotNotes notes = SlotNotes.of(readiness(there), there);
     if (primary(server).isEmpty()) {
-      // A promotion may have begun while the primary was slow to answer.
+      // This standby follows nothing any more, so its promotion may have begun while the primary
+      // was slow to answer. The notes must not be overwritten then.
       return;
     }
     notes.write(server);

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The users' slots on the primary, as this node last saw them. The notes are kept beside the data
- * directory. They tell a new primary which slots to recreate, and a standby which slots it may
- * drop.
+ * The users' slots on the primary, as this node last saw them. The notes are kept in a file beside
+ * the data directory. They tell a new primary which slots to recreate, and a standby which slots it
+ * may drop.
  *
- * @param invalidated the names of the slots that PostgreSQL has invalidated, or that a {@link
- *     SlotTakeover} has just recorded as lost
+ * @param invalidated the names of the slots that PostgreSQL has invalidated, or that this node
+ *     could not recreate when it was just promoted (see {@link SlotTakeover})
  * @param inDoubt the slots that a failover has just recreated, whose consumers may have received
  *     changes that the new primary lacks
  */
@@ -46,7 +46,10 @@ public record SlotNotes(
 
   private static final Logger LOG = LoggerFactory.getLogger(SlotNotes.class);
 
-  /** The second line of notes whose fields are URL-encoded. Earlier releases skip it. */
+  /**
+   * If this is the second line of the file, the fields in it are URL-encoded. Earlier releases skip
+   * this line.
+   */
   private static final String ESCAPED = "format 2";
 
   // Each of these begins a line that names one slot. Earlier releases skip such lines.

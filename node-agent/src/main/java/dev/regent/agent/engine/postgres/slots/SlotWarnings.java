@@ -77,8 +77,9 @@ record SlotWarnings(ServerContext server) {
   }
 
   /**
-   * Records slots that a promotion has lost. Only the operator can clear this warning, because a
-   * consumer that creates its slot again would otherwise hide the gap.
+   * Records slots that a promotion has lost. The warning stays when a consumer creates its slot
+   * again, because that consumer has still missed changes. It ends when the operator deletes the
+   * file that lists the slots, or when {@link #forgetLost} removes them from that file.
    */
   void recordLost(Map<String, String> slots) throws IOException {
     if (!slots.isEmpty()) {

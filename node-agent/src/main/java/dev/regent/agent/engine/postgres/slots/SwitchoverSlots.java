@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the final state of the users' slots to the target of a switchover. The target's own {@link
- * SlotNotes} are a few seconds old, so they could lack a new slot or still have a dropped one. The
- * target's server writes the list to a file in its data directory.
+ * Passes the final state of the users' slots to the target of a switchover. The list that the
+ * target keeps by polling the primary (its {@link SlotNotes}) is a few seconds old, so it could
+ * lack a new slot or still have a dropped one. The final list is sent through an SQL session, in
+ * which the target's server writes it to a file in its data directory.
  */
 public final class SwitchoverSlots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwitchoverSlots.class);
@@ -28,7 +29,10 @@ public final class SwitchoverSlots implements AutoCloseable {
   private final Optional<Peer> target;
   private Optional<SqlSession> session = Optional.empty();
 
-  /** Connects to the target while the primary still serves, if logical slots are possible. */
+  /**
+   * Connects to the target while the primary still serves, if the primary's {@code wal_level}
+   * allows logical slots.
+   */
   public SwitchoverSlots(ServerContext server, Optional<Peer> target) {
     this.server = server;
     this.target = target;
@@ -55,8 +59,9 @@ public final class SwitchoverSlots implements AutoCloseable {
         String notes = SlotNotes.of(SlotNotes.Seen.STANDBY, server.sql()).text();
         String file = session.get().value("SHOW data_directory") + "/" + FILE;
         session.get().run("COPY (SELECT ?) TO ?", URLEncoder.encode(notes, UTF_8), file);
-        // Update the SlotRegister too, so that the target does not report a slot that has just been
-        // dropped as lost.
+        // Also update the list of slot names that reaches the target through the WAL
+        // (SlotRegister), so that the target does not report a slot that has just been dropped as
+        // lost.
         LostSlots.updateRegister(server, server.sql());
       }
     } catch (JobFailed | IOException failed) {

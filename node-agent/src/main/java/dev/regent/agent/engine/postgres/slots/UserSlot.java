@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 public record UserSlot(
     String name, String plugin, Lsn position, String database, boolean failover) {
-  /** Matches the names of Regent's own slots. */
+  /** Matches the names of the physical slots and the anchors that Regent keeps for data nodes. */
   static final String OURS = "^(regent|regentlogical)_";
 
   /** The name prefix of an online upgrade's slots, which stay on one node. */

@@ -64,7 +64,11 @@ record BackupCopy(ServerContext server) {
         .contains(failed.code());
   }
 
-  /** Reports why the copy is taken from the upstream after all. */
+  /**
+   * Reports why a restored backup is not used, so that a base backup is taken from the upstream
+   * instead. Without a {@code copy-program}, the backup can only have come from a repair out of
+   * Regent's own backups ({@link BackupRepair}), and the reason is only logged.
+   */
   void giveUp(UpstreamServer upstream, String why) {
     if (server.settings().copyProgram().isEmpty()) {
       LOG.warn("Copying the primary, because the repaired standby cannot follow it: {}", why);

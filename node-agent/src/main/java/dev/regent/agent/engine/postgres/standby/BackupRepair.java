@@ -19,15 +19,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Repairs a standby in place from the managed backups, if that is faster than a base backup of the
- * primary or if no base backup fits beside the data directory (D1). A node without data is repaired
- * from an empty directory. The result is a restored backup, which replays the archive and then
- * streams, as after {@link BackupCopy}.
+ * Repairs a standby by restoring one of Regent's own backups over its data directory. This is done
+ * if it is faster than a base backup of the primary, or if no base backup fits beside the data
+ * directory (D1). On a node without data, the backup is restored into an empty directory. The
+ * standby then replays the archive and begins to stream.
  *
  * <p><b>Failure modes.</b> An interrupted repair is continued. After three failures it is given up,
  * and a base backup of the primary overwrites the directory. A lack of disk space is reported, and
- * does not count as a failure. Throughout the repair, the directory is handled by {@link
- * Overwrite}.
+ * does not count as a failure. Throughout the repair, {@link Overwrite} keeps the directory marked
+ * as not intact, so that it is neither started nor promoted.
  */
 record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepair.class);
@@ -48,17 +48,19 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   private static final Duration KEYS_STEP = Duration.ofMillis(50);
 
   /**
-   * Tests whether the upstream has a backup repository. The repository's file is in that node's run
-   * directory, which is found through the path of its pg_hba.conf.
+   * Tests whether the upstream has a backup repository. The file that describes the repository is
+   * in the same directory of that node as the server's pg_hba.conf, so its path is derived from
+   * {@code hba_file}.
    */
   private static final String HAS_REPOSITORY =
       "SELECT size IS NOT NULL"
           + " FROM pg_stat_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?), true)";
 
   /**
-   * Returns the backup to begin a repair with, if the job permits a repair, and the repair is
-   * either faster than a base backup or needed for lack of space. The caller must know that the
-   * primary's history contains all of this node's WAL.
+   * Returns the backup to begin a repair with, if the job permits changing the data directory in
+   * place, and the repair is either faster than a base backup or needed for lack of space. The
+   * caller must know that the primary's history contains all of this node's WAL, so that
+   * overwriting the directory loses nothing.
    */
   Optional<DeltaRestore> find() throws JobFailed, IOException {
     if (isUnderWay() || !copy.job().remedy().allowsRewind() || !knowsRepository() || !maySearch()) {
@@ -73,7 +75,8 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
 
   /**
    * Restores a backup on a node without data, if that is faster than a copy of the primary. Such a
-   * node has nothing to lose, so it needs no permission.
+   * node has nothing to lose, so unlike in {@link #find}, the job need not permit changing the data
+   * directory.
    *
    * @return whether the backup is in place
    */
@@ -155,8 +158,9 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   }
 
   /**
-   * Saves the node's own files, and marks the data directory for overwriting. {@link #finish} then
-   * repairs it.
+   * Saves the files that must survive the repair, such as this node's certificates and
+   * configuration files, and marks the data directory for overwriting. {@link #finish} then repairs
+   * it.
    */
   void begin() throws JobFailed, IOException {
     server().files().delete(searchNote(server()));
@@ -236,8 +240,8 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
   }
 
   /**
-   * Returns the file that records an unsuccessful search for a backup. It exists until a copy is in
-   * place.
+   * Returns the file that records an unsuccessful search for a backup. It exists until a repair
+   * begins or a copy is in place.
    */
   static Path searchNote(ServerContext server) {
     return server.layout().run().resolve("repair_searched");
