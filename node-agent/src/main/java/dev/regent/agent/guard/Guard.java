@@ -32,9 +32,9 @@ public interface Guard extends AutoCloseable {
    * highest token that it has armed, or if the deadline has passed. If one token is armed twice,
    * the later deadline applies.
    *
-   * <p>During a pause, this call resumes (H6): the guard first records the end of the pause on
-   * disk, and then arms. The token that was armed when the pause began is dead, so a late renewal
-   * of it cannot end the pause.
+   * <p>During a pause, this call also ends the pause (H6): the guard first records that on disk,
+   * and then arms. The token that was armed when the pause began is dead, so a late renewal of it
+   * cannot end the pause.
    */
   Answer arm(Token token, MonotonicTime deadline);
 
@@ -46,7 +46,10 @@ public interface Guard extends AutoCloseable {
    */
   Answer markDead(Token token);
 
-  /** Records an Instruction's revision before its first effect (L5). A lower one is refused. */
+  /**
+   * Records the revision of an Instruction before the daemon acts on that Instruction (L5). The
+   * guard refuses a revision that is lower than one it has recorded.
+   */
   Answer obey(Revision revision);
 
   /**

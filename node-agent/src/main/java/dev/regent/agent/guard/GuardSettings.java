@@ -31,7 +31,7 @@ public record GuardSettings(
     List<String> launcher,
     ServerKind kind,
     Account account) {
-  /** A launcher that gives the guard its own session and makes it a child of init. */
+  /** A launcher that gives the guard a Unix session of its own and makes it a child of init. */
   public static final List<String> OWN_SESSION = List.of("setsid", "--fork");
 
   public GuardSettings {

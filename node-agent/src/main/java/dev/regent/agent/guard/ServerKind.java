@@ -1,6 +1,9 @@
 package dev.regent.agent.guard;
 
-/** The differences between servers that matter to the guard. The engines handle all others. */
+/**
+ * The differences between PostgreSQL and openGauss that matter to the guard. The daemon handles all
+ * other differences.
+ */
 public enum ServerKind {
   POSTGRESQL("standby.signal", "promote", 16),
 

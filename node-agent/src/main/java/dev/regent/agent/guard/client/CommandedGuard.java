@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Implements {@link Guard} by sending commands to the guard's core, each with a timeout. A subclass
- * provides the transport, which differs between the daemon and the simulator.
+ * Implements {@link Guard} by sending the guard a {@link GuardCommand} for each request, with a
+ * timeout. A subclass provides the transport, which differs between the daemon and the simulator.
  */
 public abstract class CommandedGuard implements Guard {
   /** The timeout of commands that the guard answers from memory. */
@@ -25,7 +25,10 @@ public abstract class CommandedGuard implements Guard {
   /** The timeout of commands that write to disk, fork, change an address or kill processes. */
   private static final Duration DEED = Duration.ofSeconds(6);
 
-  /** Empty until this daemon has paused or armed the guard. */
+  /**
+   * Whether the guard may be paused. It is empty until this daemon has armed the guard or called
+   * {@link #pause}; until then, {@link #holding} has the answer.
+   */
   private volatile Optional<Boolean> isPaused = Optional.empty();
 
   /**

@@ -32,8 +32,9 @@ import java.util.function.LongFunction;
  */
 public final class GuardClient extends CommandedGuard {
   /**
-   * The time limit for the answer to a hello, and to {@link #keep} and {@link #tell}. A guard that
-   * does not answer a hello in time counts as frozen, and the launcher kills it.
+   * The time limit for the answer to the hello, which is a connection's first message, and to
+   * {@link #keep} and {@link #tell}. A guard that does not answer the hello in time counts as
+   * frozen, and {@link GuardLauncher} kills it.
    */
   private static final Duration WELCOME = Duration.ofSeconds(5);
 
@@ -157,7 +158,10 @@ public final class GuardClient extends CommandedGuard {
             WELCOME));
   }
 
-  /** Tells the guard how this daemon answers health checks (G9). An older guard refuses. */
+  /**
+   * Tells the guard how this daemon answers HTTP health checks, so that the guard can answer them
+   * while the daemon is down (G9). A guard of an older release refuses.
+   */
   public Answer tell(HealthNotice notice) {
     return translate(exchange(request -> Wire.health(request, notice), "Health", WELCOME));
   }

@@ -41,7 +41,8 @@ final class GuardJvm {
   private GuardJvm() {}
 
   /**
-   * Starts the guard, and returns when it has detached. The guard opens its socket a little later.
+   * Starts the guard, and waits up to {@link #DETACH_SECONDS} for it to detach from the daemon. The
+   * guard opens its socket a little later.
    */
   static void start(GuardFiles files) throws IOException {
     List<String> command = new ArrayList<>(files.settings().launcher());

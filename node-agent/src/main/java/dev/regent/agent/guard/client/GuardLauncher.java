@@ -111,7 +111,8 @@ public final class GuardLauncher {
   }
 
   /**
-   * Kills the guard of a data directory that Regent releases. Any server that it started ends too.
+   * Kills the guard of a data directory that Regent stops managing. Any server that the guard
+   * started ends too.
    *
    * @throws IOException if the guard does not exit
    */

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** Ends a guard, or its server, without the need for crash recovery or a watchdog reset. */
+/**
+ * Ends a guard or its server. Except for {@link #kill}, it does so gently, to avoid a crash
+ * recovery or a reset by the kernel watchdog.
+ */
 public final class GuardStopper {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration STANDBY_LIMIT = Duration.ofMinutes(1);
@@ -17,8 +20,8 @@ public final class GuardStopper {
   private GuardStopper() {}
 
   /**
-   * Shuts down the standby of a guard that is about to be replaced. A standby that takes too long
-   * is killed with its guard.
+   * Shuts down the standby of a guard that is about to be replaced, and waits up to {@link
+   * #STANDBY_LIMIT}. A standby that is still running then dies when the caller kills its guard.
    *
    * @param postmaster the PID of the postmaster that the guard started, as the guard reports it
    */
@@ -49,7 +52,10 @@ public final class GuardStopper {
     }
   }
 
-  /** Kills the guard without a warning, for a drill. PostgreSQL dies with it. */
+  /**
+   * Kills the guard without a warning, to simulate a failure in a failover drill. PostgreSQL dies
+   * with it.
+   */
   public static void kill(GuardFiles files) throws IOException {
     OldGuard.living(files).orElseThrow(() -> new IOException("it is not running")).killAndConfirm();
   }

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The listeners for a guard's events. A listener that registers late is still told of a loss. */
+/**
+ * The listeners for two events: the exit of the guard's PostgreSQL server ("gone"), and the loss of
+ * the connection to the guard ("lost"). A listener for the loss is called even if it registers
+ * after the loss.
+ */
 final class Listeners {
   private final List<Runnable> gone = new CopyOnWriteArrayList<>();
   private final List<Runnable> lost = new CopyOnWriteArrayList<>();

@@ -25,8 +25,9 @@ record OldGuard(long pid, long startTicks) {
 
   /**
    * Returns the guard that the lock file names, if it is alive. PostgreSQL's user can write that
-   * file, so the process counts only if it is this user's guard of this data directory, or is
-   * already ending.
+   * file, and could name any process in it. The process therefore counts only if it runs as the
+   * same user as the caller, and its command line is that of this data directory's guard. An empty
+   * command line counts too, because an exiting process has none.
    */
   static Optional<OldGuard> living(GuardFiles files) throws IOException {
     List<Long> numbers = LockFile.numbersIn(files.settings().postgresFiles(), files.lock());

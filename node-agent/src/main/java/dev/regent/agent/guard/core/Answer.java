@@ -14,8 +14,9 @@ public sealed interface Answer {
   record Refused(String reason) implements Answer {}
 
   /**
-   * The answer to {@link GuardCommand.AskRenewal}. It is empty unless the guard has a {@link
-   * RenewalPlan} for a live token.
+   * The answer to {@link GuardCommand.AskRenewal}. It is empty unless the daemon has told the guard
+   * how to renew the lease by itself ({@link RenewalPlan}), under a token that is still armed and
+   * not dead.
    */
   record Renewing(Optional<RenewalStatus> status) implements Answer {}
 }

@@ -13,7 +13,7 @@ public sealed interface GuardCommand {
   /** Marks a token as dead, so that it is never armed again (V7). */
   record MarkDead(Token token) implements GuardCommand {}
 
-  /** Records an Instruction's revision before its first effect (L5). */
+  /** Records the revision of an Instruction before the daemon acts on that Instruction (L5). */
   record Obey(Revision revision) implements GuardCommand {}
 
   /** Starts a server in recovery (H1). */
@@ -34,7 +34,10 @@ public sealed interface GuardCommand {
   /** Disarms the guard for a committed pause, or ends the pause (H6). */
   record Pause(boolean paused) implements GuardCommand {}
 
-  /** Has the guard renew the armed token at the keepers too (G4). */
+  /**
+   * Has the guard renew the armed token's lease by itself, in addition to the daemon's renewals.
+   * The guard sends its requests to the voters' keepers (G4).
+   */
   record Renew(RenewalPlan plan) implements GuardCommand {}
 
   /** Asks how far the guard's own renewals have moved the deadline (G5). */

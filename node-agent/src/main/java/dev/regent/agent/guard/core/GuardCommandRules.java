@@ -130,7 +130,8 @@ final class GuardCommandRules {
         new GuardEffect.KillAll(manner, Optional.empty(), Optional.of(asker)));
   }
 
-  // Adds the VIP. A lifetime is capped at the guard's deadline, when the kernel removes it (P1).
+  // Adds the VIP with a lifetime, after which the kernel removes the address. The lifetime is
+  // capped at the time until the guard's deadline, unless it is zero, which means no limit (P1).
   private static GuardStep addVip(
       GuardState state, RequestId asker, GuardCommand.AddVip vip, MonotonicTime now) {
     Optional<Armed> armed =

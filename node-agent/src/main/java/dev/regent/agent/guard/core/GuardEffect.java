@@ -8,14 +8,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An action for the guard process to perform. Effects are started in order. All but the first five
- * take time; they must not delay the next decision, and each reports its end as an input.
+ * An action for the guard process to perform. Effects are started in order. {@link Reply}, {@link
+ * Welcome}, {@link ClosePipe}, {@link ReportGone} and {@link SendRound} end at once. All others
+ * take time. They must not delay the guard's next decision, and each reports its end as a {@link
+ * GuardInput}.
  */
 public sealed interface GuardEffect {
   /** Answers a command. The answer is dropped if its connection has closed. */
   record Reply(RequestId asker, Answer answer) implements GuardEffect {}
 
-  /** Sends a new daemon the {@link GuardState} as of the end of the step. */
+  /**
+   * Sends a new daemon the {@link GuardState} that results from the input that caused this effect.
+   */
   record Welcome(long connection) implements GuardEffect {}
 
   /** Closes the connection of an older daemon. */
@@ -31,7 +35,8 @@ public sealed interface GuardEffect {
    * Kills every process of the data directory.
    *
    * @param spare a postmaster to leave running with its children, because this guard started it and
-   *     it is in recovery (trace T29)
+   *     it is in recovery. Otherwise a fenced node could never run as a standby again (trace T29 in
+   *     docs/internals/safety.md).
    */
   record KillAll(KillMode manner, Optional<Long> spare, Optional<RequestId> asker)
       implements GuardEffect {}
@@ -41,21 +46,31 @@ public sealed interface GuardEffect {
 
   /**
    * Promotes the server, if {@link GuardRules#mayPromote} still allows it at the moment of the
-   * signal (trace T7).
+   * signal. The guard may have been frozen past its deadline since it decided to promote (trace T7
+   * in docs/internals/safety.md).
    */
   record SignalPromote(RequestId asker, Token token, long pid) implements GuardEffect {}
 
-  /** Stores the paused flag durably, and then arms the guard if a resume requested that. */
+  /**
+   * Stores on disk whether the node is paused. If {@code arm} is present, the daemon is ending the
+   * pause by arming the guard, which is armed only after that write.
+   */
   record Store(RequestId asker, boolean paused, Optional<Armed> arm) implements GuardEffect {}
 
-  /** Finds the processes of the data directory, and checks for {@code standby.signal}. */
+  /**
+   * Finds the processes of the data directory, and checks for {@code standby.signal}.
+   *
+   * @param epoch a counter of the guard's changes of state. It is returned with the result, so that
+   *     the guard can ignore a scan that a later change has made obsolete.
+   */
   record Scan(long epoch) implements GuardEffect {}
 
   /** A change to the VIP. */
   sealed interface VipChange extends GuardEffect {}
 
   /**
-   * Adds or refreshes the VIP, if {@link GuardRules#mayHoldVip} allows it both before and after.
+   * Adds or refreshes the VIP. {@link GuardRules#mayHoldVip} must allow that both before and after
+   * the address is added.
    *
    * @param lifetime in whole seconds, or zero for no limit
    */

@@ -52,12 +52,14 @@ public sealed interface GuardInput {
   record VipEnded(GuardEffect.VipChange change, Optional<String> problem) implements GuardInput {}
 
   /**
-   * {@link GuardEffect.Scan} has ended.
+   * {@link GuardEffect.Scan}, a search for the processes of the data directory, has ended.
    *
+   * @param epoch the guard's counter of changes when the scan began. If the counter has changed
+   *     since, the result is obsolete.
    * @param roots the processes of the data directory whose parent is not such a process
-   * @param recovery whether the guard's server is still in recovery. It is if {@code
+   * @param recovery whether the guard's server is still in recovery. That is the case if {@code
    *     standby.signal} exists or could not be checked, and the control file has not changed to "in
-   *     production" since the start.
+   *     production" since the server's start.
    */
   record Scanned(long epoch, List<Long> roots, boolean recovery) implements GuardInput {
     public Scanned {
@@ -82,7 +84,7 @@ public sealed interface GuardInput {
   /** The watchdog was not touched, because {@link GuardRules#mayFeed} no longer allowed it. */
   record WatchdogSkipped() implements WatchdogEnd {}
 
-  /** The watchdog could not be fed or stopped. Whether it is counting has not changed. */
+  /** The watchdog could not be fed or stopped. If it was counting down to a reset, it still is. */
   record WatchdogFailed(String reason) implements WatchdogEnd {}
 
   /**

@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The entry point to the guard's decisions (H3). Every input has a defined result in every state.
+ * The entry point to the guard's decisions (H3). Every input has a defined result in every state:
+ * the next state, and the effects, which are actions for the guard process to perform.
  *
  * <p><b>Order.</b> The deadline is always checked before the input. A guard that was frozen past
- * its deadline therefore fires before it handles any command (trace T7).
+ * its deadline therefore fires before it handles any command, such as a promotion (trace T7 in
+ * docs/internals/safety.md).
  */
 public final class GuardRules {
   /** How often an unarmed guard scans for processes that it did not start. */

@@ -98,8 +98,8 @@ public record GuardState(
 
   /**
    * Returns the state with another server process. Unless that server is promoted, it no longer
-   * counts as open to clients. After an exit or a new start of the server, the guard therefore no
-   * longer keeps the lease renewed in the absence of a daemon (G4).
+   * counts as open to clients. Without a daemon, the guard keeps renewing the lease only for an
+   * open server (G4), so an exit or a new start of the server lets the lease expire in that case.
    */
   GuardState withServer(ServerProcess changed) {
     Optional<Renewal> kept =

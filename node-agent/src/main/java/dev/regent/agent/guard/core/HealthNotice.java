@@ -6,13 +6,15 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Duration;
 
 /**
- * What a daemon tells its guard about the node's health checks (G9). A daemon repeats it while a
- * check passes.
+ * What a daemon tells its guard about the node's HTTP health checks, so that the guard can answer
+ * them on the daemon's port while the daemon is down or frozen (G9). A daemon repeats the notice as
+ * long as one of the checks passes.
  *
  * @param endpoint the node's plain HTTP port, with a numeric address
  * @param primary whether the daemon answers {@code /primary} with 200
  * @param pooler whether the daemon answers {@code /pooler} with 200
- * @param validFor how long the guard leaves the port to the daemon without another notice
+ * @param validFor how long the guard waits for the next notice before it answers in place of a
+ *     daemon that is still connected
  */
 public record HealthNotice(
     Endpoint endpoint, DatabaseName database, boolean primary, boolean pooler, Duration validFor) {
@@ -29,9 +31,11 @@ public record HealthNotice(
   }
 
   /**
-   * Returns the checks that the guard answers with success. The primary's check passes only while
-   * the guard renews the lease without a daemon (G4), so clients are never sent to a former
-   * primary. No failover is possible during that time, so the pooler's target stays right too.
+   * Returns the checks that the guard answers with success, which are none while the daemon is
+   * connected and its notice is still valid. {@code /primary} passes only while the guard itself
+   * keeps the lease of a server that admits clients (G4), so clients are never sent to a former
+   * primary. No failover is possible during that time, so the pooler still points to the right
+   * server, and {@code /pooler} can pass too.
    *
    * @param age the time since this notice arrived
    */

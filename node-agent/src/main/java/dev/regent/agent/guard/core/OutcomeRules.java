@@ -21,7 +21,8 @@ final class OutcomeRules {
     return GuardCommandRules.refused(idle, it.asker(), it.reason());
   }
 
-  // Handles the postmaster's exit. Backends can outlive it, so a scan follows immediately.
+  // Handles the postmaster's exit. Backends can outlive it, so a scan for remaining processes is
+  // due immediately.
   static GuardStep exited(GuardState state, GuardInput.PostgresExited it, MonotonicTime now) {
     if (state.server().postmaster().filter(pid -> pid == it.pid()).isEmpty()) {
       return GuardStep.to(state);
@@ -72,8 +73,9 @@ final class OutcomeRules {
     };
   }
 
-  // Enters a pause. The token ends here, so that a late renewal cannot end the pause. The watchdog
-  // is stopped too, because the server is now the operator's responsibility (H4).
+  // Enters a pause. The armed token becomes dead, so that a late renewal of it cannot end the
+  // pause. The watchdog is stopped too, because the server is now the operator's responsibility
+  // (H4).
   private static GuardStep paused(GuardState state, RequestId asker) {
     GuardState disarmed =
         state

@@ -19,7 +19,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A file of consecutive frames of one timeline, which is named after the first frame's position.
+ * A file of the witness's WAL store. It holds consecutive frames, which are encrypted pieces of WAL
+ * ({@link Frame}), of one timeline. The file is named after the first frame's position.
  */
 record FrameFile(Path directory, WalPosition start, long bytes) {
   private static final Pattern NAME = Pattern.compile("[0-7][0-9A-F]{23}\\.wal");

@@ -29,12 +29,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The files of one {@link WalStore}. Frames are only ever appended, and a reader discards those
- * past a timeline's fork.
+ * The files of one {@link WalStore}, which hold encrypted pieces of WAL called frames. Frames are
+ * only ever appended. When a new timeline forks off, the old timeline's frames past the fork stay,
+ * and a reader discards them.
  *
  * <p>A mark file beside the directory holds the last flushed position. It is written before that
- * position is confirmed, and its updates are not forced to disk. If the files end before that
- * position, they have lost confirmed WAL (N6).
+ * position is confirmed to the primary, and its updates are not forced to disk. If the frames end
+ * before the position in the mark file, the store has lost confirmed WAL (N6).
  */
 final class FrameLog implements Closeable {
   private static final long FILE_BYTES = 16L << 20;
@@ -170,7 +171,9 @@ final class FrameLog implements Closeable {
     }
   }
 
-  /** Deletes the files that hold nothing from {@code needed} on (N9). */
+  /**
+   * Deletes the files whose WAL lies entirely before {@code needed}, except the newest file (N9).
+   */
   void dropBefore(Lsn needed) throws IOException {
     if (!hasFileBefore(needed) || !contents.extent().end().lsn().isAtLeast(needed)) {
       return;
@@ -197,7 +200,10 @@ final class FrameLog implements Closeable {
     }
   }
 
-  /** Checks that a restart would find this store. */
+  /**
+   * Checks that the description file and the mark file on disk still belong to this store, so that
+   * a restart would find it.
+   */
   void requireDescribed() throws IOException {
     Contents described = readDescription(directory);
     if (!described.with(described.extent().to(contents.extent().end())).equals(contents)

@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.zip.CRC32C;
 
 /**
- * Appends frames to the newest file of a {@link WalStore}.
+ * Appends frames, which are encrypted pieces of WAL, to the newest file of a {@link WalStore}.
  *
  * <p>A flush of a file that has grown must also write the file system's metadata. To avoid that, a
  * small frame that extends the file is followed by a padding of zeros, which the next frames

@@ -8,8 +8,9 @@ import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Admits only the data nodes to a {@link WalStore}. Commits wait for this check, so a positive
- * result is reused until the connection, the keys or the members change.
+ * Admits only the data nodes to the witness's {@link WalStore}. The check is repeated while WAL
+ * streams, and so delays commits. A positive result is therefore reused until the connection, the
+ * nodes' keys or the database's members change.
  */
 public final class StoreAdmission {
   private volatile Optional<Question> lastGranted = Optional.empty();

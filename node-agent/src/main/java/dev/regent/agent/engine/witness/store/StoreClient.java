@@ -21,7 +21,10 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A data node's connection to the witness's {@link WalStore}. */
+/**
+ * A data node's connection to the witness's {@link WalStore}. WAL travels over it in encrypted
+ * pieces called frames.
+ */
 public final class StoreClient implements Closeable {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration ANSWER = Duration.ofSeconds(10);
@@ -103,7 +106,10 @@ public final class StoreClient implements Closeable {
     out.flush();
   }
 
-  /** Returns when the frames before the oldest unanswered flush are on the witness's disk. */
+  /**
+   * Waits for the answer to the oldest {@link #beginFlush} that has not been answered yet. The
+   * frames that were sent before that call are then on the witness's disk.
+   */
   public Receipt awaitFlush() throws IOException {
     return new Receipt(reply().readLong(), in.readLong(), Duration.ofNanos(in.readLong()));
   }

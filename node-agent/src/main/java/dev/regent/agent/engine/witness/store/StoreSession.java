@@ -14,7 +14,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Answers the requests of one data node's connection. */
+/** Answers the requests of one data node's connection to the witness's {@link WalStore}. */
 final class StoreSession {
   private static final Duration ADMISSION = Duration.ofMillis(10);
   private static final Duration EARLY_ADMISSION = Duration.ofMillis(8);
@@ -60,15 +60,16 @@ final class StoreSession {
     answer(request);
     out.flush();
     if (request == StoreWire.Request.FLUSH) {
-      // An admission check that is due soon is made now. The primary is still processing the
-      // answer, so the check delays no commit.
+      // If the next check that the caller is still a data node is due soon, it is made now. The
+      // primary is still processing the answer, so the check delays no commit.
       admitIfOlderThan(EARLY_ADMISSION);
     }
   }
 
   /**
-   * Checks that the caller is still admitted. Appends and flushes reuse a recent check, because
-   * each check adds to the latency of commits.
+   * Checks that the caller is still a data node, because its key can be revoked while it is
+   * connected. Appends and flushes reuse a recent check, because each check adds to the latency of
+   * commits.
    */
   private void admit(StoreWire.Request request) throws IOException {
     boolean isCommit = request == StoreWire.Request.APPEND || request == StoreWire.Request.FLUSH;

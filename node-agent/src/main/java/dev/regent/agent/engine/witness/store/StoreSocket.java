@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A socket that receives a message with one system call, because commits wait for these messages.
+ * A socket between a data node and the witness's WAL store. It receives a message with one system
+ * call, because the primary's commits wait for these messages.
  *
  * <p>An ordinary socket needs four system calls, for two reasons. First, TLS reads a record's
  * header and body separately, which this class avoids with a buffer. Second, once a socket has been

@@ -28,8 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The WAL that a witness keeps for one database. It has one writer at a time. After any failure of
- * its files, it neither accepts nor returns WAL until a primary begins a new store (N6).
+ * The WAL that a witness keeps for one database, in encrypted pieces called frames. It has one
+ * writer at a time. After any failure of its files, the store is abandoned: it neither accepts nor
+ * returns WAL until a primary begins a new store (N6).
+ *
+ * <p>The store's {@link Seal} is a revision that it keeps on disk. The store refuses every fencing
+ * token below that revision, so that an old primary cannot add WAL.
  */
 public final class WalStore implements Closeable {
   /** The free space that the store leaves for the journal and the log (N10). */
@@ -170,8 +174,9 @@ public final class WalStore implements Closeable {
   }
 
   /**
-   * Checks that the store's description is unchanged, and that the newest files are in place with
-   * their sizes. The store is abandoned if not.
+   * Checks that the file that describes the store ({@link Contents}) is unchanged, and that the
+   * newest files of frames still have the sizes with which they were written. The store is
+   * abandoned if not.
    */
   public synchronized void checkSizes() throws IOException {
     if (log.isPresent()) {
