@@ -40,7 +40,10 @@ final class BackupChange {
         .orElseGet(() -> empty(state, revision, plan));
   }
 
-  /** Forgets the backups of an older major version, and orders the first one of the new version. */
+  /**
+   * Forgets the backups after a change of PostgreSQL's major version, and orders a full backup of
+   * the version that serves after the change.
+   */
   static DatabaseState startedOver(DatabaseState state, Revision revision) {
     return state
         .backups()

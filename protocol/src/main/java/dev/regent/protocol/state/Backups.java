@@ -29,7 +29,9 @@ public record Backups(
         plan, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** A backup that the entry {@code id} ordered. */
+  /**
+   * An order to take a backup. Its {@code id} is the revision of the ledger entry that ordered it.
+   */
   public record Order(Revision id, BackupType type) {}
 
   public Backups with(BackupPlan next) {
@@ -57,7 +59,7 @@ public record Backups(
     return restoreTests.orElse(RestoreTests.STANDARD);
   }
 
-  /** Returns whether the backup that the entry {@code id} ordered has yet to end. */
+  /** Returns whether the backup that was ordered at the revision {@code id} has yet to end. */
   public boolean isOrdered(Revision id) {
     return order.filter(open -> open.id().equals(id)).isPresent();
   }

@@ -31,34 +31,36 @@ import java.util.function.Consumer;
 
 /**
  * The whole state of a database at one revision, carried by every ledger entry (L2). It takes about
- * 2 KB without the settings, which are abridged when they are large (M18).
+ * 2 KB without PostgreSQL's settings. If those are large, messages and the journal usually carry an
+ * abridged form, which names their revision instead of repeating them (M18).
  *
  * <p>Only {@link StateChange#apply} derives the state of the next revision.
  *
  * @param mode the replication mode in force, whose rules choose a new primary
  * @param sync the synchronous set, which says where every acknowledged write is stored (S1)
- * @param plan the change to a stricter synchronous set that is under way
- * @param lastPromoted the last committed promotion; its node stays a candidate (S2)
+ * @param plan the change to a stricter synchronous set, such as one with a higher k, that is under
+ *     way
+ * @param lastPromoted the last committed promotion; its node stays a candidate in a failover (S2)
  * @param highestTimeline the highest timeline ever reserved or promoted (S5)
- * @param ttl the maximum TTL (V1, V3), regardless of what a node's file says; absent in states that
- *     were stored before this field existed
+ * @param ttl the maximum TTL (V1, V3), regardless of what a node's configuration file says; absent
+ *     in states that were stored before this field existed
  * @param order the mode that was ordered last; absent while the mode with which the cluster was
  *     formed applies (M12)
  * @param members all nodes of the database; absent until their first change, while the
  *     configuration files define them (M8)
  * @param serverSettings PostgreSQL's settings for all data nodes; absent until an operator sets
  *     some (M14)
- * @param schedule the scheduled commands, the earliest first; absent until an event needs {@link
- *     Format#SCHEDULE}
+ * @param schedule the scheduled commands, the earliest first; absent until an event needs the
+ *     ledger format {@link Format#SCHEDULE}
  * @param site absent without a second site
  * @param backups absent until backups are set up
- * @param profile the timing profile; absent until an operator sets one, while the timings of the
- *     files apply (V8)
+ * @param profile the named set of timings that an operator has chosen; absent while the timings in
+ *     the configuration files apply (V8)
  * @param restores absent until a restore is ordered
  * @param pooler absent unless the managed pooler is enabled
  * @param upgrade absent until an upgrade of PostgreSQL is started
  * @param witnessWal absent unless a witness keeps WAL
- * @param signatures absent until a data node signs an order (W3)
+ * @param signatures the signatures of the signed orders; absent until the first one (W3)
  */
 public record DatabaseState(
     FormationId formation,
@@ -91,7 +93,7 @@ public record DatabaseState(
     return new StateDraft(formation, voters, mode).state().with(ttl);
   }
 
-  /** Returns the synchronous rule that the primary must use at this revision. */
+  /** Returns the synchronous_standby_names that the primary must use at this revision. */
   public SyncRule syncRule() {
     if (!wantedMode().isSynchronous()) {
       return SyncRule.NONE;
@@ -164,8 +166,9 @@ public record DatabaseState(
   }
 
   /**
-   * Returns whether commits may wait for this standby. They may not if it is leaving, if its tags
-   * exclude it, or if a task is about to stop its PostgreSQL (S1, M9).
+   * Returns whether commits may wait for this standby. They may not if it is being removed, if the
+   * operator's restrictions (its tags) exclude it, or if a pending task, such as a restart, is
+   * about to stop its PostgreSQL (S1, M9).
    */
   public boolean mayConfirm(NodeId node) {
     return member(node)
@@ -219,8 +222,8 @@ public record DatabaseState(
   }
 
   /**
-   * Returns whether the synchronous set, a planned set or PostgreSQL's rule names this standby
-   * (M9).
+   * Returns whether this standby is in the synchronous set, in a planned synchronous set, or in the
+   * synchronous_standby_names that the primary must use (M9).
    */
   public boolean countsOn(NodeId node) {
     return sync.contains(node)
@@ -250,7 +253,7 @@ public record DatabaseState(
     return restores.flatMap(Restores::current);
   }
 
-  /** Returns whether the next primary is to be a restored copy (B3). */
+  /** Returns whether a backup that was restored on a node is to become the next primary (B3). */
   public boolean isSwitchingToRestore() {
     return restore().filter(one -> one.stage() instanceof Restore.Switching).isPresent();
   }
@@ -260,7 +263,7 @@ public record DatabaseState(
     return upgrade.filter(one -> one.stage() == stage);
   }
 
-  /** Returns the format that a node must know to read this state (M17). */
+  /** Returns the ledger format version that a node must know to read this state (M17). */
   public int format() {
     return new StateFormat(this).format();
   }

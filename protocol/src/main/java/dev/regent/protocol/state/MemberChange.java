@@ -25,7 +25,10 @@ import java.util.stream.IntStream;
 final class MemberChange {
   private MemberChange() {}
 
-  /** Records the members. From then on the ledger defines them, and not the configuration files. */
+  /**
+   * Records the members, or new addresses for members that are already recorded. From the first
+   * time on, the ledger defines the members, and the configuration files do not.
+   */
   static DatabaseState recorded(DatabaseState state, LedgerEvent.MembersRecorded recorded) {
     Invariants.require(
         state.members().stream().allMatch(known -> isOnlyMoved(known, recorded.members())),
@@ -68,7 +71,8 @@ final class MemberChange {
   }
 
   /**
-   * Removes a node, which neither the synchronous set nor PostgreSQL's rule may still name (M9).
+   * Removes a node. It must no longer be a voter, and neither the synchronous set nor
+   * synchronous_standby_names may still name it (M9).
    */
   static DatabaseState removed(DatabaseState state, LedgerEvent.NodeRemoved removed) {
     requirePrimary(state);
@@ -83,8 +87,8 @@ final class MemberChange {
   }
 
   /**
-   * Cancels the removal, the task, the maintenance and the apply delay of a node that has been
-   * promoted (M9).
+   * Cancels what does not suit a node that has been promoted: its removal from the cluster, a
+   * pending task such as a restart, its maintenance mode and its delay in applying WAL (M9).
    */
   static DatabaseState staying(DatabaseState state, NodeId promoted) {
     return state.member(promoted).isPresent()
@@ -98,8 +102,9 @@ final class MemberChange {
   }
 
   /**
-   * Changes a node's tags. This is allowed in any phase, even without a primary, because the
-   * operator may have to lift a tag that keeps the only remaining node from being promoted.
+   * Changes a node's priority and its tags, which are the operator's restrictions on it. This is
+   * allowed in any phase, even without a primary, because the operator may have to lift a tag that
+   * keeps the only remaining node from being promoted.
    */
   static DatabaseState tagged(DatabaseState state, LedgerEvent.NodeTagged tagged) {
     if (tagged.tags().maintenance()) {
@@ -140,7 +145,10 @@ final class MemberChange {
     return changed(state, node, member -> member.with(state.tags(node).with(stage)));
   }
 
-  /** Gives each of the nodes a task, which replaces any task that it has not done yet. */
+  /**
+   * Gives each of the nodes a task, such as a restart or a reinitialization. It replaces any task
+   * that the node has not done yet.
+   */
   static DatabaseState tasked(
       DatabaseState state, Revision revision, LedgerEvent.TaskOrdered ordered) {
     requirePrimary(state);
@@ -187,8 +195,9 @@ final class MemberChange {
   }
 
   /**
-   * Makes the survivor the only member. It then becomes the primary through a first grant, as in a
-   * new cluster (L9).
+   * Applies a disaster recovery, which makes the one surviving node the only member and the only
+   * voter. That node is then granted the primary role in the same way as the first primary of a new
+   * cluster (L9).
    */
   static DatabaseState recovered(
       DatabaseState state, Revision revision, LedgerEvent.ClusterRecovered event) {

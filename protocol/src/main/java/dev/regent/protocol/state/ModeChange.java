@@ -17,7 +17,11 @@ import java.util.Optional;
 final class ModeChange {
   private ModeChange() {}
 
-  /** Records the ordered mode, and cancels any planned change to a stricter synchronous set. */
+  /**
+   * Records the ordered mode and number of synchronous standbys, and cancels any planned change to
+   * a stricter synchronous set. A change between the two synchronous modes comes into force at
+   * once, except that protection mode has to wait until a standby confirms writes.
+   */
   static DatabaseState ordered(
       DatabaseState state, Revision revision, LedgerEvent.ModeOrdered ordered) {
     requirePrimary(state);

@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reads the value of each {@link Order} from a state, and applies signed orders to a state (W3).
+ * Reads orders from a state, and applies signed orders to a state (W3). An {@link Order} is the
+ * value that an administrator has chosen for one subject, such as the replication mode or the
+ * webhooks. A data node signs it, so that a witness cannot forge it.
  */
 public final class OrderChange {
   private OrderChange() {}
 
-  /** Returns what the ledger says about a subject. */
+  /** Returns the value that the state holds for a subject. */
   public static Order current(DatabaseState state, Order.Subject subject) {
     return switch (subject) {
       case MODE -> new Order.Mode(state.wantedMode(), state.order().map(ModeOrder::confirmations));
@@ -41,7 +43,7 @@ public final class OrderChange {
         .map(stored -> new SignedOrder(current(state, subject), stored.signature()));
   }
 
-  /** Returns the number of the ledger's signature, or 0 if there is none. */
+  /** Returns the sequence number of the subject's latest signature, or 0 if there is none. */
   public static long lastNumber(DatabaseState state, Order.Subject subject) {
     return lastSigned(state, subject).map(signed -> signed.signature().number()).orElse(0L);
   }
@@ -58,8 +60,9 @@ public final class OrderChange {
   }
 
   /**
-   * Returns the state with the value of an order. The mode and the witness's WAL stay as they are,
-   * because they change only in steps that keep acknowledged commits safe (M12, N2).
+   * Returns the state with the order's value in place of the current one. An order for the
+   * replication mode or for keeping WAL on a witness changes nothing here. Those two change only
+   * through their own events, in steps that keep acknowledged commits safe (M12, N2).
    */
   public static DatabaseState applied(DatabaseState state, Order order) {
     if (order.equals(OrderChange.current(state, order.subject()))) {

@@ -35,10 +35,10 @@ public sealed interface Phase {
   /**
    * The holder may take the lease and promote onto {@code timeline}.
    *
-   * @param inPlace whether this is a restart in place under an unbroken lease (R5), and not a new
-   *     grant
-   * @param fenced the previous token, if its holder is confirmed to be off. Its lease slots then
-   *     need not expire first (V1).
+   * @param inPlace whether the primary only restarts PostgreSQL on the same node, and keeps its
+   *     token and its lease (R5). Otherwise this is a new grant.
+   * @param fenced the previous token, if its holder is confirmed to be off. The voters may then
+   *     grant the lease to the new token without waiting for the previous lease to expire (V1).
    */
   record Granted(
       Token token, Session holder, TimelineId timeline, boolean inPlace, Optional<Token> fenced)
@@ -64,11 +64,10 @@ public sealed interface Phase {
    * The holder's right to write has ended. The voters stop renewing its lease (V6), and the holder
    * makes PostgreSQL unwritable and releases the lease (V4).
    *
-   * @param preferred the target of a switchover or a failover command, which gets the primary role
-   *     if it is a safe candidate
-   * @param fenced whether STONITH or a named operator has confirmed that the old holder is off
-   * @param acceptDataLoss whether a named operator has accepted the loss of acknowledged writes
-   *     (S3)
+   * @param preferred the node that gets the primary role if it is a safe candidate, such as the
+   *     target of a switchover or of a failover command
+   * @param fenced whether STONITH or an operator has confirmed that the old holder is off
+   * @param acceptDataLoss whether an operator has accepted the loss of acknowledged writes (S3)
    */
   record Revoked(
       Token token,
@@ -83,12 +82,12 @@ public sealed interface Phase {
     }
   }
 
-  /** No role changes automatically, and the guards are disarmed (H6). */
+  /** Automatic failover is paused: Regent changes no roles, and the guards are disarmed (H6). */
   record Paused(Optional<NodeId> primary) implements Phase {}
 
   /**
-   * The holder takes the lease, arms its guard and reports, whether or not PostgreSQL is running
-   * (H6).
+   * A pause is ending. The holder takes the lease and arms its guard, whether or not PostgreSQL is
+   * running, and reports to the leader that it has done so (H6).
    */
   record Resuming(Token token, Session holder) implements Phase {}
 

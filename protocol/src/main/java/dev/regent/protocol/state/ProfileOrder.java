@@ -9,12 +9,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The timing profile that an operator has set for a running cluster. It overrides the timings in
- * the nodes' configuration files (V8).
+ * The timing profile that an operator has set for a running cluster. A profile is a named set of
+ * timings, such as the TTL. It overrides the timings in the nodes' configuration files (V8).
  *
  * @param since the revision of the event that set it
- * @param formerTtl the TTL for a lease request that names none, because its sender knows of no
- *     profile
+ * @param formerTtl the TTL from before the first profile. It applies to a lease request that names
+ *     no TTL, as a request does if its sender knows of no profile.
  */
 public record ProfileOrder(ProfileName name, Revision since, Duration formerTtl) {
 

@@ -12,7 +12,11 @@ import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.Restores;
 import java.util.Optional;
 
-/** How the events of a {@link Restore} change the state (B1 to B5). */
+/**
+ * How the events of a point-in-time {@link Restore} change the state (B1 to B5). One data node
+ * restores a backup into a second data directory, the copy. In the switch, the primary is revoked,
+ * and the copy takes the place of that node's data directory and is promoted.
+ */
 final class RestoreChange {
   private RestoreChange() {}
 
@@ -107,8 +111,8 @@ final class RestoreChange {
   }
 
   /**
-   * Ends a restore when the cluster is recovered from one node (L9). That node keeps the data
-   * directory that is in place.
+   * Ends a restore when the cluster is recovered from one node (L9). That node continues with its
+   * current data directory, whether that is its original one or the copy.
    */
   static DatabaseState forgotten(DatabaseState state) {
     return state.restore().isPresent() ? with(state, Optional.empty()) : state;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Applies the events that change the schedule. They change no other part of the state. */
+/**
+ * Applies the events that change the list of commands that are scheduled for a later time. They
+ * change no other part of the state.
+ */
 final class ScheduleChange {
   private ScheduleChange() {}
 

@@ -103,8 +103,8 @@ public final class StateChange {
   }
 
   /**
-   * Allows the creation of a database only before the first grant, because an existing database
-   * would be lost (L6).
+   * Allows a new database cluster to be created only before the primary role has ever been granted.
+   * Later, the new one would replace the existing data (L6).
    */
   private static DatabaseState bootstrapping(
       DatabaseState state, LedgerEvent.BootstrapStarted started) {
@@ -193,8 +193,8 @@ public final class StateChange {
   }
 
   /**
-   * Records that the revoked holder's machine is off. For a resuming holder, the event also revokes
-   * it (H6).
+   * Records that the revoked holder's machine is off. If a pause is ending, the holder has not been
+   * revoked yet, so this event also revokes it (H6).
    */
   private static DatabaseState fenced(DatabaseState state, LedgerEvent.PrimaryFenced fenced) {
     Phase.Revoked revoked =
@@ -255,9 +255,10 @@ public final class StateChange {
   }
 
   /**
-   * Records a plan for a stricter synchronous set. PostgreSQL gets the planned
-   * synchronous_standby_names before the ledger gets the new set. That setting must therefore still
-   * guarantee that k members of the current set have each acknowledged write (S1).
+   * Records a plan for a stricter synchronous set, such as one with a higher k. PostgreSQL gets the
+   * planned synchronous_standby_names before the ledger gets the new set. That setting must
+   * therefore still guarantee that every acknowledged write is stored on k members of the current
+   * set (S1).
    */
   private static DatabaseState planned(
       DatabaseState state, Revision revision, LedgerEvent.SyncPlanned planned) {
@@ -276,8 +277,8 @@ public final class StateChange {
 
   /**
    * Changes the synchronous set. The synchronous_standby_names that is in force must already
-   * guarantee that k members of the new set have each acknowledged write. A set with k = 0 needs no
-   * such guarantee (S1).
+   * guarantee that every acknowledged write is stored on k members of the new set. A set with k = 0
+   * needs no such guarantee (S1).
    */
   private static DatabaseState changed(DatabaseState state, LedgerEvent.SyncSetChanged changed) {
     requireStandbys(state, changed.sync());
@@ -297,9 +298,9 @@ public final class StateChange {
   }
 
   /**
-   * Begins a pause under a primary that is serving or resuming, or in a new cluster that is formed
-   * around a running primary. A pause in other phases would interrupt a role transition, so it is
-   * refused (H6, R4).
+   * Begins a pause. That is allowed while a primary serves, while an earlier pause is ending, and
+   * in a new cluster that takes over a PostgreSQL primary that is already running. A pause in other
+   * phases would interrupt a role transition, so it is refused (H6, R4).
    */
   private static DatabaseState paused(DatabaseState state, LedgerEvent.Paused paused) {
     return paused
@@ -309,8 +310,8 @@ public final class StateChange {
   }
 
   /**
-   * A cluster that is formed around a running primary starts paused. Only a resume grants that
-   * primary the lease (L6).
+   * A new cluster that takes over a running PostgreSQL primary starts paused. That primary is
+   * granted the lease only when the pause is ended (L6).
    */
   private static DatabaseState begunPaused(DatabaseState state, RunningPrimary running) {
     Invariants.require(

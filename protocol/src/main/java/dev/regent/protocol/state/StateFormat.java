@@ -8,7 +8,10 @@ import dev.regent.protocol.command.OrderCommand;
 import dev.regent.protocol.pooler.PoolerPlan;
 import java.util.List;
 
-/** Finds the lowest {@link Format} in which a state can be stored (M17). */
+/**
+ * Finds the lowest version of the ledger's {@link Format} that supports every feature that a state
+ * uses (M17).
+ */
 record StateFormat(DatabaseState state) {
   int format() {
     if (!state.zones().isEmpty()

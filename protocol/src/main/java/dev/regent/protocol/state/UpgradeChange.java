@@ -13,7 +13,12 @@ import dev.regent.protocol.upgrade.Upgrade.Stage;
 import dev.regent.protocol.upgrade.UpgradePlan;
 import java.util.Optional;
 
-/** How the events of an upgrade of PostgreSQL change the state (U1 to U9). */
+/**
+ * How the events of an upgrade of PostgreSQL change the state (U1 to U9). An upgrade in place runs
+ * pg_upgrade while the primary is stopped. In an online upgrade, each data node runs a second
+ * server with the other major version, which follows the primary by logical replication. In both
+ * kinds, the switch is the change of the version that serves clients.
+ */
 public final class UpgradeChange {
   private UpgradeChange() {}
 
@@ -105,8 +110,9 @@ public final class UpgradeChange {
 
   /**
    * Returns whether a committed switch can be undone, because the version that served before it
-   * still has all the data (U4). In an upgrade in place, the versions share their files, so that
-   * holds only until a node with the new version is granted the primary role.
+   * still has all the data (U4). In an upgrade in place, the two versions share their files. The
+   * switch can therefore be undone only until a node with the new version is granted the primary
+   * role.
    */
   public static boolean canUndoSwitch(DatabaseState state) {
     Optional<Upgrade> upgrade = state.upgradeIn(Stage.SWITCHING);

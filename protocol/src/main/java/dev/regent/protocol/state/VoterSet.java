@@ -18,8 +18,9 @@ import java.util.stream.Stream;
  * @param since the revision of the ledger's first entry, or of the change that made this set
  * @param former the voters before the newest voter joined, present until that voter votes. Until
  *     then a majority of either set decides, because the new voter may never appear (M2).
- * @param left the voters that left most recently. They still vote wherever an older set counts
- *     them, and can join again only with a new journal (M3, M5).
+ * @param left the voters that left most recently. They keep answering in elections and
+ *     acknowledging ledger entries, but only a node that still uses an older voter set counts their
+ *     answers. They can join again only with a new journal (M3, M5).
  */
 public record VoterSet(
     Revision since, List<Voter> voters, Optional<List<Voter>> former, Optional<List<Voter>> left) {
@@ -130,8 +131,9 @@ public record VoterSet(
   }
 
   /**
-   * Returns whether a voter may leave now. While a change is open, only the new voter may, because
-   * it may never appear (M4).
+   * Returns whether a voter may leave now. While a change is open, only the newly added voter may
+   * leave. It must be removable, because it may never begin to vote, and the change would then stay
+   * open forever (M4).
    */
   public boolean mayLeave(NodeId node) {
     Predicate<Voter> isIt = voter -> voter.node().equals(node);

@@ -58,8 +58,8 @@ public final class AdviceCheck implements Inspector {
     }
 
     /**
-     * Returns whether the voters have had time to report the formats that they can read. A new
-     * coordinator refuses commands until they have (M17).
+     * Returns whether the voters have had time to report which versions of the ledger's format they
+     * can read. A new coordinator refuses commands until they have (M17).
      */
     boolean knowsFormats() {
       return now.since(state.leaderMemory().leadingSince())

@@ -26,11 +26,18 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Checks the durability rules of the ledger. A voter sends no promise or acknowledgment before it
- * has stored the corresponding record (L1, L2). An entry that a leader considers committed is on
- * the disks of a majority of the voters; for a change of voters, the old set counts. Every voter
- * that a genesis names has confirmed it on disk (L3, L6). Two changes of voters are at least one
- * maximum TTL apart (L7). A recovery needs only the disk of the one surviving node (L9).
+ * Checks the durability rules of the ledger.
+ *
+ * <ul>
+ *   <li>A voter sends no promise or acknowledgment before it has stored the corresponding record
+ *       (L1, L2).
+ *   <li>An entry that a leader considers committed is on the disks of a majority of the voters. For
+ *       a change of voters, that is a majority of the old set (L3, L6). The entry of a disaster
+ *       recovery needs only the disk of the one surviving node (L9).
+ *   <li>Before a genesis is sent, every voter that it names has confirmed the list of voters on
+ *       disk (L6).
+ *   <li>Two changes of voters are at least one TTL apart (L7).
+ * </ul>
  */
 public final class DurabilityCheck implements WorldProbe {
   private final World world;

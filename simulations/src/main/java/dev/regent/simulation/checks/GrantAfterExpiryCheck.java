@@ -12,8 +12,10 @@ import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 
 /**
- * Checks that a grant is proposed only when the former token has lost its majority of lease grants
- * (R2), and that the chosen node has stopped its WAL receiver before it was ranked (S2).
+ * Checks that the leader proposes a new primary only when a majority of the voters no longer grants
+ * the lease to the revoked token, unless the old holder is confirmed to be off (R2). It also checks
+ * that the chosen node's WAL receiver is stopped at that time, because the node's WAL position must
+ * be final when it is compared with those of the other candidates (S2).
  */
 public final class GrantAfterExpiryCheck implements WorldProbe {
   private final World world;

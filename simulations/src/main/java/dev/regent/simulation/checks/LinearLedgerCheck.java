@@ -55,7 +55,10 @@ public final class LinearLedgerCheck implements WorldProbe {
     }
   }
 
-  /** Commits an entry with its ancestors, even those that their own leader never saw committed. */
+  /**
+   * Records an entry as committed, together with its ancestors. That includes ancestors whose own
+   * leader never learned that they were committed.
+   */
   private void commit(NodeId leader, Entry entry) {
     List<Entry> line = new ArrayList<>();
     Entry next = entry;
@@ -118,7 +121,10 @@ public final class LinearLedgerCheck implements WorldProbe {
         .isPresent();
   }
 
-  /** Returns the restore for whose copy this timeline was granted, if there is one. */
+  /**
+   * Returns the point-in-time restore whose restored backup was to be promoted onto this timeline,
+   * if there is one.
+   */
   Optional<Restore> restoreGranted(TimelineId timeline) {
     return committed.values().stream()
         .map(Entry::state)
@@ -134,7 +140,10 @@ public final class LinearLedgerCheck implements WorldProbe {
     return restores().completed().stream().anyMatch(one -> one.promoted().equals(timeline));
   }
 
-  /** Returns whether this timeline precedes a completed restore. */
+  /**
+   * Returns whether a completed restore has replaced this timeline, by promoting a restored backup
+   * onto a higher one.
+   */
   boolean isReplaced(TimelineId timeline) {
     return restores().completed().stream().anyMatch(one -> one.promoted().compareTo(timeline) > 0);
   }

@@ -13,8 +13,10 @@ import java.util.BitSet;
 
 /**
  * I2: a later primary has every write that was acknowledged, or that a client read from a primary.
- * A loss is a violation, unless the write was acknowledged in {@code performance} mode or a named
- * operator accepted the loss. Such permitted losses are only counted.
+ * Each simulated write is one numbered row. A loss is a violation, unless the write was
+ * acknowledged in {@code performance} mode, an operator accepted the loss, a restore removed the
+ * row, or the primary role was at the other site in between. Such permitted losses are only
+ * counted.
  */
 public final class NothingLost implements WorldProbe {
   private final World world;
@@ -146,7 +148,9 @@ public final class NothingLost implements WorldProbe {
     }
   }
 
-  /** Checks that the current primary has every acknowledged row. */
+  /**
+   * Checks that the current primary has every acknowledged row, except for the permitted losses.
+   */
   public void atTheEnd() {
     completeRestore();
     for (Postgres server : world.servers()) {

@@ -9,9 +9,9 @@ import java.util.List;
 /**
  * I1: at most one PostgreSQL server is writable.
  *
- * <p>There are two exceptions. On a machine that wakes up, the server may run a moment before its
- * guard (H4); I2 checks that nothing is acknowledged in that moment (H5). A server that is promoted
- * by hand does not count until its guard can have noticed it.
+ * <p>There are two exceptions. When a frozen machine wakes up, its server may run a moment before
+ * its guard does (H4). {@link NothingLost} checks that this loses no acknowledged write (H5). A
+ * server that is promoted by hand does not count until its guard has had time to notice it.
  */
 public final class OnePrimary implements Inspector {
   /** How long a server may run before its guard does when a machine wakes up (H4). */

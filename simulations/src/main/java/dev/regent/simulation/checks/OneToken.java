@@ -30,9 +30,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks the lease grants. Two tokens never overlap at one voter, even across restarts and lost
- * journals (V1, V3). A voter grants only the token that its own state names (V2). No guard is armed
- * for longer than a majority keeps its grants from every other token (V5).
+ * Checks the lease grants. One voter's grants for two different tokens never overlap in time, even
+ * across restarts and lost journals (V1, V3). A voter grants only the token that its own state
+ * names (V2). A guard is never armed beyond the time until which a majority of the voters has
+ * granted the lease to its token (V5).
  */
 public final class OneToken implements Inspector {
   /**
@@ -92,7 +93,10 @@ public final class OneToken implements Inspector {
     }
   }
 
-  /** G1: a keeper extends no token while another one holds the slot. */
+  /**
+   * Checks that a keeper extends no token's lease grant while its voter's grant for another token
+   * is still valid (G1).
+   */
   @Override
   public void extended(NodeId node, Extension extension) {
     Given before = given.get(node);
@@ -149,8 +153,10 @@ public final class OneToken implements Inspector {
   }
 
   /**
-   * Returns when the voter's lease grant ends. With a profile, that is read from the slot, because
-   * the holder chooses the TTL and no renewal shortens an earlier grant.
+   * Returns when the voter's lease grant ends. Normally that is one TTL after the voter's decision.
+   * Once an operator has set a timing profile, the end is read from the lease slot instead, because
+   * the holder then names the TTL in each request, and a renewal with a shorter TTL does not
+   * shorten an earlier grant.
    */
   private static MonotonicTime promisedUntil(VoterState voter, MonotonicTime decided) {
     DatabaseState state = voter.replica().state().orElseThrow();
@@ -206,8 +212,8 @@ public final class OneToken implements Inspector {
   }
 
   /**
-   * Returns the voter sets in which the holder may count a majority: that of its Instruction, and
-   * that of its guard's renewal plan.
+   * Returns the voter sets in which the holder may count a majority: the set in its Instruction,
+   * and the set with which its guard renews the lease.
    */
   private Stream<VoterSet> countedBy(NodeId holder) {
     Node node = world.node(holder);

@@ -14,9 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * S2: a candidate's report is a promise. After sending it, the node receives no WAL until it obeys
- * a newer Instruction, even across restarts. D1: no directory is deleted before its replacement
- * streams, unless it is overwritten outside the synchronous set.
+ * Checks two rules for standbys.
+ *
+ * <p>S2: the report that a candidate sends in a failover is a promise. After sending it, the node
+ * receives no WAL until it obeys a newer Instruction, even across restarts.
+ *
+ * <p>D1: a node deletes an old data directory only when the server on its new one is streaming. A
+ * node may instead overwrite its data directory, but only while commits do not depend on it as a
+ * synchronous standby.
  */
 public final class ReceiverStaysCutCheck implements Inspector {
   private final World world;

@@ -11,8 +11,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Checks I1, I2 and S5 across two sites in a synchronous mode. I1 and I2 are suspended from a
- * forced move until one site follows the other again (X3).
+ * Checks three rules across two sites in a synchronous mode: at most one server is writable (I1),
+ * no acknowledged row is lost (I2), and no timeline begins twice (S5). In a forced move, an
+ * operator makes the standby site take over and accepts the loss of data. The first two rules are
+ * suspended from then until one site follows the other again (X3).
  */
 public final class SitesCheck implements Inspector {
   private final OnePrimary first;

@@ -21,9 +21,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * S1: every acknowledged row is on at least k members of S, and every rule by which PostgreSQL
- * releases commits preserves this. S4: a promotion ends under a rule that releases no commits. R6:
- * clients are admitted only when k members of S have the end of recovery.
+ * Checks synchronous replication. A rule is a value of synchronous_standby_names, and each
+ * simulated write is one numbered row.
+ *
+ * <ul>
+ *   <li>S1: every acknowledged row is on at least k members of S, and every rule that is in force
+ *       in PostgreSQL guarantees this.
+ *   <li>S4: a promotion ends under a rule that lets no commit be acknowledged.
+ *   <li>R6: a new primary admits clients only when k members of S have its WAL up to the end of its
+ *       recovery.
+ * </ul>
  */
 public final class SynchronousCommitCheck implements Inspector {
   private static final int EVENTS_PER_LOOK = 400;
@@ -37,7 +44,9 @@ public final class SynchronousCommitCheck implements Inspector {
   private Optional<Ruling> kept = Optional.empty();
   private int events;
 
-  /** What the ledger promises, and the rules by which PostgreSQL releases commits. */
+  /**
+   * The synchronous set that the ledger promises, and the rules that are in force in PostgreSQL.
+   */
   private record Ruling(SyncSet sync, List<SyncRule> rules) {}
 
   public SynchronousCommitCheck(World world, LinearLedgerCheck ledger) {
@@ -94,7 +103,8 @@ public final class SynchronousCommitCheck implements Inspector {
 
   private void requireRows(Entry entry) {
     SyncSet sync = entry.state().sync();
-    // A member's own directory is set aside while a restored copy may be in its place (B4).
+    // During a restore, a member may have set its own data directory aside and put a restored
+    // backup in its place. That backup lacks acknowledged rows, so the check is skipped (B4).
     boolean isSetAside = entry.state().restore().filter(Restore::mayBeInPlace).isPresent();
     if (sync.isAlone() || isSetAside || isLossForced()) {
       return;
@@ -125,7 +135,7 @@ public final class SynchronousCommitCheck implements Inspector {
 
   /**
    * Returns whether a disk was destroyed or an operator accepted a loss (S3). Missing rows are then
-   * left to the check of I2.
+   * left to {@link NothingLost}, which checks what later primaries have.
    */
   private boolean isLossForced() {
     return world.servers().stream().anyMatch(Postgres::hasLostData)

@@ -24,9 +24,9 @@ import java.util.TreeMap;
 /**
  * Checks each rule for the use of a token separately, because the rules overlap, and one could
  * otherwise hide that another is broken. H1: a promotion begins only under a live lease. H3: only
- * an armed guard signals the promotion, and a session begins without a writable server. V4: a node
- * that releases a token is not writable. V7: a released token is dead in the guard, and a dead
- * token is never requested.
+ * an armed guard signals the promotion and, outside a pause, a session begins with no PostgreSQL
+ * process left from the previous one. V4: a node that releases a token is not writable. V7: a
+ * released token is dead in the guard, and the agent never requests the lease for a dead token.
  */
 public final class TokenUseCheck implements Inspector {
   private final World world;

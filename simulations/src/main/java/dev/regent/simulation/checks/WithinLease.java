@@ -69,8 +69,9 @@ public final class WithinLease implements Inspector {
 
   /**
    * Returns whether the node has the VIP, for the purposes of I3. The VIP is ignored while the
-   * machine or the guard is frozen, and for a moment afterward. It is also ignored just after a
-   * guard's start, while that guard removes what a killed guard left behind.
+   * machine or the guard is frozen, and for a moment afterward. It is ignored just after a guard's
+   * start, while that guard removes what a killed guard left behind. It is also ignored if no guard
+   * runs and the address has an unlimited lifetime, because nothing can remove it then.
    */
   private boolean holdsVip(Node node) {
     return node.hasVip() && node.watchesVip() && !isStill(node, world.now() - WAKING);

@@ -14,7 +14,10 @@ import java.util.stream.Stream;
  * search finite, such as the number of crashes.
  */
 public enum Layer {
-  /** Checks I4 and L1 to L6. */
+  /**
+   * Checks that the committed ledger is a single history (I4), and the rules for electing a leader
+   * and committing entries (L1 to L6).
+   */
   LEDGER {
     @Override
     public List<Bounds> small() {
@@ -35,7 +38,10 @@ public enum Layer {
           new LedgerBounds(VoterChange.JOINS, 1, 0, 0, 0, false, MOST));
     }
   },
-  /** Checks I1, I11 and V1 to V8. */
+  /**
+   * Checks that at most one server is writable (I1), that no server stays writable past its lease
+   * (I11), and the rules for granting and releasing the lease (V1 to V8).
+   */
   LEASE {
     @Override
     public List<Bounds> small() {
@@ -61,7 +67,10 @@ public enum Layer {
     }
   },
 
-  /** Checks V1, G1 and G2 at a voter with a keeper. */
+  /**
+   * Checks that one voter and its keeper together never grant the lease to two tokens at once (V1),
+   * and the rules for the permit that they share (G1, G2).
+   */
   KEEPER {
     @Override
     public List<Bounds> small() {

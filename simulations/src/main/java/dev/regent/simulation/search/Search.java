@@ -20,7 +20,10 @@ public final class Search {
     void seen(long visited, long waiting);
   }
 
-  /** Searches Regent's real decision functions. The same bounds give the same outcome. */
+  /**
+   * Searches the states that the real code of Regent's voters, agents and guards can reach. The
+   * same bounds give the same outcome.
+   */
   public static SearchOutcome run(Bounds bounds) {
     return run(bounds, DecisionFunctions.REAL);
   }

@@ -7,7 +7,8 @@ import java.util.Locale;
 
 /**
  * Runs searches from the command line: {@code SearchMain ledger|lease|keeper|all small|large}. The
- * exit code is 1 if a violation was found, and otherwise 2 if a search had to give up.
+ * exit code is 1 if a violation was found. Otherwise it is 2 if a search gave up at its maximum
+ * number of states, or if the number of arguments is wrong.
  */
 public final class SearchMain {
   private static final int VIOLATED = 1;

@@ -7,7 +7,8 @@ import java.util.Optional;
  * The result of a search.
  *
  * @param states the number of distinct states that were reached
- * @param transitions the number of steps that were taken, not counting those that change nothing
+ * @param transitions the number of steps that were taken. The searches of the ledger and the lease
+ *     do not count steps that change nothing.
  * @param depth the number of steps from the initial state to the last state that was reached
  * @param complete whether every state within the bounds was visited; false if the search stopped at
  *     a violation or at the maximum number of states

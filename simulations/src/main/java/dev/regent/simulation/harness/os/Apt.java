@@ -7,7 +7,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Installs Debian packages for their binaries, without starting or enabling their services. */
+/**
+ * Installs Debian packages for their binaries. Their services are not started, unless the machine
+ * has a policy-rc.d of its own that allows it. The packages may still enable their services for the
+ * next boot. A successful installation disables only those in {@link #SERVICES} again, and only if
+ * they were not enabled before.
+ *
+ * <p>A setting that stays on the machine keeps the PostgreSQL packages from creating their default
+ * database cluster. Later installations therefore create none either, even if they are made by
+ * hand.
+ */
 public final class Apt {
   private static final Path PROGRAM = Path.of("/usr/bin/apt-get");
   private static final Path NO_CLUSTER = Path.of("/etc/postgresql-common/createcluster.d");
@@ -57,7 +66,10 @@ public final class Apt {
     }
   }
 
-  /** Forbids starting services unless a policy exists, and returns whether it created one. */
+  /**
+   * Creates a policy-rc.d that forbids starting services, unless the machine already has one.
+   * Returns whether it created the script.
+   */
   private static boolean forbidServices() throws IOException {
     if (Files.exists(POLICY)) {
       return false;

@@ -35,10 +35,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The state space of the voter b and its keeper: every order of lease requests, extensions, ledger
- * entries, restarts and clock ticks. It checks that no lease grant for one token overlaps one for
- * another (V1), that the voter never reports a grant as free while it is still valid (G2), and that
- * no extension follows a change of the token or the voters (G1).
+ * The state space of the voter b and its keeper: every order of lease requests, the keeper's
+ * extensions of a lease grant, ledger entries, restarts and clock ticks. It checks that no lease
+ * grant for one token overlaps one for another (V1), that the voter never reports its lease slot as
+ * free while a grant is still valid (G2), and that the keeper extends no grant after the token or
+ * the voters have changed (G1).
  */
 public final class KeeperSpace implements Space {
   private static final MonotonicTime START = MonotonicTime.ZERO.plus(Duration.ofDays(1));

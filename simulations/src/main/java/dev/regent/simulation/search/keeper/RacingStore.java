@@ -7,15 +7,18 @@ import dev.regent.protocol.permit.PermitStore;
 import dev.regent.protocol.permit.PermitTerms;
 import java.util.Optional;
 
-/** A permit store that the search can copy, and whose keeper may act in the middle of a step. */
+/**
+ * Holds the permit that a voter shares with its keeper, in a form that the search can copy. To
+ * model a race, it can let the keeper extend the lease grant while the voter is handling an input.
+ */
 final class RacingStore implements PermitStore {
   private Optional<Extension> open;
   private Optional<MonotonicTime> race;
   private Optional<Extension> raced = Optional.empty();
 
   /**
-   * Creates a store with the given open permit. If {@code race} is present, the keeper extends the
-   * permit at that time, right after the voter's first read.
+   * Creates a store that holds the given permit, if any. If {@code race} is present, the keeper
+   * extends the lease grant at that time, right after the voter's first read of the store.
    */
   RacingStore(Optional<Extension> open, Optional<MonotonicTime> race) {
     this.open = open;
@@ -26,7 +29,7 @@ final class RacingStore implements PermitStore {
     return open;
   }
 
-  /** Returns the extension that the keeper made during the step. */
+  /** Returns the extension that the keeper made while the voter was handling its input. */
   Optional<Extension> raced() {
     return raced;
   }

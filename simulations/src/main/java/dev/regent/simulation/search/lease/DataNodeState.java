@@ -75,7 +75,10 @@ record DataNodeState(AgentState agent, GuardState guard, Server server) {
         Optional.empty());
   }
 
-  /** Sorts the acks, whose order does not matter, and drops those of earlier rounds. */
+  /**
+   * Sorts the voters' acknowledgments of the latest lease requests, because their order does not
+   * matter, and drops the acknowledgments of earlier requests.
+   */
   private static Lease lease(Lease lease) {
     return new Lease(
         lease.token(),

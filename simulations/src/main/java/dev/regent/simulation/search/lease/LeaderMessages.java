@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The messages that the leader w sends to every node, including itself, to commit the entries of a
- * {@code GrantSequence}. Each message is represented by its number in an {@link Interner}.
+ * The messages that the leader, the witness w, sends to every node, including itself, to commit the
+ * fixed list of ledger entries that a {@code GrantSequence} defines. Each message is represented by
+ * the number that an {@link Interner} gives it.
  */
 final class LeaderMessages {
   private static final int NOTHING = -1;
@@ -56,7 +57,10 @@ final class LeaderMessages {
     return beats[voter][entry];
   }
 
-  /** Returns the instruction for a committed entry, unless the node has never had a grant. */
+  /**
+   * Returns the Instruction for a committed entry, or nothing if the node has not been granted the
+   * primary role up to that entry.
+   */
   Optional<Integer> instruction(Session session, int entry) {
     int number = instructions.computeIfAbsent(new Told(session, entry), this::instruct);
     return number == NOTHING ? Optional.empty() : Optional.of(number);
@@ -85,7 +89,10 @@ final class LeaderMessages {
         : number(session.node(), instruction);
   }
 
-  /** Returns whether the node has had no grant up to this entry, and so remains in recovery. */
+  /**
+   * Returns whether the node has not been granted the primary role up to this entry, and so remains
+   * in recovery.
+   */
   private boolean isBystander(NodeId node, int entry) {
     return plot.subList(0, entry + 1).stream()
         .map(each -> each.state().phase())

@@ -24,17 +24,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The state space of the lease. Three real voters learn a {@link GrantSequence}, and two data nodes
- * each run a real agent and a real guard. In one step, the clock ticks, a message, entry or
- * instruction arrives, an agent or a guard checks the clock or PostgreSQL, an agent's pending work
- * on PostgreSQL is carried out, or a daemon or a machine crashes and restarts.
+ * The state space of the lease. Three real voters receive a fixed list of ledger entries, a {@link
+ * GrantSequence}, which moves the primary role from node a to node b. These two data nodes each run
+ * a real agent and a real guard. In one step, the clock ticks, a message, entry or instruction
+ * arrives, an agent or a guard checks the clock or PostgreSQL, an agent's pending work on
+ * PostgreSQL is carried out, or a daemon or a machine crashes and restarts.
  *
  * <p>No process has to act in time, so the search includes frozen processes. The exception is a
- * guard, which kills PostgreSQL no later than the guard budget after its deadline (H3).
+ * guard. After its deadline, it kills PostgreSQL within the time that is reserved for that, the
+ * guard budget (H3).
  *
  * <p>Each state is encoded as a row of numbers ({@link LeaseRow}). It holds the three voters, the
- * two data nodes, the tick, the last committed entry, how many crashes, journal losses and rounds
- * of messages the bounds still allow, and all messages that were sent.
+ * two data nodes, the tick, the last committed entry, what the bounds still allow, and all messages
+ * that were sent. The bounds limit the crashes, the journal losses, and how often a node can send
+ * lease requests or releases to the voters.
  */
 public final class LeaseSpace implements Space {
   private static final MonotonicTime ORIGIN = MonotonicTime.ZERO.plus(Duration.ofHours(1));
@@ -85,7 +88,10 @@ public final class LeaseSpace implements Space {
     return row;
   }
 
-  /** Returns the initial state of a data node, after it has booted and run its first job. */
+  /**
+   * Returns the initial state of a data node, after it has booted, and its agent has probed
+   * PostgreSQL and done the first piece of work that this called for.
+   */
   private int instructed(NodeId node, MonotonicTime now) {
     Session session = Participants.session(node, 1);
     DataNodeState booted =
@@ -150,7 +156,10 @@ public final class LeaseSpace implements Space {
     }
   }
 
-  /** Returns whether the entry's preconditions outside the ledger are met. */
+  /**
+   * Returns whether the leader may propose the entry. Some entries wait for a fact outside the
+   * ledger, for example that the old holder's machine has gone down.
+   */
   private boolean mayPropose(int[] row, Entry entry) {
     return ProposalPreconditions.of(entry.event())
         .isOpen(entry, nodes.node(row[LeaseRow.VOTERS]), atHolder(row[LeaseRow.TICKS]));
@@ -253,9 +262,9 @@ public final class LeaseSpace implements Space {
   }
 
   /**
-   * Advances all clocks by one tick. A guard whose time to kill PostgreSQL has run out does so in
+   * Advances all clocks by one tick. A guard that has used up its guard budget kills PostgreSQL in
    * this step. Voters also drop their expired lease grants in this step. Letting them do that later
-   * would show nothing new, because V1 treats an expired grant like no grant at all.
+   * would show nothing new, because a voter treats an expired grant like no grant at all (V1).
    */
   private void tick(int[] row, Sink sink) {
     int[] next = SortedInts.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);

@@ -7,7 +7,7 @@ sealed interface NodeAction {
   /** A message arrives at the agent. */
   record Hear(SentMessage post) implements NodeAction {}
 
-  /** The agent checks the clock, to fence in time or to send the next round of lease requests. */
+  /** The agent checks the clock, to fence in time or to send its next lease requests. */
   record Wake() implements NodeAction {}
 
   /** The agent probes PostgreSQL. */
@@ -15,7 +15,8 @@ sealed interface NodeAction {
 
   /**
    * The agent's pending job, such as a start or a promotion of PostgreSQL, is carried out some time
-   * after it was decided (trace T7).
+   * after it was decided. This covers an agent that freezes between checking its lease and
+   * promoting (T7 in docs/internals/safety.md).
    */
   record Work() implements NodeAction {}
 

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Computes and caches the steps of data nodes, as {@link VoterSteps} does for voters. */
+/**
+ * Computes and caches the steps of data nodes, as {@link VoterSteps} does for voters. Each state of
+ * a node, each action and each message is represented by a number.
+ */
 final class NodeSteps {
   /**
    * The result of one action.

@@ -45,8 +45,9 @@ import java.util.Optional;
 
 /**
  * Computes one step of a data node, with a real agent, a real guard, and a PostgreSQL server that
- * obeys the guard instantly. Jobs and fences stay pending until the search chooses {@link
- * NodeAction.Work} or {@link NodeAction.Fence}.
+ * obeys the guard instantly. When the agent decides on a job, such as a promotion, or on fencing
+ * its server, that decision stays pending until the search chooses {@link NodeAction.Work} or
+ * {@link NodeAction.Fence}.
  */
 final class NodeTurn {
   private static final long PIPE = 1;

@@ -17,14 +17,20 @@ enum ProposalPreconditions {
       return true;
     }
   },
-  /** H4, V1: STONITH or a named operator has confirmed that the holder's machine is off. */
+  /**
+   * STONITH or an operator has confirmed that the holder's machine is off (H4, V1). In the search,
+   * that is so once the machine has crashed, which ends the holder's first session.
+   */
   HOLDER_OFF {
     @Override
     boolean isOpen(Entry entry, DataNodeState former, MonotonicTime now) {
       return former.agent().session().start() > 1;
     }
   },
-  /** H6: the resuming holder has reported that it holds the lease under an armed guard. */
+  /**
+   * At the end of a pause, the holder has reported that it holds the lease again under an armed
+   * guard (H6).
+   */
   HOLDER_LEASED {
     @Override
     boolean isOpen(Entry entry, DataNodeState former, MonotonicTime now) {

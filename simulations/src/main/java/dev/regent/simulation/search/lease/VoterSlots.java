@@ -14,8 +14,9 @@ import java.util.Optional;
 
 /**
  * Reduces a voter's state to the parts that affect leases: its replica and its lease grant.
- * Leadership, the time since the last renewal and the nodes' reports only matter to decisions about
- * roles. The search takes those decisions from a fixed {@code GrantSequence} instead.
+ * Leadership, the time since the last renewal and the nodes' reports only matter when a leader
+ * decides which node is the primary. The search takes those decisions from a fixed list of ledger
+ * entries, a {@code GrantSequence}, instead.
  */
 public final class VoterSlots implements VoterSteps.Forgetting {
   private static final MonotonicTime NEVER = MonotonicTime.ZERO.plus(Duration.ofDays(365));

@@ -17,7 +17,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks I4 against everything that was sent and committed on the path to a state.
+ * Checks that the committed ledger is a single history (I4), using everything that was sent and
+ * committed on the path to a state.
  *
  * <ol>
  *   <li>A revision has one content (L2), and a term has one leader (L3).

@@ -19,7 +19,8 @@ import dev.regent.protocol.MonotonicTime;
 import java.time.Instant;
 
 /**
- * The functions that are searched, which are exactly those that the daemon and the guard call.
+ * The functions by which a voter, an agent and a guard compute their next state from an input. The
+ * search calls exactly those that the daemon and the guard call.
  *
  * <p>The voters' wall clock stands still. No decision depends on it, and its timestamps would make
  * otherwise equal entries differ.

@@ -31,7 +31,7 @@ public final class EntrySequence {
 
   private final List<Entry> entries = new ArrayList<>();
 
-  /** Starts a sequence with a grant to the node's first session. */
+  /** Starts a sequence with an entry that grants the primary role to the node's first session. */
   static EntrySequence grantedTo(NodeId node) {
     EntrySequence line = new EntrySequence();
     Entry genesis =
@@ -67,13 +67,13 @@ public final class EntrySequence {
         new LedgerEvent.PrimaryRevoked(token(), RevokeReason.SILENT, Optional.empty(), false));
   }
 
-  /** V1: a named operator or STONITH has confirmed that the holder is off. */
+  /** V1: an operator or STONITH has confirmed that the holder is off. */
   EntrySequence fenced() {
     Phase.Revoked revoked = (Phase.Revoked) last().state().phase();
     return then(new LedgerEvent.PrimaryFenced(revoked.token(), "operator"));
   }
 
-  /** V8: an operator sets another profile. */
+  /** V8: an operator chooses another timing profile, which sets the TTL. */
   EntrySequence profile(ProfileName name) {
     return then(new LedgerEvent.ProfileChanged(name, Profile.of(name).lease().ttl(), "operator"));
   }

@@ -8,8 +8,8 @@ import java.util.List;
  * The entries that the ledger commits during a lease search: the primary role is granted to node a,
  * revoked, and granted to node b. The leader proposes each entry as soon as the previous one is
  * committed, unless the entry has a precondition on which the safety of the lease depends. In
- * particular, it does not wait for the old lease to expire, so the voters' rule V1 alone must keep
- * the two holders apart.
+ * particular, it does not wait for the old lease to expire. The two holders are therefore kept
+ * apart only by the rule that a voter never grants the lease to two tokens at once (V1).
  */
 public enum GrantSequence {
   /** The grant to a is revoked, and b gets the next one. */
@@ -19,7 +19,10 @@ public enum GrantSequence {
       return EntrySequence.grantedTo(Participants.A).revoked().granted(Participants.B).entries();
     }
   },
-  /** A failover after a's machine was confirmed to be off, which is the exception in V1. */
+  /**
+   * A failover after a's machine was confirmed to be off. Only in this case may the voters grant
+   * the lease to b while their grants to a are still valid (V1).
+   */
   FENCED {
     @Override
     public List<Entry> entries() {
@@ -30,7 +33,10 @@ public enum GrantSequence {
           .entries();
     }
   },
-  /** The witness loses its journal and is replaced under a's lease (L6, L7, V3). */
+  /**
+   * While a holds the lease, the witness loses its journal and becomes a voter again with a new one
+   * (L6, L7, V3). A failover follows.
+   */
   REPLACEMENT {
     @Override
     public List<Entry> entries() {

@@ -4,7 +4,8 @@ import dev.regent.config.settings.timing.LeaseTimings;
 import java.time.Duration;
 
 /**
- * The bounds of a lease search, with three voters and two data nodes that compete for the lease.
+ * The bounds of a lease search, with three voters and two data nodes, a and b, that compete for the
+ * lease. In one round, a node sends the same lease request or release to all voters.
  *
  * @param plot the entries that the ledger commits during the search
  * @param ticksPerTtl the number of clock ticks in one TTL

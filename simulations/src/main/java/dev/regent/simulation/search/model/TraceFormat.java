@@ -30,7 +30,10 @@ public final class TraceFormat {
     };
   }
 
-  /** Formats a round, which is the holder's time of sending (V5). */
+  /**
+   * Formats the ID of a round of lease requests, which is the time at which the holder sent them
+   * (V5).
+   */
   private static String of(Round round) {
     return Duration.ofNanos(round.bootTimeNanos()).toString();
   }

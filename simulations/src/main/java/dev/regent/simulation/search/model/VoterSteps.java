@@ -24,7 +24,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Computes and caches the steps of real voters. A step depends only on the voter's state, the input
- * and the time, so it is the same wherever it occurs in the search.
+ * and the time, so it is the same wherever it occurs in the search. Each state of a voter, each
+ * input and each message is represented by a number.
  */
 public final class VoterSteps {
   /**
@@ -88,8 +89,8 @@ public final class VoterSteps {
   }
 
   /**
-   * Returns the number of the state of a voter that has been up for so long that its waits after a
-   * start are over.
+   * Returns the number of the state of a voter that has been up for a long time. Unlike a voter
+   * that has just started, it does not have to wait for one TTL before it grants a lease (V3).
    */
   public int settled(Replica replica, MonotonicTime now) {
     NodeId node = replica.self();
