@@ -31,16 +31,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes a new copy of the upstream, normally with pg_basebackup, into a temporary directory, and
- * swaps it in once it is complete (D1). The old data directory is untouched until then. After an
- * {@link Overwrite}, the old directory is not kept.
+ * swaps it in once it is complete (D1). The old data directory is untouched until then, and is
+ * normally kept afterwards. The exception is an {@link Overwrite}, which deletes the old files
+ * before the copy begins.
  *
  * <p>The directories beside the data directory are {@code new} during the copy, {@code ready} once
- * it is complete, and {@code kept} for the replaced one. A mount point can only be overwritten, and
- * its copy is made inside it.
+ * it is complete, and {@code kept} for the replaced one. A data directory that is a mount point
+ * cannot be renamed, so it can only be overwritten, and the copy is made inside it.
  *
  * <p><b>Failure modes.</b> After an interruption during the copy, the temporary directory and its
- * external tablespaces are removed, and the copy is taken again. After an interruption between the
- * two renames, the data directory is missing and {@code ready} exists, so it is renamed into place.
+ * external tablespaces are removed, and the copy is taken again. The swap renames first the data
+ * directory and then {@code ready}. After an interruption between these two renames, the data
+ * directory is missing and {@code ready} exists, so {@code ready} is renamed into place.
  */
 record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job) {
   private static final Logger LOG = LoggerFactory.getLogger(BaseBackup.class);
@@ -64,7 +66,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
     }
   }
 
-  /** Returns whether the data directory is a complete copy that has not become consistent yet. */
+  /**
+   * Returns whether the data directory is a complete copy that is not yet known to have reached
+   * consistency.
+   */
   boolean isFresh() throws IOException {
     return directory.isNotIntactFor(FRESH);
   }
@@ -78,8 +83,10 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Takes a copy and swaps it in, leaving the server stopped. If the present directory is a
-   * restored backup that could not follow the primary, no backup is used for the new copy.
+   * Takes a copy and swaps it in, leaving the server stopped. The copy comes from a standby in this
+   * node's zone, from a backup that the operator's {@code copy-program} restores, or from the
+   * upstream. If the present directory is itself a restored backup that could not follow the
+   * primary, no backup is restored again.
    */
   void take(UpstreamServer upstream) throws JobFailed, IOException {
     String slot = PostgresSettings.slotOf(server.settings().node());
@@ -141,8 +148,9 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Creates the minimal data directory that a repair from a backup needs, on a node without data.
-   * It has the owner marker, PG_VERSION, and empty tablespaces where a base backup would put them.
+   * Creates a minimal data directory on a node without data, so that {@link BackupRepair} can
+   * restore a backup into it. The directory has the file that marks it as this database cluster's,
+   * PG_VERSION, and empty tablespaces where a base backup would put them.
    */
   void createEmpty(UpstreamServer source, CopyVolumes volumes) throws JobFailed, IOException {
     directory.requirePlace();
@@ -188,9 +196,9 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Returns whether the present data directory is to be kept when it is replaced. A restored backup
-   * that has never streamed is not kept, because it would displace the node's earlier data
-   * directory, which is more valuable.
+   * Returns whether the present data directory is to be kept when it is replaced. One that is being
+   * overwritten is not kept. Neither is a restored backup that has never streamed, because it would
+   * take the place of the data directory that was kept before it, which is more valuable.
    */
   private boolean keepsOld() throws IOException {
     return !directory.isAbsent() && !isUnprovenBackup() && !overwrite().isUnderWay();
@@ -250,8 +258,8 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
   }
 
   /**
-   * Deletes the older of the two replaced directories. Call this only once the new copy streams
-   * (D1).
+   * Deletes the data directory that the previous copy replaced, if there is one. The directory that
+   * the latest copy replaced stays. Call this only once the latest copy streams (D1).
    */
   void removeOldKept() throws IOException {
     directory.deleteKeptBefore();
@@ -266,8 +274,9 @@ record BaseBackup(ServerContext server, DataDirectory directory, Job.Follow job)
       server.kill();
       if (keep) {
         directory.putAside();
-        // Rejoin has already saved the WAL that the archive needs. The other files are marked as
-        // archived, so that they expire with the directory.
+        // Rejoin has already saved the WAL that the archive still needs. The remaining files are
+        // marked as archived, because unarchived WAL would not be deleted together with the old
+        // directory.
         Path wal = server.layout().sibling(DataDirectory.KEPT).resolve("pg_wal");
         ArchiveStatus replaced = new ArchiveStatus(wal, server.files());
         replaced.settleAll(replaced.waitingFiles());

@@ -42,9 +42,12 @@ public final class Cascading {
 
   /**
    * How many consecutive checks must find the upstream excluded before the WAL receiver is stopped.
-   * This gives the other voters a second to apply the exclusion first. An excluded primary that
-   * lost its standby before it lost its majority could commit an empty synchronous set, and no
-   * standby could then be promoted (S1).
+   * A node is excluded when an operator has revoked its keys, so that the other nodes stop
+   * communicating with it (K6).
+   *
+   * <p>Checks run about once a second, which gives the other voters a second to apply the exclusion
+   * first. If an excluded primary lost its standby while it could still reach a majority, it could
+   * commit an empty synchronous set, and no standby could then be promoted (S1).
    */
   private static final int LOOKS_TO_LEAVE_EXCLUDED = 2;
 
@@ -115,9 +118,9 @@ public final class Cascading {
   private record Move(String from, Optional<Upstream> to) {}
 
   /**
-   * Moves the receiver, which may happen only while no job runs. It waits briefly for streaming to
-   * resume. Otherwise the next probe might find no receiver, and make the standby rejoin through
-   * the primary.
+   * Moves the receiver. Call this only while no job runs. The method waits briefly for streaming to
+   * resume, because the agent's next check of the server might otherwise find no receiver, and make
+   * the standby rejoin through the primary.
    */
   private void carryOut(Move move) throws JobFailed, IOException {
     if (directory.cut().isPresent()

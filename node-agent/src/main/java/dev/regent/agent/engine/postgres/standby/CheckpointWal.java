@@ -26,15 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the WAL from the start of the last common checkpoint through a rewind.
+ * Protects from pg_rewind the WAL that begins at the last checkpoint which this server and the new
+ * primary have in common.
  *
- * <p>A rewound server recovers from there. The new primary may have removed that WAL long ago, and
- * pg_rewind deletes the segments that its source lacks. The segment with the fork, the position at
- * which the two timelines diverge, is not kept, because recovery must read it from the new
- * timeline.
+ * <p>A rewound server recovers from that checkpoint. The new primary may have removed that WAL long
+ * ago, and pg_rewind deletes the segments that its source lacks. The segment with the fork, the
+ * position at which the two timelines diverge, is not kept, because recovery must read it from the
+ * new timeline.
  *
- * <p>The kept files are hard links where possible. A segment that the source has is copied instead,
- * because pg_rewind empties it in place, and cannot fill it if the source removes it meanwhile.
+ * <p>The kept files are hard links where possible. A segment that the source has too is copied
+ * instead. pg_rewind truncates such a file before it fetches the contents again, and a hard link
+ * would stay empty if the source removed the segment in between.
  */
 record CheckpointWal(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWal.class);

@@ -31,8 +31,8 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   private static final Logger LOG = LoggerFactory.getLogger(CopyVolumes.class);
 
   /**
-   * The space that an overwrite needs for its marker files, which are written before anything is
-   * deleted.
+   * The space for the marker files that an {@link Overwrite} writes before it deletes the old data.
+   * This much must be free even for a copy that takes the place of that data.
    */
   private static final long MARKER_BYTES = 1 << 20;
 
@@ -47,8 +47,8 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the base path from which the name of the new WAL directory is derived, if pg_wal is a
-   * link.
+   * Returns the path to which a suffix is added to name the copy's WAL directory. It is empty
+   * unless pg_wal is a link.
    */
   Optional<Path> walOrigin() throws IOException {
     Path wal = server.layout().wal();
@@ -58,9 +58,10 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the base path from which the name of a tablespace's new directory is derived. A
-   * tablespace that this node has stays on its present volume. For any other, the path is derived
-   * from its location on the source.
+   * Returns the path to which a suffix is added to name a tablespace's directory in the copy. A
+   * tablespace that this node has stays on its present volume. Any other tablespace goes next to
+   * the path that it has on the source. If a restore has placed it beside the source's data
+   * directory, it goes beside this node's data directory instead.
    */
   Path origin(UpstreamServer.Tablespace tablespace) throws IOException {
     Path own = server.layout().data().resolve("pg_tblspc").resolve(tablespace.oid());
@@ -116,8 +117,9 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Deletes kept directories until the copy fits, the oldest first (D1). If the copy would not fit
-   * without them either, this deletes none and fails.
+   * Deletes the data directories that earlier copies have replaced and that are still kept, the
+   * oldest first, until the copy fits (D1). If the copy would not fit without them either, this
+   * deletes none and fails.
    */
   void makeRoom(boolean keepsOld, Job.Follow job) throws JobFailed, IOException {
     if (fits(keepsOld)) {
@@ -180,8 +182,9 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
       long held = server.files().sizeOfTree(new UnarchivedWal(server).directory());
       needs.merge(wal, held, Long::sum);
     }
-    // If no old directory is kept, the copy need not leave a reserve free, because a node with
-    // little free space is more useful than a node without data.
+    // A copy must normally leave enough free space that Regent does not have to stop writes (F9).
+    // If no old directory is kept, it may use that space too, because a node with little free space
+    // is more useful than a node without data.
     return keepsOld ? Room.lacking(needs) : Volumes.tooSmall(needs);
   }
 
@@ -193,11 +196,11 @@ record CopyVolumes(ServerContext server, DataDirectory directory, UpstreamServer
   }
 
   /**
-   * Returns the error for a volume that cannot hold both directories, which suggests {@code regent
-   * reinit --in-place}. In protection mode, a standby may be unable to leave the synchronous set.
-   * Commits would wait for it during a copy in place, so the coordinator refuses that command
-   * (I14). For such a node, the message tells the operator to add a standby or to change the mode
-   * first.
+   * Returns the error for a volume that cannot hold both the old data directory and the copy. The
+   * error suggests {@code regent reinit --in-place}, but must not advise a command that would be
+   * refused (I14). In protection mode, a standby may be unable to leave the synchronous set.
+   * Commits would wait for it during a copy in place, so the coordinator refuses that command. For
+   * such a node, the message tells the operator to add a standby or to change the mode first.
    */
   private JobFailed noRoomForTwo(Volumes.Need need, Job.Follow job) {
     String before =

@@ -18,17 +18,20 @@ import java.util.Optional;
  */
 record LostWalCheck(ServerContext server, UpstreamServer upstream) {
   /**
-   * Copies the primary's {@link ContinuedTimelines}, which this node needs for its own standbys
-   * once it is promoted.
+   * Copies the primary's list of the timelines that began when a primary was promoted again at the
+   * end of its own WAL, as after a restart ({@link ContinuedTimelines}). A standby can be past the
+   * start of such a timeline only if that primary has lost WAL. Once this node is promoted, its own
+   * standbys read the list from it.
    */
   void inherit() throws JobFailed {
     new ContinuedTimelines(server.layout()).add(ContinuedTimelines.of(upstream.session()));
   }
 
   /**
-   * Fails if only an operator may discard this node's diverged WAL. The check is skipped in a site
-   * that follows the other site, because that site refuses {@code regent reinit}, the command for
-   * discarding that WAL. Its nodes take a new copy, and keep the old directory (D1).
+   * Fails if this node's diverged WAL is WAL that the primary has lost, because only an operator
+   * may discard that. The check is skipped in a site that follows the other site, because a
+   * following site refuses {@code regent reinit}, the command for discarding that WAL. Its nodes
+   * take a new copy, and keep the old directory (D1).
    */
   void requireNoLoss(Job.Follow job, WalPosition end) throws JobFailed, IOException {
     if (job.toOtherSite()) {

@@ -27,7 +27,8 @@ record NearbyCopy(BaseBackup copy, UpstreamServer primary) {
 
   /**
    * Tries to copy a nearby standby, and returns whether the copy is in place. No standby is tried
-   * if the operator has configured a {@code copy-program}.
+   * if the operator has configured a {@code copy-program}, which restores a backup in place of
+   * running pg_basebackup.
    */
   boolean isTaken() throws JobFailed, IOException {
     if (copy.server().settings().copyProgram().isPresent()) {

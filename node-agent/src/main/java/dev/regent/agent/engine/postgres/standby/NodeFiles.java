@@ -39,7 +39,10 @@ public record NodeFiles(DataDirectory directory) {
           "PG_VERSION|postmaster\\..*|current_logfiles|(backup_label|tablespace_map).*|promote.*"
               + "|backup_manifest|(pg_)?log/.*|.*\\.(log|csv|tmp)(\\.\\w+)?");
 
-  /** The entries of the data directory that hold the database, and Regent's own link. */
+  /**
+   * The entries of the data directory that hold the database, and standby.signal, which Regent
+   * creates as a symbolic link.
+   */
   private static final Pattern DATABASE =
       Pattern.compile("base|global|pg_(?!log$)[a-z_]+|standby\\.signal");
 
@@ -70,8 +73,8 @@ public record NodeFiles(DataDirectory directory) {
   }
 
   /**
-   * Does the same as {@link #save()}, and also saves the configuration files, because those in a
-   * backup are outdated.
+   * Does the same as {@link #save()}, and also saves the configuration files. This is for restoring
+   * a backup over the data directory, because the backup's configuration files are outdated.
    */
   void saveWithConfiguration() throws IOException {
     save(true);
@@ -196,7 +199,10 @@ public record NodeFiles(DataDirectory directory) {
         || (isCredential && files().isReadable(file) && files().size(file) > 0);
   }
 
-  /** Removes the links and replaces the read-only files, because pg_rewind fails on both. */
+  /**
+   * Removes the symbolic links and replaces the read-only files by writable copies, because
+   * pg_rewind fails on both.
+   */
   void prepareForRewind() throws IOException {
     walk(
         directory.layout().data(),

@@ -22,10 +22,11 @@ import org.slf4j.LoggerFactory;
  * Deletes or overwrites a data directory before its replacement exists, so that the volume need not
  * have room for both (D1). The node must not be in the synchronous set.
  *
- * <p>The not-intact marker is on disk before anything changes, and stays until a complete copy is
- * in place. The directory is therefore neither started nor a candidate for promotion, even after a
- * reboot (S2). Its links and the node's own files stay, and tell the next attempt which volumes to
- * use.
+ * <p>A marker file that declares the directory not intact is on disk before anything changes, and
+ * stays until a complete copy is in place. The directory is therefore neither started nor a
+ * candidate for promotion, even after a reboot (S2). Its links to tablespaces and WAL stay, and
+ * tell the next attempt which volumes to use. The node's own files, such as its certificates, stay
+ * too.
  */
 record Overwrite(ServerContext server, DataDirectory directory) {
   private static final Logger LOG = LoggerFactory.getLogger(Overwrite.class);
@@ -33,8 +34,8 @@ record Overwrite(ServerContext server, DataDirectory directory) {
   private static final String LOST_AND_FOUND = "lost+found";
 
   /**
-   * Returns whether a deletion or a delta restore has begun in the directory, and no complete copy
-   * is in place yet.
+   * Returns whether a deletion or a delta restore by pgBackRest has begun in the directory, and no
+   * complete copy is in place yet.
    */
   boolean isUnderWay() throws IOException {
     return directory.isNotIntactFor(EMPTIED)
@@ -47,7 +48,8 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     if (!directory.isNotIntactFor(EMPTIED)) {
       LOG.warn("Deleting the database in {}, to replace it in place", place);
     }
-    // Write the owner marker again, because an unfinished delta restore may have removed it.
+    // Write the owner marker again, because an unfinished delta restore may have removed it. That
+    // file names the database cluster, and Regent does not touch a data directory without it.
     directory.mark(place);
     begin(EMPTIED);
     for (Path entry : new LinkedDirectories(server.layout()).ownEntries(place)) {
@@ -70,7 +72,8 @@ record Overwrite(ServerContext server, DataDirectory directory) {
     Path place = server.layout().place();
     files.deleteTree(copy.resolve(LOST_AND_FOUND));
     for (Path old : files.list(place, one -> !one.equals(copy) && !one.endsWith(LOST_AND_FOUND))) {
-      // The owner marker and the link to the WAL must never be missing, so a rename replaces them.
+      // The owner marker and the link to the WAL must never be missing. A file or link that the
+      // copy has too is therefore not deleted here, but replaced atomically by the move below.
       Path next = copy.resolve(old.getFileName());
       if (files.notExists(next, NOFOLLOW_LINKS)
           || files.isDirectory(next, NOFOLLOW_LINKS)
@@ -104,9 +107,9 @@ record Overwrite(ServerContext server, DataDirectory directory) {
   }
 
   /**
-   * Empties a linked pg_wal and removes the link. pgBackRest would otherwise delete everything else
-   * in the link's target, which at the top of a volume includes the unarchived WAL that Regent
-   * keeps (D3).
+   * Empties a linked pg_wal and removes the link. pgBackRest would otherwise delete everything in
+   * the link's target, and not only this server's WAL. If the target is the top directory of a
+   * volume, Regent may keep other directories in it.
    */
   void unlinkWal() throws IOException {
     Path wal = server.layout().wal();

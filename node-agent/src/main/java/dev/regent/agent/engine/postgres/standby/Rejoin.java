@@ -146,9 +146,10 @@ public record Rejoin(
   }
 
   /**
-   * Saves the WAL that this node has not archived (D3). It is enough to do this just before a
-   * former primary follows the new one. Until then its server removes no WAL, because that takes a
-   * restartpoint, and a restartpoint needs a new checkpoint record.
+   * Saves the WAL that this node has not archived (D3). For a former primary, it is enough to do
+   * this just before it follows the new primary. Until then the server removes no WAL, because in
+   * recovery only a restartpoint does that, and a restartpoint needs a new checkpoint record from
+   * the primary.
    *
    * @param modes the values of {@code archive_mode} under which the caller's next step would lose
    *     that WAL
@@ -301,8 +302,9 @@ public record Rejoin(
   }
 
   /**
-   * Returns the directory's system identifier, or the upstream's if an unfinished rewind or
-   * overwrite has left no pg_control. Such a directory is replaced anyway.
+   * Returns the directory's system identifier. An unfinished rewind or an unfinished replacement in
+   * place ({@link Overwrite}) may have left no pg_control. The upstream's identifier is then
+   * returned, because such a directory is replaced anyway.
    */
   private SystemId systemId(Upstream upstream) throws JobFailed, IOException {
     boolean broken =

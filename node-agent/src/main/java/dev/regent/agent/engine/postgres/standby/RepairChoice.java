@@ -33,14 +33,14 @@ import java.util.TreeMap;
  */
 record RepairChoice(ServerContext server, UpstreamServer upstream, UpstreamServer.Sizes sizes) {
   /**
-   * How long to wait for a repository. The wait is limited because the status cannot suggest
-   * another remedy until the search has ended.
+   * How long the search for a backup waits for a repository. The wait is limited because {@code
+   * regent status} cannot suggest another way to fix this standby until the search has ended.
    */
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
   /**
-   * The shorter limit for a search whose only purpose is to save time, and which therefore must not
-   * delay the copy for long.
+   * The shorter limit for {@link #chooseIfFaster}. Its caller could copy the primary instead, and
+   * looks for a backup only to save time, so the search must not delay that copy for long.
    */
   private static final Duration OPTIONAL_LIMIT = Duration.ofSeconds(20);
 

@@ -34,13 +34,17 @@ import java.util.Optional;
  * Runs pg_rewind on a data directory that has diverged.
  *
  * <ol>
- *   <li>The directory is marked as not intact, so that it is no candidate (S2).
- *   <li>The server is stopped cleanly. pg_rewind's own recovery would fail on standby.signal.
- *   <li>The diverged WAL (D1), the {@link CheckpointWal} and the node's own files are saved.
- *   <li>The not-intact marker records that pg_rewind begins, and pg_rewind runs.
- *   <li>The node's files, the signal file and the owner marker are put back, and the not-intact
- *       marker records that the rewind is done.
- *   <li>The checkpoint's WAL is put back.
+ *   <li>A marker file declares the directory not intact, so that the node is no candidate for
+ *       promotion (S2).
+ *   <li>The server is stopped cleanly. pg_rewind would otherwise run crash recovery itself, which
+ *       fails because of standby.signal.
+ *   <li>Three things are saved: the diverged WAL (D1), the WAL from the last common checkpoint on,
+ *       which the rewound server must replay ({@link CheckpointWal}), and the node's own files,
+ *       such as its certificates.
+ *   <li>The marker records that pg_rewind begins, and pg_rewind runs.
+ *   <li>The node's files, standby.signal and the file that names the directory's database cluster
+ *       are put back, and the marker records that the rewind is done.
+ *   <li>The WAL from the last common checkpoint on is put back.
  * </ol>
  *
  * <p>After an interruption before step 4 the next attempt rewinds again, and after one in step 4 or

@@ -15,8 +15,9 @@ import java.time.Duration;
 import org.postgresql.copy.CopyDual;
 
 /**
- * Asks a server for WAL in the way that a standby does. The request uses neither a slot nor a
- * node's name, and it confirms no commit.
+ * Asks a server for WAL in the way that a standby does. The request uses no replication slot, and
+ * does not use a node's name as its {@code application_name}, so it never confirms a commit as a
+ * synchronous standby would.
  *
  * @param start the beginning of a segment, before the end of the WAL on that timeline
  */

@@ -26,9 +26,9 @@ import java.util.Optional;
  *
  * <p>The first remedy is a restart, after which {@link Rejoin} compares the histories again and
  * rewinds the node if it has diverged. The second is a new copy, if the ledger permits one (S2).
- * Until the standby streams again, only one such copy is put in place, so the directory that it
- * replaces is never deleted (D1). A file beside the data directory keeps the number of copies
- * across restarts.
+ * Until the standby streams again, only one such copy is put in place. Regent keeps only the latest
+ * replaced directories, so repeated copies would end up deleting the node's original data (D1). A
+ * file beside the data directory keeps the number of copies across restarts.
  */
 public final class StallWatch implements PeriodicChecks.Check {
   /** How long a standby must be stalled before each remedy. */
@@ -163,7 +163,10 @@ public final class StallWatch implements PeriodicChecks.Check {
     }
   }
 
-  /** Ends the warning if the server has advanced, or was promoted, without another attempt. */
+  /**
+   * Ends the warning if the server's replay has advanced or the server was promoted. Either can
+   * happen without a further attempt to follow the primary, which would otherwise end the warning.
+   */
   @Override
   public void run(SqlSession session) throws JobFailed {
     Optional<Stall> warned = stall.filter(_ -> isWarning);

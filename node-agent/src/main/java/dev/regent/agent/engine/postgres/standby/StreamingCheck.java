@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Verifies that a standby really follows its upstream (D1, "redundant"). The state {@code
- * streaming} alone can be a false positive. The WAL receiver must stream on the upstream's
- * timeline, and must have reached the LSN that the upstream had flushed when the check began. The
- * standby must also have replayed a record of that timeline, which a server with diverged WAL never
- * can.
+ * Verifies that a standby really follows its upstream, as it must before an old data directory is
+ * deleted (D1). The state {@code streaming} alone can be a false positive. The WAL receiver must
+ * stream on the upstream's timeline, and must have reached the LSN that the upstream had flushed
+ * when the check began. The standby must also have replayed a record of that timeline, which a
+ * server with diverged WAL never can.
  *
  * <p>A delayed standby replays that record much later, and may start its WAL receiver only after it
  * has replayed the WAL that it already has. It therefore passes as soon as it streams, or while it

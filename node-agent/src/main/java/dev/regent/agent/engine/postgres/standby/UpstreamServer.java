@@ -54,7 +54,10 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
     }
   }
 
-  /** Fails if the node has been excluded since this session was opened (K6). */
+  /**
+   * Fails if an operator has excluded the server's node, by revoking its keys, since this session
+   * was opened (K6).
+   */
   void requireNotExcluded() throws JobFailed {
     sessions.requireNotExcluded(upstream.endpoint());
   }
@@ -123,8 +126,9 @@ record UpstreamServer(Upstream upstream, SqlSession session, Sessions sessions)
   }
 
   /**
-   * Ensures that the primary's control file shows its timeline. Before its first checkpoint,
-   * pg_rewind up to version 15 compares the old timelines and reports "no rewind required".
+   * Ensures that the primary's control file shows the primary's current timeline, which it does
+   * only after the first checkpoint since the promotion. Up to version 15, pg_rewind reads the
+   * timeline from that file. With the old timeline there, it would report "no rewind required".
    */
   void requireCheckpointed() throws JobFailed {
     final String shown = "SELECT timeline_id FROM pg_control_checkpoint()";

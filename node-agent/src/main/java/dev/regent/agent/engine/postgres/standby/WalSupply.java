@@ -94,8 +94,9 @@ record WalSupply(
   }
 
   /**
-   * Returns whether the primary is still writing the file that serves this request. The file then
-   * certainly exists, which saves a request during a role change.
+   * Returns whether the primary is still writing the file from which it would answer this request.
+   * The file then certainly exists, so the request need not be sent, which saves time during a role
+   * change.
    */
   private boolean isBeingWritten(WalPosition request) throws JobFailed {
     List<WalPosition> forks = history.lineage();
@@ -122,7 +123,8 @@ record WalSupply(
         return false;
       }
       // The history files are fetched first. Without its timeline's history file, the segment would
-      // make this node's position look newer than it is (S2).
+      // make this node's WAL position look newer than it is when a failover compares the standbys
+      // (S2).
       fetchHistories(segment.timeline());
       markAsArchived(fileOf(segment));
       files.rename(draft, fileOf(segment));
@@ -152,9 +154,9 @@ record WalSupply(
   }
 
   /**
-   * Fetches the missing timeline history files, the newest first. The file of a timeline number
-   * that was never used is empty, and recovery would hang if an interruption left such a file as
-   * the newest one.
+   * Fetches the missing timeline history files, the newest first. For a timeline number that a
+   * promotion has skipped, the history file is empty. In any other order, an interruption could
+   * leave such an empty file as the newest one, and recovery would then hang.
    */
   private void fetchHistories(TimelineId newest) throws JobFailed, IOException {
     for (int number = newest.number(); number > 1; number--) {

@@ -72,8 +72,8 @@ public record Aftercare(ServerContext server) {
   }
 
   /**
-   * Runs a statement, and returns the server's error message if it failed. A lost connection is
-   * thrown instead, and ends all remaining work.
+   * Runs a statement, and returns the server's error message if it failed. If the connection is
+   * lost, this method throws instead, which ends all remaining work.
    */
   private Optional<String> failure(String database, Sql statement) throws JobFailed {
     try (SqlSession session = new Databases(server).open(database)) {

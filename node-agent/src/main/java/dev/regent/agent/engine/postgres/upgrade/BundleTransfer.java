@@ -16,10 +16,10 @@ import java.time.Duration;
 import java.util.Base64;
 
 /**
- * Transfers the bundle, the ZIP file with the upgraded catalogs, from the node that ran pg_upgrade
- * to a standby. The transfer uses PostgreSQL's own port, with the login and the TLS that the data
- * nodes use among themselves. The source's old server runs in recovery meanwhile, closed to
- * clients.
+ * Transfers the bundle, the ZIP file with the upgraded catalogs, to a standby from the source,
+ * which is the node that ran pg_upgrade. The standby reads the file through SQL from the source's
+ * old-version server, which runs in recovery meanwhile, closed to clients. The transfer thus uses
+ * PostgreSQL's own port, with the login and the TLS that the data nodes use among themselves.
  */
 record BundleTransfer(Workspace space) {
   static final int CHUNK_BYTES = 1 << 20;
@@ -27,8 +27,9 @@ record BundleTransfer(Workspace space) {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /**
-   * Reads one chunk of the bundle. The link to the bundle is in the source's run directory, which
-   * the query finds as the directory of the source's pg_hba.conf.
+   * Reads one chunk of the bundle. {@link #offer} has put a link to the bundle into the source's
+   * directory for runtime files. The query finds that directory through {@code hba_file}, because
+   * the source's pg_hba.conf is there too.
    */
   private static final String READ =
       "SELECT encode(pg_read_binary_file(regexp_replace(current_setting('hba_file'), '[^/]*$', ?),"

@@ -36,7 +36,10 @@ public record Databases(ServerContext server) {
         "SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1");
   }
 
-  /** Opens a session for queries of the shared catalogs, in the {@link MaintenanceDatabase}. */
+  /**
+   * Opens a session for queries of the shared catalogs. It connects to the database in which Regent
+   * does its own work, normally {@code postgres} ({@link MaintenanceDatabase}).
+   */
   public SqlSession open() throws JobFailed {
     return MaintenanceDatabase.open(server.sessions().maintenanceDatabase(), this::open);
   }

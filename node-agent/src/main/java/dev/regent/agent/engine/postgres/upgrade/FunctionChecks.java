@@ -16,8 +16,9 @@ import java.util.Optional;
  */
 public record FunctionChecks(ServerContext server) {
   /**
-   * Lists the functions that the objects named in the class comment use. For each function, it says
-   * whether merely restoring the schema makes PostgreSQL plan a call of it.
+   * Lists the user-defined functions that an index, a constraint, a generated column, a partition
+   * key or extended statistics use. For each function, it says whether merely restoring the schema
+   * makes PostgreSQL plan a call of it.
    */
   private static final String USED =
       """
@@ -56,7 +57,10 @@ public record FunctionChecks(ServerContext server) {
   private static final String REFERENCE =
       "(?:(::|\\m(?:from|join)\\M)\\s*)?(?:" + NAME + "\\s*[.]\\s*)?" + NAME + "\\s*([(])?";
 
-  /** Lists the names in the body of the function p, as the catalogs spell them. */
+  /**
+   * Lists the names in a function's body, as the catalogs spell them. This is a subquery of {@link
+   * #UNQUALIFIED}, which supplies the function as the row {@code p}.
+   */
   private static final String NAMES =
       """
       SELECT lower(m[1]) AS marker, m[4] IS NOT NULL AS is_call,
@@ -66,9 +70,11 @@ public record FunctionChecks(ServerContext server) {
       """;
 
   /**
-   * Lists the functions that name, without a schema, an object that exists only outside pg_catalog.
-   * The search starts at the functions of {@link #USED} and follows their calls, but stops at any
-   * function that sets its own search_path.
+   * Lists the functions that depend on search_path, because their bodies name an object without its
+   * schema, and that object exists only outside pg_catalog. The search starts at the functions of
+   * {@link #USED} and follows their calls, but stops at any function that sets its own search_path.
+   * The last parameter selects either the functions that the planner would inline while the schema
+   * is restored (true), or all others (false).
    */
   private static final String UNQUALIFIED =
       """
@@ -93,14 +99,17 @@ public record FunctionChecks(ServerContext server) {
       GROUP BY oid HAVING bool_or(is_planned AND inlines) = ?
       """;
 
-  /** Returns the functions on which pg_upgrade would fail. */
+  /**
+   * Returns the functions on which pg_upgrade would fail, because it restores the schema with an
+   * empty search_path.
+   */
   List<String> obstacles() throws JobFailed {
     return unqualified(true, "pg_upgrade would fail");
   }
 
   /**
    * Returns the functions that pg_upgrade accepts, but that would fail in a logical replication
-   * apply worker.
+   * apply worker, because its search_path is empty.
    */
   public List<String> obstaclesToReplication() throws JobFailed {
     return unqualified(false, "the copy could not apply changes to their tables");

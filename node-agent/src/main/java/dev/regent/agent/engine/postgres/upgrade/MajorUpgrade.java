@@ -28,8 +28,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * This node's part in a major upgrade in place: its preparation, the jobs that the ledger's stages
- * ask for, and the clean-up. Only one of these runs at a time. Thread-safe.
+ * This node's part in a major upgrade in place: the preparation, the steps that the node must do at
+ * each stage of the upgrade that the ledger records, and the clean-up. Only one of these runs at a
+ * time. Thread-safe.
  */
 public final class MajorUpgrade {
   private static final Duration CHECKPOINT_LIMIT = Duration.ofMinutes(30);
@@ -46,8 +47,9 @@ public final class MajorUpgrade {
   private Optional<UpgradePlan> begun = Optional.empty();
 
   /**
-   * The cluster's traits and relations, as the primary read them just before it stopped. A relation
-   * that was created later is copied instead of linked.
+   * The database cluster's properties, such as its encoding, and its relations, as the primary read
+   * them just before it stopped. The files of these relations are hard-linked into the new data
+   * directory. Those of a relation that was created later are copied instead.
    */
   private record Inventory(UpgradePlan plan, ClusterTraits traits, Relations relations) {}
 
@@ -109,7 +111,11 @@ public final class MajorUpgrade {
     }
   }
 
-  /** Does one step. Before the point of no return, any failure aborts the upgrade (U3). */
+  /**
+   * Does one step. A failure aborts the upgrade (U3), except in the step {@code SWITCH}, which is
+   * retried. That step exchanges the data directories, and runs only after the ledger has decided
+   * which version is to serve.
+   */
   public void run(Job.UpgradeStep step, Starters starters) throws JobFailed, IOException {
     lock.lock();
     try {
@@ -173,9 +179,9 @@ public final class MajorUpgrade {
   }
 
   /**
-   * Runs pg_upgrade and offers the resulting bundle to the standbys ({@link BundleTransfer}). The
-   * old server is started in recovery meanwhile, so that it can serve the bundle or be promoted
-   * again.
+   * Runs pg_upgrade and offers the resulting bundle, a ZIP file with the upgraded catalogs, to the
+   * standbys ({@link BundleTransfer}). The old server is started in recovery meanwhile, so that the
+   * standbys can read the bundle through it, and so that it can be promoted again after an abort.
    */
   private void convert(StagedUpgrade own, Starter starter) throws JobFailed, IOException {
     Inventory known =

@@ -75,8 +75,9 @@ record NewDirectory(ServerContext server, StagedUpgrade staged) {
   }
 
   /**
-   * Fails unless this node's data is the same as the data from which the bundle was made. Files
-   * that lacked a change would pass every later check, and hold wrong rows (U2).
+   * Fails unless this node's data is the same as the data from which the bundle was made. If this
+   * node's table files lacked a change that the primary has, no later check would notice, and the
+   * upgraded tables would hold wrong rows (U2).
    */
   private void requireSameData(Manifest manifest) throws JobFailed, IOException {
     ControlFile own = ControlFile.read(server);

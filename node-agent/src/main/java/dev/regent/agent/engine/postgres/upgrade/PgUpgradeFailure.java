@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Explains a failure of pg_upgrade from its reports, which are deleted with the workspace. */
+/**
+ * Explains a failure of pg_upgrade. The explanation quotes pg_upgrade's report files, because they
+ * are deleted with its working directory before an operator can read them.
+ */
 record PgUpgradeFailure(Workspace space, int to) {
   private static final int QUOTED_BYTES = 600;
 

@@ -47,8 +47,8 @@ public record PrimaryChecks(ServerContext server) {
   }
 
   /**
-   * Returns the obstacles in pg_database. The {@link Rehearsal} would find none of them, because it
-   * creates its own databases.
+   * Returns the obstacles in pg_database. The {@link Rehearsal}, a trial upgrade of a copy of the
+   * schema, would find none of them, because it creates its own databases.
    */
   private List<String> ofDatabases() throws JobFailed {
     List<String> found = new ArrayList<>();
@@ -61,7 +61,8 @@ public record PrimaryChecks(ServerContext server) {
                         .formatted(names)
                     + " ALTER DATABASE ... ALLOW_CONNECTIONS, or drop a database that is invalid"));
     // From PostgreSQL 15 on, initdb gives the database postgres the OID 5, and pg_upgrade preserves
-    // each database's OID.
+    // each database's OID. If that database was renamed, it would collide with the new cluster's
+    // own database postgres.
     named("SELECT datname FROM pg_database WHERE oid = 5 AND datname <> 'postgres'")
         .ifPresent(name ->
             found.add(

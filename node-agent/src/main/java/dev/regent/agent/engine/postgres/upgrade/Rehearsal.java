@@ -30,10 +30,12 @@ record Rehearsal(Workspace space, ScratchCluster next, ClusterTraits traits) {
   private static final Duration RESTART = Duration.ofSeconds(3);
 
   /**
-   * An event trigger that keeps users' code from running during the rehearsal. A restore runs as a
-   * superuser, and evaluates immutable functions and domain constraints. The trigger replaces both
-   * with empty code as soon as they are created, except those of extensions. No other function can
-   * then be called, so the others keep their bodies for pg_upgrade to check.
+   * An event trigger that keeps users' code from running during the rehearsal. Restoring a schema
+   * evaluates immutable functions and domain constraints, with a superuser's rights. As soon as
+   * such a function or constraint is created, the trigger replaces its code with code that does
+   * nothing. It does the same for event trigger functions, but leaves C functions and the objects
+   * of extensions alone. The restore could reach any other function only through the replaced code,
+   * so the other functions keep their bodies for pg_upgrade to check.
    */
   private static final String EMPTYING_TRIGGER =
       """
@@ -133,7 +135,8 @@ record Rehearsal(Workspace space, ScratchCluster next, ClusterTraits traits) {
   }
 
   private void loadSchema(ScratchCluster schema, List<String> notes) throws JobFailed, IOException {
-    // pg_upgrade also recreates the owner and the privileges of each large object.
+    // pg_upgrade takes time to recreate the owner and the privileges of each large object. The
+    // schema dump has no large objects, so the rehearsal creates empty ones in their place.
     long objects =
         new Databases(space.server()).sum("SELECT count(*) FROM pg_largeobject_metadata");
     if (objects > MAX_LARGE_OBJECTS) {

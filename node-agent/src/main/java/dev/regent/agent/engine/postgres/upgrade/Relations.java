@@ -92,8 +92,10 @@ final class Relations {
   }
 
   /**
-   * Creates a hard link in the target for every fork and segment that this node has of the
-   * relations that the {@link Manifest} lists.
+   * Hard-links this node's own relation files into the target, under the paths that they have in
+   * the new version. The {@link Manifest} that comes with the upgraded catalogs lists the old and
+   * the new path of each relation. Every fork and segment that this node has of these relations is
+   * linked.
    */
   static void linkOwnFiles(Workspace space, int from, Path target) throws JobFailed, IOException {
     PostgresFiles files = space.server().files();

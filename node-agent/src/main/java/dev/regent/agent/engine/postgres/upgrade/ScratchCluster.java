@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A temporary database cluster in a {@link Workspace}. Its server has no TCP port, runs no
- * background worker, archives nothing, and shares no file with the live server.
+ * A temporary database cluster in an upgrade's working directory ({@link Workspace}). Its server
+ * has no TCP port, runs no background worker, archives nothing, and shares no file with the live
+ * server.
  */
 record ScratchCluster(Workspace space, Path directory, Path binaries, int major) {
   private static final Duration LIMIT = Duration.ofDays(1);
@@ -53,7 +54,8 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
     settings.put("fsync", "off");
     settings.put("jit", "off");
     settings.put("restart_after_crash", "off");
-    // pg_rewind requires this setting, and reads it from the control file.
+    // The upgraded data directory gets its control file from such a cluster. pg_rewind requires
+    // this setting, and reads it from that file.
     settings.put("wal_log_hints", "on");
     if (ClusterTraits.needsTwiceTheLocks(space.server(), major)) {
       settings.put("max_locks_per_transaction", Long.toString(2 * traits.locks()));
@@ -89,8 +91,9 @@ record ScratchCluster(Workspace space, Path directory, Path binaries, int major)
   }
 
   /**
-   * Runs psql as the superuser. Any {@code settings} are passed as connection options, and psql
-   * then ignores Regent's usual options in PGOPTIONS.
+   * Runs psql as the superuser. Regent normally gives psql its own session settings through
+   * PGOPTIONS. If {@code settings} is not empty, it is passed in the connection string, and psql
+   * then ignores PGOPTIONS.
    */
   String psql(ClusterTraits traits, Map<String, String> settings, List<String> arguments)
       throws JobFailed, IOException {

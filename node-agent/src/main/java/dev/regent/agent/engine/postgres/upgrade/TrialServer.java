@@ -21,9 +21,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Tests this node's libraries and pg_hba.conf on an empty server of another version. Without this
- * test, a problem with either would show only after the point of no return, and would lock the
- * clients out.
+ * Tests this node's libraries and pg_hba.conf on an empty server of another major version. Without
+ * this test, a problem with either would show only when the upgrade can no longer be undone, and
+ * would lock the clients out.
  */
 public final class TrialServer {
   /**
@@ -105,9 +105,10 @@ public final class TrialServer {
     }
     String name = setting.get(1);
     Map<String, String> options = new TreeMap<>();
-    // Libraries are loaded through session_preload_libraries, whichever setting names them. Only
-    // local_preload_libraries is tested as itself. Any role can set it, so PostgreSQL's restriction
-    // on which libraries it may load must still apply.
+    // A library is tested by loading it through session_preload_libraries, whichever setting names
+    // it. The exception is local_preload_libraries, which is tested under its own name. Any role
+    // can set it, so PostgreSQL restricts the libraries that it may load, and the test must not
+    // bypass that restriction.
     options.put(
         name.startsWith("local") ? name : "session_preload_libraries",
         name.endsWith("libraries") ? setting.get(2) : Quote.name(setting.get(2)));
@@ -139,9 +140,9 @@ public final class TrialServer {
    */
   private boolean rejects(HbaRules rules) throws JobFailed, IOException {
     live.files().replaceIfDifferent(cluster.directory().resolve("pg_hba.conf"), rules.text());
-    // An option is passed so that psql ignores PGOPTIONS, which is made for the live server's
-    // version. When an online upgrade switches back, this server is older, and may not know all of
-    // those settings.
+    // An arbitrary option is passed so that psql ignores PGOPTIONS, which Regent fills with
+    // settings for the live server's version. When an online upgrade returns to the old version,
+    // the server that is tested here is the older one, and may not know all of those settings.
     Map<String, String> options = Map.of("lc_messages", "C");
     Matcher found =
         REJECTION.matcher(cluster.psql(traits, options, List.of("--command=" + REJECTED_RULE)));

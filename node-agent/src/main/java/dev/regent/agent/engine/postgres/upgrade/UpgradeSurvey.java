@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param obstacles what prevents the upgrade, each with its remedy
  * @param notes what the upgrade would change or lose
- * @param pause how long writes would pause, if a rehearsal has measured it
+ * @param pause how long writes would pause, if that was measured by upgrading a copy of the schema
  */
 public record UpgradeSurvey(
     boolean checksums, List<String> obstacles, List<String> notes, Optional<Duration> pause) {

@@ -38,7 +38,8 @@ record UpgradeSwap(ServerContext server) {
       }
       directory.requireOurs();
       server.kill();
-      // These describe the old version's slots and archive.
+      // These two files record the old version's replication slots and how far it has archived its
+      // WAL. Neither applies to the new version.
       files().deleteUnsynced(layout().slotNotes());
       files().deleteUnsynced(layout().archivedNote());
       Path kept = layout().sibling(DataDirectory.KEPT_BY_UPGRADE + Instant.now().toEpochMilli());
@@ -112,8 +113,8 @@ record UpgradeSwap(ServerContext server) {
 
   /**
    * Fails unless the data directory is older than the new version and the configured binaries are
-   * of that version. This also keeps a false report of an upgrade from setting a current directory
-   * aside.
+   * of the new version, as a base backup of the upgraded primary requires. The check also protects
+   * an up-to-date data directory from being set aside if the node is wrongly told of an upgrade.
    */
   private void requireNewBinaries(UpgradePlan plan) throws JobFailed, IOException {
     if (Versions.of(layout()) >= plan.to() || ProgramVersion.majorOf(server) != plan.to()) {

@@ -14,7 +14,10 @@ record Workspace(ServerContext server, String name) {
     return new Workspace(server, "upgrade");
   }
 
-  /** Returns the workspace for checks and rehearsals. */
+  /**
+   * Returns the workspace for the checks before an upgrade, which can include a rehearsal: a trial
+   * upgrade of a copy of the schema.
+   */
   static Workspace forCheck(ServerContext server) {
     return new Workspace(server, "upgrade_check");
   }
@@ -23,7 +26,10 @@ record Workspace(ServerContext server, String name) {
     return server.layout().sibling(name);
   }
 
-  /** A copy of the old version's catalogs. */
+  /**
+   * The old version's cluster that pg_upgrade reads. It is a copy of the catalogs or, in an online
+   * upgrade, a whole base backup.
+   */
   Path oldCatalogs() throws IOException {
     return root().resolve("old");
   }

@@ -24,8 +24,9 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
 
   /**
    * Lists the objects that belong to no database. No event trigger sees changes to them. Two
-   * properties of Regent's own role are left out: its {@link TextSettings}, which differ on
-   * purpose, and its comment, which stores the list of logical replication slots.
+   * properties of Regent's own role are left out. One is its per-database settings for replication
+   * ({@link TextSettings}), which differ on purpose between the sending and the receiving server.
+   * The other is the role's comment, in which Regent stores the list of logical replication slots.
    */
   private static final String SHARED =
       """
@@ -176,8 +177,9 @@ record CatalogComparison(SqlSession live, SqlSession copy) {
   }
 
   /**
-   * Returns a checksum of the live database's objects. It changes if a statement that the event
-   * triggers do not catch has altered them. It is much quicker than {@link #ofLocalObjects}.
+   * Returns a checksum of the live database's objects. During the upgrade, event triggers block
+   * most schema changes, but not all: REASSIGN OWNED fires none, for example. The checksum reveals
+   * such a change much more quickly than {@link #ofLocalObjects} would.
    */
   String checksumOfLocalObjects() throws JobFailed {
     return live.value(

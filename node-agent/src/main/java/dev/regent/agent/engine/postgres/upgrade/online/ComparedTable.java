@@ -6,15 +6,18 @@ import dev.regent.agent.engine.sql.Sql;
 import java.util.List;
 
 /**
- * A table or materialized view whose rows {@link ContentComparison} compares. The relation, the
- * columns and the key are SQL text, kept as hexadecimal bytes because names are in the database's
- * encoding.
+ * A table or materialized view whose rows {@link ContentComparison} compares between the live
+ * server and the copy of an online upgrade. The relation, the columns and the key are SQL text.
+ * They are kept as hexadecimal bytes, because the names in them are in the database's encoding and
+ * need not be valid UTF-8.
  *
  * @param name the name for messages
  * @param relation the quoted name
- * @param columns the expressions that stand for a row
+ * @param columns one expression for each column, whose values are compared
  * @param key the columns of the primary key or replica identity, or empty
- * @param plannedAs the owner's OID if planning a query can run the owner's functions, or empty
+ * @param plannedAs the OID of the table's owner if queries must be planned with the owner's rights,
+ *     or else empty. That is necessary if the planner can run the owner's functions, as it can for
+ *     an expression index.
  */
 record ComparedTable(
     String name, boolean isView, String relation, String columns, String key, String plannedAs) {

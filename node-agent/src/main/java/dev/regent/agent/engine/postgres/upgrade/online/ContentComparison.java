@@ -16,13 +16,17 @@ import java.util.Optional;
  * Compares the rows of the live server and its copy ({@link CopyServer}) while clients write and
  * the copy applies their changes (U11).
  *
- * <p>The two servers have no common snapshot. A table's rows are divided into buckets by the hash
- * of their key. Checksums first find the buckets that are unequal, perhaps only because of
- * replication lag. The rows in those buckets are then examined at four points in commit order: on
- * the copy, the live server, the copy again, and the live server again. A row version that one
- * server has at both of its points must be on the other server at the point in between. Lag can
- * therefore never look like a difference. Only rows that are written between the first point and
- * the last are not checked.
+ * <p>The two servers have no common snapshot, so a table is compared in two steps. First, its rows
+ * are divided into buckets by the hash of their key, and checksums find the buckets that are
+ * unequal, perhaps only because of replication lag.
+ *
+ * <p>The rows in those buckets are then examined at four points in time: (1) on the copy, (2) on
+ * the live server, (3) on the copy, and (4) on the live server. Before points 2 to 4, the
+ * comparison waits until that server shows every transaction that the other server showed at the
+ * previous point. A row version that the copy has at points 1 and 3 must therefore be on the live
+ * server at point 2, and one that the live server has at points 2 and 4 must be on the copy at
+ * point 3. Only a row version that breaks this rule counts as a difference, so lag can never look
+ * like one. Rows that are written between points 1 and 4 are not checked.
  */
 record ContentComparison(
     ReplicationBarrier barrier, TableReader live, TableReader copy, TableReader liveLater) {
@@ -80,8 +84,9 @@ record ContentComparison(
 
   private boolean differs(ComparedTable table) throws JobFailed, IOException {
     for (BitSet buckets : unequalBuckets(table)) {
-      // A table without a key is checked twice. Of two identical rows, the copy may delete a
-      // different one than the live server, which can make one check report a false difference.
+      // A table without a key counts as different only if two checks in a row say so. When the live
+      // server deletes one of two identical rows, the copy may delete the other one, which can make
+      // a single check report a false difference.
       if (rowsDiffer(table, buckets) && (!table.key().isEmpty() || rowsDiffer(table, buckets))) {
         return true;
       }

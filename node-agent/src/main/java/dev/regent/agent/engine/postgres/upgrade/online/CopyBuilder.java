@@ -113,7 +113,10 @@ record CopyBuilder(CopyServer copy) {
         .runWhileRoomLasts(Tool.PG_BASEBACKUP, command, LIMIT, copy.live().needsRoom()::get);
   }
 
-  /** Puts the WAL that pg_upgrade has written on the volume of the live server's WAL. */
+  /**
+   * Moves the WAL that pg_upgrade has written to the volume that holds the live server's WAL, if
+   * the live server's pg_wal is a link.
+   */
   private void moveWal() throws IOException {
     Optional<Path> place = copy.directory().wal();
     if (place.isEmpty()) {

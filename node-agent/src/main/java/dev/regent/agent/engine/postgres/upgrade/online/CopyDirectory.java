@@ -72,7 +72,10 @@ record CopyDirectory(ServerContext live, int major) {
         .collect(Collectors.toMap(List::getFirst, row -> Path.of(row.getLast())));
   }
 
-  /** Returns the place of a new copy's WAL, if the live server has its own on another volume. */
+  /**
+   * Returns the directory for a new copy's WAL if the live server's pg_wal is a link. Otherwise the
+   * copy's WAL stays in its data directory.
+   */
   Optional<Path> wal() throws IOException {
     Path link = live.layout().wal();
     return files().isSymbolicLink(link) ? Optional.of(beside(link)) : Optional.empty();
@@ -97,7 +100,10 @@ record CopyDirectory(ServerContext live, int major) {
                 .formatted(need.bytes() >> 20, need.place(), need.usable() >> 20));
   }
 
-  /** Gives the draft this node's configuration, writes it to disk, and makes it the copy. */
+  /**
+   * Copies this node's configuration into the draft, syncs the draft to disk, and renames it so
+   * that it becomes the copy.
+   */
   void complete(Path binaries, Path run) throws JobFailed, IOException {
     configure(draft(), binaries, run);
     DataDirectory.of(live).mark(draft());
@@ -107,7 +113,11 @@ record CopyDirectory(ServerContext live, int major) {
     files().rename(draft(), path());
   }
 
-  /** Brings the copy's configuration files up to date. Fails if the copy could not take over. */
+  /**
+   * Brings the copy's configuration files up to date. Fails if the copy could not become the live
+   * server, because its version rejects a setting or because the live data directory cannot be
+   * replaced by a rename.
+   */
   void refreshConfiguration(Path binaries, Path run) throws JobFailed, IOException {
     DataDirectory.of(live).requirePlace();
     try {

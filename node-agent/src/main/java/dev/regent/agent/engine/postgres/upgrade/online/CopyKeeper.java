@@ -48,8 +48,9 @@ final class CopyKeeper {
    * copies to synchronize, this node is the source, and all copies have caught up.
    */
   boolean maintain(Upgrade upgrade) throws JobFailed, IOException {
-    // A shortage of space ends the upgrade only before the first switch of versions. After that,
-    // the copy is needed to switch back, so only the operator may give it up.
+    // A shortage of space ends the upgrade only until the clients are first switched to the new
+    // version. After that, the copy has the version that they may have to return to, so only the
+    // operator may give it up.
     if (upgrade.switches() == 0 && copy.live().needsRoom().get() && copy.directory().exists()) {
       throw OnlineUpgrade.failed(
           "the copy was given up, because this node is short of disk space; free some space, and"
@@ -172,8 +173,9 @@ final class CopyKeeper {
   }
 
   /**
-   * Makes the source's copy. Any failure ends the upgrade, because pg_upgrade can use the prepared
-   * cluster only once.
+   * Makes the source's copy. Any failure ends the upgrade, because a second attempt is impossible:
+   * pg_upgrade fills an empty cluster that was created when the upgrade was prepared, and can use
+   * it only once.
    */
   private void makeFirstCopy(Upgrade upgrade) throws JobFailed {
     try {

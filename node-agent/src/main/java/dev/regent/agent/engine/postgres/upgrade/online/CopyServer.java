@@ -29,7 +29,8 @@ import java.util.TreeMap;
 /**
  * The second PostgreSQL server that a data node runs during an online upgrade, called the copy. It
  * runs the major version that clients are not using. It admits no client, archives nothing, and
- * runs no background worker of an extension (U6). It ends with the thread that started it.
+ * runs no background worker of an extension (U6). The server is stopped automatically when the Java
+ * thread that started it ends.
  *
  * @param server the copy's own files, sessions and binaries
  */
@@ -72,7 +73,10 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
     return server.processes().postmaster().isPresent();
   }
 
-  /** Starts the server, as a standby of the upstream or else writable, and waits for its answer. */
+  /**
+   * Starts the server, and waits until it accepts connections. It runs as a standby of {@code
+   * upstream} if that is present, and is writable otherwise.
+   */
   void start(Optional<Job.Upstream> upstream) throws JobFailed, IOException {
     Layout layout = server.layout();
     server
@@ -121,8 +125,9 @@ public record CopyServer(CopyDirectory directory, ServerContext server) {
   }
 
   /**
-   * Drops Regent's inactive replication slots on the copy, except those in {@code wanted}. The
-   * dropped slots are needed only on the live server.
+   * Drops Regent's inactive replication slots on the copy, except those in {@code wanted}. A copy
+   * that was the live server earlier in the upgrade still has the slots that it needed only in that
+   * role.
    */
   void dropSlotsBut(List<String> wanted) throws JobFailed {
     try (SqlSession session = new Databases(server).open()) {

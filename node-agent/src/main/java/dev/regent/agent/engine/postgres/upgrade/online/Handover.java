@@ -48,8 +48,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   private final Map<String, String> compared = new TreeMap<>();
 
   /**
-   * The live server's next transaction ID, provided that nothing was written after the last {@link
-   * #sendMarkers}.
+   * The next transaction ID that the live server must have when it stops. It allows for the
+   * transactions of the last {@link #sendMarkers}, and for no other write.
    */
   private OptionalLong nextTransaction = OptionalLong.empty();
 
@@ -65,8 +65,8 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   }
 
   /**
-   * Writes a test change, and returns why the copies are behind unless it reaches all of them
-   * quickly.
+   * Writes a test change on the live server. Returns empty if it reaches the copies on all data
+   * nodes quickly, and otherwise a message that says which copies are behind.
    */
   Optional<String> lag() throws JobFailed, IOException {
     return sendMarkers(false) ? unflushed() : Optional.of(behind());
@@ -92,7 +92,11 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     return found;
   }
 
-  /** Compares the objects of each database, unless they were equal and have not changed since. */
+  /**
+   * Compares the objects of each database between the live server and the copy. A database is
+   * skipped if an earlier comparison found no difference, and the live server's checksum of its
+   * objects has not changed since.
+   */
   private List<String> localDifferences() throws JobFailed {
     List<String> found = new ArrayList<>();
     for (String name : databases.names()) {
@@ -128,13 +132,14 @@ final class Handover implements Switchover.Drain, AutoCloseable {
     Publisher next = new Publisher(copy.server());
     next.dropSlots();
     next.createSlots(switches + 1);
-    // The checkpoint gets its own session, because runWithin resets a session to the usual short
-    // timeout. The sessions that stay open need their longer one for setting many sequences.
+    // The checkpoint gets its own session, because runWithin leaves a session with the usual short
+    // timeout. The sessions that this class keeps open must retain their longer timeout, because
+    // they later set the values of all sequences on the copy.
     try (SqlSession session = copy.server().sessions().fresh()) {
       session.runWithin(CHECKPOINT_LIMIT, "CHECKPOINT");
     }
-    // These markers test that the copy keeps up. They also warm the caches for the markers that are
-    // sent later, while clients wait.
+    // The markers are test changes that show whether the copy keeps up. They also warm the caches
+    // for the markers that are sent later, while clients wait.
     if (!sendMarkers(true)) {
       throw OnlineUpgrade.failed(behind());
     }
@@ -253,8 +258,9 @@ final class Handover implements Switchover.Drain, AutoCloseable {
   }
 
   /**
-   * Fails if any transaction wrote after the last markers. Every transaction that writes takes an
-   * ID, so the control file's next transaction ID reveals such a write.
+   * Fails if any transaction other than those of the last markers has written since the clients'
+   * sessions were ended, because the copy may lack that write. Every transaction that writes takes
+   * an ID, so the control file's next transaction ID reveals it.
    */
   @Override
   public void afterStop(ControlFile control) throws JobFailed {

@@ -11,9 +11,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Sets aside the copy of an online upgrade if it has served clients and was then given up (D1). Its
- * tablespaces and WAL get names that no later upgrade uses, and they expire with its data
- * directory.
+ * Sets aside the copy of an online upgrade, instead of deleting it, if the upgrade fails after that
+ * copy has served clients (D1). The copy's tablespace and WAL directories get names that no later
+ * upgrade uses. They are deleted together with its data directory when the retention period ends.
  */
 record KeptVersion(Layout layout, int major) {
   /** Moves the directory and its parts on other volumes. It can be repeated after a crash. */
