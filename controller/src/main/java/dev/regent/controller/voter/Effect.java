@@ -6,7 +6,10 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.message.CommandResult;
 import dev.regent.protocol.message.Message;
 
-/** An action that the voter's actor performs after the step's events have been persisted. */
+/**
+ * An action that the voter's actor performs in response to an input, normally after it has
+ * persisted the journal events that the same input caused (see {@link VoterStep}).
+ */
 public sealed interface Effect {
   /**
    * Sends a message to a node's voter or agent ({@link Message#isForAgent}), possibly on this node.

@@ -18,7 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Elects the leader of the ledger (L1, L3, L4, L8), and handles a transfer of leadership (R7). */
+/**
+ * Elects the leader of the ledger (L1, L3, L4, L8), and handles a transfer of leadership (R7). As
+ * in Paxos, a candidate sends Prepare with a new term, and wins if a majority of the voters
+ * promises to accept no entry of a lower term.
+ */
 final class Elections {
   private Elections() {}
 
@@ -36,7 +40,10 @@ final class Elections {
     };
   }
 
-  /** Starts a pre-vote. It persists nothing, so an isolated voter does not raise the term. */
+  /**
+   * Starts a pre-vote, which asks the other voters whether they would elect this one. It persists
+   * nothing, so an isolated voter does not raise the term.
+   */
   static void ask(Turn turn) {
     if (!turn.replica().isVoter()) {
       return;
@@ -123,8 +130,8 @@ final class Elections {
   }
 
   /**
-   * Returns the entry to send to a candidate, without its large settings if the candidate already
-   * has them (M18).
+   * Returns the entry to send to a candidate. The PostgreSQL settings in it are left out if they
+   * are large and the candidate already has them (M18).
    */
   private static Entry forCandidate(Entry entry, Message.Prepare prepare) {
     return prepare.settings().equals(Optional.of(entry.settings().since()))
@@ -144,8 +151,8 @@ final class Elections {
   }
 
   /**
-   * Counts a promise. If its entry omits large settings that this voter does not have, the message
-   * is treated as lost (M18).
+   * Counts a promise, which carries the newest entry of its sender. If that entry omits large
+   * PostgreSQL settings that this voter does not have, the message is treated as lost (M18).
    */
   static void promise(Turn turn, Message.Promise promise) {
     Optional<Entry> whole =

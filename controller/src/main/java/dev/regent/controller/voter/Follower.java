@@ -21,8 +21,9 @@ final class Follower {
   private Follower() {}
 
   /**
-   * Handles an Accept. If its entry omits large settings that this voter does not have, the entry
-   * is not stored, and the leader is asked for the full entry (M18).
+   * Handles an Accept, with which the leader asks this voter to store an entry. If the entry omits
+   * large PostgreSQL settings that this voter does not have, it is not stored, and the leader is
+   * asked for the full entry (M18).
    */
   static void accept(Turn turn, NodeId from, Message.Accept accept) {
     Abridgement.restore(accept.entry(), turn.replica().settings())
@@ -100,9 +101,9 @@ final class Follower {
   }
 
   /**
-   * Turns a learner, which only stores entries, into a voter. The voter does not know what it
-   * granted under its previous journal, so it treats its lease slot as taken for one maximum TTL
-   * (V3).
+   * Turns a learner, which only stores entries, into a voter. The voter does not know which lease
+   * it granted under its previous journal, so it treats its lease slot as taken for as long as any
+   * lease can last (V3).
    */
   private static void admit(Turn turn) {
     turn.persist(new JournalEvent.Admitted());
@@ -124,7 +125,8 @@ final class Follower {
    */
   private static void heard(Turn turn, NodeId leader, Term term) {
     turn.seen(term);
-    // A repeated Accept may come from a leader that a later promise has already superseded (L4).
+    // A repeated Accept may come from a former leader. If this voter has since promised a higher
+    // term, it must not follow that leader again (L4).
     boolean ended = turn.replica().promised().isAbove(term);
     if (ended || leader.equals(turn.setup().self())) {
       return;

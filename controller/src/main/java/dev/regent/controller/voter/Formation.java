@@ -48,8 +48,9 @@ final class Formation {
   }
 
   /**
-   * Sends a hello to a node of a cluster that {@code regent recover} has replaced. The envelope
-   * carries this ledger's formation ID, from which the node learns of the replacement (L9).
+   * Sends a hello to a node that still has the ledger which {@code regent recover} has replaced.
+   * The message's envelope carries the formation ID of the new ledger, from which the node learns
+   * of the replacement (L9).
    */
   static void introduceTo(Turn turn, NodeId node) {
     turn.send(node, helloOf(turn));
@@ -84,7 +85,8 @@ final class Formation {
 
   /**
    * Returns whether the sender's configuration is allowed to differ from ours. That is allowed once
-   * the ledger names the members, and for a node that is about to be added (M8).
+   * the ledger, and no longer the configuration files, lists the cluster's nodes. It is also
+   * allowed for a node that is about to be added (M8).
    */
   private static boolean isNewcomer(Turn turn, NodeId from) {
     return turn.replica()
@@ -93,12 +95,18 @@ final class Formation {
         .isPresent();
   }
 
-  /** Returns the accepted entry if it is still the genesis, so that it can be sent as an answer. */
+  /**
+   * Returns this voter's newest entry if that is still the genesis, so that it can be sent to a
+   * voter that may have missed the formation.
+   */
   private static Optional<Entry> genesisOf(Turn turn) {
     return turn.replica().accepted().filter(entry -> entry.revision().equals(Genesis.REVISION));
   }
 
-  /** Starts an exchange if this voter is first in order and has recently heard from all others. */
+  /**
+   * Starts an exchange if this voter is first in the election order and has recently had a hello
+   * from every other voter.
+   */
   static void coordinate(Turn turn) {
     VoterState state = turn.state();
     if (turn.setup().rank() != 0 || turn.replica().isFormed()) {
@@ -156,9 +164,11 @@ final class Formation {
   /**
    * Counts a confirmation if it matches both the number and the vector of the running exchange.
    *
-   * <p>The number alone is not enough. Suppose that exchange 1 asks for (w, a, b). Then w crashes
-   * before its own confirmation, b loses its journal, and delayed hellos lead to another exchange
-   * 1, for (w, a, b'). A delayed confirmation of (w, a, b) from a must not count.
+   * <p>The number alone is not enough. Suppose that the voter w starts exchange 1 for the vector
+   * (w, a, b), and crashes before it has stored its own confirmation. Then b loses its journal and
+   * gets the incarnation b'. Delayed hellos that mention no exchange make w use the number 1 again,
+   * this time for (w, a, b'). A delayed confirmation of (w, a, b) from a must not count for that
+   * exchange.
    */
   static void confirmed(Turn turn, Message.VectorConfirmed done) {
     Optional<VoterState.Exchange> running =

@@ -30,15 +30,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The leader's part of the protocol. It proposes one event at a time, and resends it until all
- * voters have acknowledged it (L3 to L6).
+ * The leader's part of the protocol. It proposes one event at a time in an Accept message, and
+ * resends that message until all voters have acknowledged it (L3 to L6).
  */
 final class Leader {
   private static final int WORDS_A_SUSPECT_TIME = 4;
 
   private Leader() {}
 
-  /** Starts a term by proposing the adopted state again under that term (L3). */
+  /**
+   * Starts a term by proposing the state of {@code adopted} again under that term (L3). That entry
+   * is the newest one among those of the voters that elected this leader.
+   */
   static void begin(Turn turn, Term term, Entry adopted) {
     List<Leadership.Contact> contacts = new ArrayList<>();
     if (turn.leadership() instanceof Leadership.Candidate candidate) {
@@ -158,9 +161,10 @@ final class Leader {
   }
 
   /**
-   * Returns whether the agent is due another Instruction. Instructions also serve as the leader's
-   * heartbeat. The agent must hear several of them within {@code LeaseTimings.patience()}, the time
-   * after which the two count as out of contact (R7).
+   * Returns whether the agent has not heard this leader for so long that it needs another
+   * Instruction. Instructions also serve as the leader's heartbeat. The agent must hear several of
+   * them within {@code LeaseTimings.patience()}, the time after which the agent and the leader
+   * count as out of contact (R7).
    */
   private static boolean misses(Turn turn, Leadership.Leading leading, NodeReport report) {
     Duration often = turn.setup().lease().patience().dividedBy(WORDS_A_SUSPECT_TIME);
@@ -227,8 +231,8 @@ final class Leader {
     }
     turn.become(leading.beating(turn.now()));
     var roll = Optional.of(VoterHealthReport.of(turn.state(), turn.now()));
-    // After stepping down, this node shows this report of the voters' health until the next
-    // leader's first heartbeat.
+    // Keep the report of the voters' health here too. If this node stops leading, its status shows
+    // that report until the next leader's first heartbeat.
     turn.keep(turn.upkeep().told(roll.get()));
     var format = Optional.of(Format.NEWEST);
     // Nothing is resent for a third of the heartbeat interval after an entry or an Instruction was
@@ -322,14 +326,19 @@ final class Leader {
     turn.follow(Optional.empty(), turn.electionDue().plus(timeout));
   }
 
-  /** Stops leading if this leader's own persist was blocked for an election timeout (L8). */
+  /**
+   * Stops leading if a write to this leader's own journal took an election timeout or longer (L8).
+   */
   static void persistTook(Turn turn, Duration took) {
     if (turn.isLeading() && took.compareTo(turn.setup().election().electionTimeout()) >= 0) {
       stop(turn, "writing to the journal took " + DurationFormat.of(took));
     }
   }
 
-  /** Stops leading immediately if {@code promised} is a higher term (L4). */
+  /**
+   * Stops leading immediately if another voter has promised a term that is higher than this
+   * leader's (L4).
+   */
   static void meets(Turn turn, Term promised) {
     turn.seen(promised);
     boolean overtaken =

@@ -54,8 +54,9 @@ final class OperatorCommands {
       return;
     }
     NodeId leader = following.leader().get();
-    // A leader reports the newest ledger format that it can read, unless its release predates
-    // format 7. A leader that reports none is therefore taken to read format 6, which is SCHEDULE.
+    // Each command needs a minimum version of the ledger's format. A leader reports the newest
+    // format that it can read, unless its release predates format 7. A leader that reports none is
+    // therefore taken to read format 6, which is Format.SCHEDULE.
     if (ask.command().format() > turn.upkeep().leaderFormat().orElse(Format.SCHEDULE)) {
       answer(turn, ask, unreadable(List.of(leader), ask.command().format()));
     } else {
@@ -76,8 +77,9 @@ final class OperatorCommands {
 
   /**
    * Proposes the event of the oldest command that can be carried out now, and returns whether there
-   * was one. Commands ahead of it in the queue get their answer, such as a refusal, unless they are
-   * still waiting for a check of their settings or are being held back (R8).
+   * was one. Commands ahead of it in the queue get their answer, such as a refusal. They stay in
+   * the queue only while the data nodes are checking their PostgreSQL settings, or while {@link
+   * #holdsBack} delays them (R8).
    */
   static boolean next(Turn turn, RoleView view) {
     for (VoterState.Ask ask : turn.asks()) {
@@ -98,8 +100,9 @@ final class OperatorCommands {
   }
 
   /**
-   * Keeps a planned change in the queue for a short time while {@link PlannedChanges} reports an
-   * obstacle, such as an unreachable daemon (R8).
+   * Returns whether a planned change, such as a switchover, stays in the queue. It does so for a
+   * short time while {@link PlannedChanges} reports an obstacle, such as an unreachable daemon
+   * (R8).
    */
   private static boolean holdsBack(
       Turn turn, RoleView view, VoterState.Ask ask, CommandRules.Verdict.Settled verdict) {
@@ -129,7 +132,10 @@ final class OperatorCommands {
                     "this Idempotency-Key was already used for another command; use a new one"));
   }
 
-  /** Returns the verdict, or nothing while the data nodes are checking the new settings. */
+  /**
+   * Returns the verdict on the command, or nothing while the data nodes are checking the PostgreSQL
+   * settings that it would set.
+   */
   private static Optional<CommandRules.Verdict.Settled> verdict(
       Turn turn, RoleView view, VoterState.Ask ask) {
     return switch (decide(turn, view, ask.command())) {
@@ -143,9 +149,9 @@ final class OperatorCommands {
   }
 
   /**
-   * Returns whether the verdict adds a node that has a zone. The zone may come from the message
-   * with which the node announced itself, so the format of the command does not show that the entry
-   * needs {@link Format#ZONES}.
+   * Returns whether the verdict adds a node that has a zone. Such an entry needs the ledger format
+   * {@link Format#ZONES}. The command's own {@code format()} may not say so, because the zone may
+   * come from the message with which the node announced itself and not from the command.
    */
   private static boolean addsZone(CommandRules.Verdict.Settled verdict) {
     return tried(verdict) instanceof CommandResult.Possible(LedgerEvent.NodeAdded added)
@@ -204,10 +210,11 @@ final class OperatorCommands {
   }
 
   /**
-   * Refuses a change that needs this ledger {@link Format} while a node may be unable to read it. A
-   * silent node causes a refusal only from {@link Format#SCHEDULE} on, because a lost node must not
-   * block the commands that cope with its loss, such as set-mode (I14). Those commands use lower
-   * formats, which every release since 0.2.0 reads.
+   * Refuses a change that needs this version of the ledger's {@link Format} while a node may be
+   * unable to read it. A node that does not answer causes a refusal only for {@link
+   * Format#SCHEDULE} and higher formats, because a lost node must not block the commands that cope
+   * with its loss, such as set-mode (I14). Those commands use lower formats, which every release
+   * since 0.2.0 reads.
    */
   private static Optional<CommandRules.Verdict.Settled> refusal(Turn turn, int format) {
     return refusal(turn, format, format >= Format.SCHEDULE);
@@ -215,8 +222,8 @@ final class OperatorCommands {
 
   /**
    * Returns whether the command is a signed order, possibly scheduled. An unreachable node does not
-   * block such an order, because the signer has already seen every node run a release that can read
-   * it (W3).
+   * block such an order, because a data node signs orders only after it has seen every node run a
+   * release that can read them (W3).
    */
   private static boolean isSigned(Command command) {
     return command instanceof Command.Schedule later
@@ -262,13 +269,13 @@ final class OperatorCommands {
    */
   static List<NodeId> older(Turn turn, int format) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
-    // From the format SCHEDULE on, non-voting nodes must be able to read the format too. That
-    // format includes the results of hooks, which are recorded without an operator's command. Such
-    // an entry must not lock out a node that cannot read it.
+    // For Format.SCHEDULE and higher formats, the nodes without a vote are checked too. That format
+    // includes the results of hooks, which Regent records without an operator's command. Such an
+    // entry must not exclude a node that cannot read it from following the ledger.
     List<NodeId> readers =
         format < Format.SCHEDULE ? turn.setup().others() : turn.setup().audience();
-    // The format VOLUMES only decides whether a command is allowed, and no journal is written in
-    // it. A node that has not answered can therefore still read the entries later. It must not
+    // Format.VOLUMES only decides whether a command is allowed, and no journal is written in it. A
+    // node that has not answered can therefore still read the entries later. Such a node must not
     // block the commands that need this format, such as the undoing of a failed upgrade.
     boolean isStored = format != Format.VOLUMES;
     return leading.committed().state().format() >= format

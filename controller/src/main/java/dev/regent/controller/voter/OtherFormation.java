@@ -40,8 +40,8 @@ final class OtherFormation {
   }
 
   /**
-   * Starts a new journal, with which this node has no vote. The nodes of the replaced cluster that
-   * have come back then cannot form a majority and elect a primary of their own (L9).
+   * Starts a new journal, with which this node has no vote. If several nodes of the replaced
+   * cluster come back, they then cannot form a majority and choose a primary of their own (L9).
    */
   private static void giveUpVote(Turn turn, NodeId survivor) {
     turn.note(

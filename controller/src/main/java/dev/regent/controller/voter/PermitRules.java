@@ -14,14 +14,17 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides when a voter may have an open permit, which lets its keeper extend the lease grant when
- * the holder's guard asks. It also applies the keeper's extensions to the voter's lease slot (G1,
- * G2).
+ * Decides when a voter may have a permit open, that is, in force. The permit lets the voter's
+ * keeper extend the lease grant when the holder's guard asks. This class also applies the keeper's
+ * extensions to the voter's lease slot (G1, G2).
  */
 public final class PermitRules {
   private PermitRules() {}
 
-  /** Returns the terms of the permit that goes with an acknowledgment of this voter. */
+  /**
+   * Returns the terms of the permit that this voter issues when it grants or renews the lease with
+   * {@code ack}.
+   */
   public static PermitTerms terms(VoterState voter, Message.LeaseAck ack, PermitKey key) {
     Duration ttl =
         LeaseRules.ttl(ack.ttl(), voter.replica().state().orElseThrow(), maximumTtl(voter));
@@ -54,8 +57,8 @@ public final class PermitRules {
   /**
    * Returns the lease slot after a restart, from a permit that was still open when the voter
    * stopped. The permit shows which token holds the slot, so that token can be renewed at once
-   * (V3). Every other token waits until the maximum TTL has passed and the keeper's last extension
-   * has expired.
+   * (V3). Every other token waits for as long as any lease can last (the maximum TTL), and until
+   * the keeper's last extension has expired.
    */
   private static LeaseSlot afterRestart(VoterState voter, Extension extension, MonotonicTime now) {
     PermitTerms terms = extension.terms();
@@ -68,8 +71,9 @@ public final class PermitRules {
   }
 
   /**
-   * Returns the phase in the voter's accepted state. The result is empty unless the permit was
-   * issued by the voter's current incarnation, under the current voter set.
+   * Returns the phase in this voter's newest ledger entry, which says where the primary role
+   * stands. The result is empty unless the permit was issued by the voter's current incarnation,
+   * under the current voter set.
    */
   private static Optional<Phase> issuedIn(VoterState voter, PermitTerms terms) {
     Replica replica = voter.replica();

@@ -31,7 +31,10 @@ final class Proposals {
     propose(turn, event, Optional.empty());
   }
 
-  /** Proposes the event together with a receipt for the idempotency key of its command. */
+  /**
+   * Proposes the event, and records the idempotency key of its command in the same entry, so that a
+   * repetition of the command is recognized.
+   */
   static void propose(Turn turn, LedgerEvent event, Optional<IdempotencyKey> key) {
     Leadership.Leading leading = (Leadership.Leading) turn.leadership();
     Entry plain = Ballot.propose(leading.committed(), leading.term(), event, turn.wall());
@@ -48,16 +51,16 @@ final class Proposals {
   }
 
   /**
-   * Proposes to record the members that this voter knows, which may be those of its configuration
-   * file (M8).
+   * Proposes to record in the ledger the list of the cluster's nodes that this voter knows, which
+   * may come from its configuration file (M8).
    */
   static void recordMembers(Turn turn) {
     propose(turn, membersRecorded(turn, turn.setup().members()));
   }
 
   /**
-   * Returns the event that records these members. It leaves out their zones if a node cannot read
-   * that format and would be locked out (M17).
+   * Returns the event that records these members. It leaves out their zones if a node may be unable
+   * to read entries with zones, because that node could then no longer follow the ledger (M17).
    */
   static LedgerEvent membersRecorded(Turn turn, List<Member> members) {
     List<NodeId> older = hasZones(members) ? OperatorCommands.older(turn, Format.ZONES) : List.of();

@@ -15,13 +15,16 @@ final class Recovery {
   private Recovery() {}
 
   /**
-   * Starts the voter. If its journal is behind the {@link HighWaterMark}, which is stored outside
-   * the journal, it has lost a promise or an entry. The voter then starts a new journal, as if the
-   * old one were lost.
+   * Starts the voter. The {@link HighWaterMark} is a record, stored outside the journal, of the
+   * highest term that the voter has promised and the newest entry that it has accepted. A journal
+   * that is behind the mark has lost a promise or an entry. The voter then starts a new journal, as
+   * if the old one were lost, and does not vote until the others admit it again.
    *
-   * <p>Otherwise writes could be lost. Suppose that the witness w acknowledges k = 0, an older copy
-   * of its journal is restored, and the primary dies. Together with the standby b, which was
-   * offline, w would promote b without the writes that the primary acknowledged alone.
+   * <p>Otherwise writes could be lost. Suppose that the standby is offline, and the witness accepts
+   * the entry that lets the primary commit alone (k = 0). Then an older copy of the witness's
+   * journal is restored, and the primary dies. The witness and the returning standby form a
+   * majority that does not know of that entry. They would promote the standby without the writes
+   * that the primary acknowledged alone.
    */
   static void begin(Turn turn, VoterInput.Recovered recovered) {
     Replica replica = turn.replica();
@@ -50,9 +53,10 @@ final class Recovery {
   }
 
   /**
-   * Warns if a voter's whole state directory has been rolled back, which that voter cannot detect
-   * itself. If a heartbeat was sent after the voter reported an entry, the answer must include that
-   * entry. The voter keeps voting, because it receives the newest entry again immediately.
+   * Warns if a voter's whole state directory has been rolled back. That voter cannot detect this
+   * itself, because its high-water mark was rolled back too. The leader detects it when the answer
+   * to a heartbeat names an older entry than the voter had reported before that heartbeat was sent.
+   * The voter keeps voting, because it receives the newest entry again immediately.
    */
   static void compare(Turn turn, Message.BeatReply reply) {
     turn.observations()

@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param since the time of the last renewal, or from which silence is counted
  * @param opinionFrom the time from which the voter has been running long enough to judge the
  *     holder's silence (V3)
- * @param told whether the leader has been told that the silence exceeded the suspect time
- * @param daemonSince like {@code since}, but without the renewals that the holder's guard made at
- *     the keeper (G7)
+ * @param told whether the leader has been told that the silence has reached the suspect time, after
+ *     which the holder is presumed to have failed
+ * @param daemonSince like {@code since}, but counting only the renewals by the holder's daemon, and
+ *     not those that the holder's guard requested from this voter's keeper (G7)
  */
 public record RenewalTracker(
     Optional<Token> token,
@@ -23,8 +24,8 @@ public record RenewalTracker(
     boolean told,
     MonotonicTime daemonSince) {
   /**
-   * Creates a tracker whose keeper has made no renewal after {@code since}, so that {@code
-   * daemonSince} is the same time.
+   * Creates a tracker in which {@code daemonSince} equals {@code since}, as it does after a renewal
+   * by the holder's daemon.
    */
   public RenewalTracker(
       Optional<Token> token, MonotonicTime since, MonotonicTime opinionFrom, boolean told) {

@@ -34,9 +34,9 @@ final class RoleControl {
   private RoleControl() {}
 
   static void act(Turn turn, Leadership.Leading leading) {
-    // This node's address has changed, and a majority has answered at the addresses in its
-    // configuration file. Those addresses are therefore right, and are recorded in the ledger
-    // (M19).
+    // This node's address differs from the one in the ledger, so it has used the addresses in its
+    // configuration file to reach the others. It is the leader, so a majority has answered at those
+    // addresses. They are therefore right, and are recorded in the ledger (M19).
     if (turn.setup().hasMoved(leading.committed().state())) {
       Proposals.recordMembers(turn);
       return;
@@ -71,8 +71,9 @@ final class RoleControl {
   }
 
   /**
-   * Orders the restart of a standby that needs one for its logical replication slots. As for an
-   * operator's restart, the members are recorded first if the ledger does not name them yet.
+   * Orders the restart of a standby that needs one before the primary's logical replication slots
+   * can fail over to it. The order requires that the ledger lists the cluster's nodes, so that list
+   * is recorded first if it is missing.
    */
   private static void restartForSlots(Turn turn, RoleView view) {
     AnchorRestart.due(view)
@@ -109,7 +110,10 @@ final class RoleControl {
         turn.now());
   }
 
-  /** Asks all candidates for their reports, now that the old holder's lease has ended (S2). */
+  /**
+   * Asks the data nodes to report their WAL positions, from which the next primary is chosen, now
+   * that the old holder's lease has ended (S2).
+   */
   private static void askReports(Turn turn, RoleView view) {
     var round = new LeaderMemory.ReportRound(turn.now().nanos(), view.revision(), turn.now());
     turn.become(turn.leaderMemory().asking(round));
@@ -181,9 +185,10 @@ final class RoleControl {
   }
 
   /**
-   * Asks the switchover target to report immediately, because no node is serving now (R3). An
-   * upgrade stops the primary like a switchover, but names the holder itself as the target. It
-   * needs the position of every standby (U2), so all of them are asked.
+   * Asks the switchover target to report its WAL position immediately, because the primary has
+   * stopped and clients are waiting (R3). An upgrade stops the primary like a switchover, but names
+   * the primary itself as the target. It needs the position of every standby (U2), so all of them
+   * are asked.
    */
   private static void hurryTarget(
       Turn turn, Phase.SwitchingOver switching, Revision revision, Lsn end) {
@@ -197,8 +202,9 @@ final class RoleControl {
   }
 
   /**
-   * Updates the standbys' health from the primary's report. A report that repeats an earlier probe
-   * is ignored, because a standby that was behind then would appear to be stuck (S1).
+   * Updates the standbys' health from the primary's report. The agent may send the result of one
+   * probe of PostgreSQL in several reports. A repetition is ignored, because a standby that was
+   * behind in that probe would appear not to have advanced since (S1).
    */
   private static void watchStandbys(Turn turn, NodeReport report) {
     LeaderMemory.Look look = look(report);

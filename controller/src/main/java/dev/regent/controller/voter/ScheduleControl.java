@@ -69,8 +69,8 @@ final class ScheduleControl {
   }
 
   /**
-   * Returns whether the leader has led long enough to have reports. Until then it might refuse a
-   * valid command.
+   * Returns whether the leader has led long enough to have received the data nodes' reports. Until
+   * then it might refuse a valid command.
    */
   private static boolean knowsEnough(RoleView view) {
     return view.now().isAtLeast(view.leaderMemory().leadingSince().plus(view.lease().patience()));

@@ -27,8 +27,8 @@ final class SettingsDelivery {
   private SettingsDelivery() {}
 
   /**
-   * Returns the first Accept of {@code entry}. It omits large settings that a voter already has
-   * from the entry {@code before}.
+   * Returns the Accept message with which {@code entry} is first proposed. It omits large settings
+   * that the voters already have from the preceding entry, {@code before}.
    */
   static Message.Accept proposal(Turn turn, Entry before, Entry entry) {
     if (changesLargeSettings(entry)) {
@@ -90,9 +90,10 @@ final class SettingsDelivery {
   }
 
   /**
-   * Returns whether the agent has these settings. Its obeyed revision is not proof enough, because
-   * that survives a restart of the daemon and the settings may not. The report must also name a
-   * leader, which it does only once the present daemon has received a complete Instruction.
+   * Returns whether the agent has these settings. It is not enough that the agent has obeyed an
+   * Instruction whose revision includes them, because the agent remembers that revision across a
+   * restart of the daemon, but may lose the settings. The report must also name a leader, which it
+   * does only once the present daemon has received an Instruction together with its settings.
    */
   private static boolean has(NodeReport report, ServerSettings settings) {
     return report.leader().isPresent() && !settings.since().isAbove(report.obeyed());

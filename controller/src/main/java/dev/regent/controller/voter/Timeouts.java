@@ -50,7 +50,10 @@ final class Timeouts {
     return next;
   }
 
-  /** Empties an expired slot and tells the leader, which may be waiting for that. */
+  /**
+   * Empties an expired lease slot and tells the leader, which may be waiting for the old primary's
+   * lease to end.
+   */
   private static void expireSlot(Turn turn) {
     boolean ranOut = turn.slot().end().filter(until -> turn.now().isAtLeast(until)).isPresent();
     if (ranOut) {
@@ -65,7 +68,10 @@ final class Timeouts {
     return suspect.isBefore(watch.opinionFrom()) ? watch.opinionFrom() : suspect;
   }
 
-  /** Tells the leader immediately when the holder has been silent for the suspect time (R1). */
+  /**
+   * Tells the leader immediately when the holder has not renewed its lease for the suspect time,
+   * after which it is presumed to have failed (R1).
+   */
   private static void tellSilence(Turn turn) {
     VoterState state = turn.state();
     boolean tellable =

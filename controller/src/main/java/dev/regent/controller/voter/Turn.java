@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The mutable working state of one step. It exists only during one call of {@link
- * VoterRules#decide}, which returns the immutable {@link VoterStep}.
+ * The mutable working state of one step, in which a voter processes one input. It exists only
+ * during one call of {@link VoterRules#decide}, which returns the immutable {@link VoterStep}.
  */
 final class Turn {
   private final MonotonicTime now;
@@ -85,7 +85,10 @@ final class Turn {
     return replica;
   }
 
-  /** Returns this voter's identity, with its machine, as a list of voters records it. */
+  /**
+   * Returns this voter's identity in the form in which the ledger lists voters: its node, its
+   * incarnation and its machine.
+   */
   Voter signature() {
     return new Voter(setup().self(), replica().incarnation().orElseThrow(), setup().machine());
   }
@@ -195,8 +198,9 @@ final class Turn {
       Duration suspectTime = setup.lease().suspectTime();
       setup = setup.by(entry.state());
       if (setup.lease().suspectTime().compareTo(suspectTime) < 0) {
-        // The holder may not have heard of the shorter timings yet, so the count of its silence
-        // restarts (V8).
+        // The entry shortens the time without a renewal after which the holder is presumed to have
+        // failed. The holder may not know that yet and still renew at the old interval, so the
+        // count of its silence restarts (V8).
         watch = watch.renewed(now);
       }
       watch = watch.on(entry.state().phase().leasable(), now);
@@ -255,8 +259,9 @@ final class Turn {
   }
 
   /**
-   * Stops leading for a transfer of leadership. The voter starts no election before {@code until},
-   * and no Prepare or heartbeat shortens that time (R7).
+   * Stops leading for a transfer of leadership. The voter starts no election before {@code until}.
+   * Messages from a candidate or a leader reset its election timer, but never to an earlier time
+   * than that (R7).
    */
   void rest(MonotonicTime until) {
     follow(Optional.empty(), until, until);

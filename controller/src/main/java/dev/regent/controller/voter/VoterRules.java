@@ -32,8 +32,8 @@ public final class VoterRules {
 
   /**
    * Returns the state at startup of a voter that has certainly granted no lease since {@code
-   * silentSince}. A restarted voter treats its lease slot as taken for one maximum TTL (V3), and
-   * that wait is counted from {@code silentSince}.
+   * silentSince}. A restarted voter has forgotten its last grant, so it treats its lease slot as
+   * taken for as long as any lease can last (V3). That wait is counted from {@code silentSince}.
    */
   public static VoterState initial(
       VoterSetup file, Replica recovered, MonotonicTime now, MonotonicTime silentSince) {

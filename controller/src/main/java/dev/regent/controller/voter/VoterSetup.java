@@ -25,8 +25,9 @@ import java.util.stream.Stream;
  * @param settingsHash the hash of the settings that must be equal on all nodes (L6)
  * @param machine identifies this machine (L6)
  * @param members all nodes of the database, from this node's configuration file or from the ledger
- * @param overridden the timings of this node's configuration file, while the ledger's timing
- *     profile overrides them
+ * @param overridden the timings of this node's configuration file. They are kept here only while
+ *     the ledger overrides them with a profile, which is a named set of timings that an operator
+ *     has chosen.
  */
 public record VoterSetup(
     NodeId self,
@@ -40,8 +41,8 @@ public record VoterSetup(
     Optional<Profile> overridden) {
 
   /**
-   * Returns this setup with the ledger's members (M8) and profile (V8). Once the ledger names them,
-   * it overrides the configuration file.
+   * Returns this setup with the ledger's members (M8) and timing profile (V8). Each of the two
+   * overrides the configuration file once the ledger has it.
    */
   VoterSetup by(DatabaseState state) {
     return state
@@ -74,7 +75,11 @@ public record VoterSetup(
         profile.map(_ -> file));
   }
 
-  /** Returns the length of the lease under {@code state}, which may be below the maximum TTL. */
+  /**
+   * Returns the duration of a lease under {@code state}. With a timing profile, that is the
+   * profile's TTL, which may be shorter than the maximum TTL that the ledger records. Without one,
+   * it is the ledger's TTL, or this node's if the ledger has none.
+   */
   public Duration ttl(Optional<DatabaseState> state) {
     return state
         .filter(known -> known.profile().isEmpty())
@@ -147,7 +152,10 @@ public record VoterSetup(
     return Stream.concat(Stream.of(self), audience().stream()).toList();
   }
 
-  /** Returns this node's own description, which the leader needs in order to add it (M8). */
+  /**
+   * Returns this node's own description, which the leader needs in order to add the node to the
+   * cluster (M8).
+   */
   Optional<Member> member() {
     return members.stream().filter(member -> member.node().equals(self)).findFirst();
   }

@@ -50,8 +50,10 @@ public record VoterState(
   /**
    * A command, and the node that is waiting for its answer.
    *
-   * @param trial the validation of the command's settings, while it is in progress (M14)
-   * @param heldSince when the leader began to hold the command back (R8)
+   * @param trial the data nodes' validation of the PostgreSQL settings that the command sets, while
+   *     it is in progress (M14)
+   * @param heldSince when the leader began to delay the command, as it does with a planned change
+   *     while Akka Cluster reports trouble with a daemon (R8)
    */
   public record Ask(
       NodeId from,
@@ -131,8 +133,9 @@ public record VoterState(
   }
 
   /**
-   * Returns the {@link HighWaterMark}, which is stored outside the journal to detect a rollback
-   * (L6). The result is empty until a journal exists.
+   * Returns the {@link HighWaterMark}, a record of how far the journal has come. It is stored
+   * outside the journal, so that a rollback of the journal can be detected (L6). The result is
+   * empty until a journal exists.
    */
   public Optional<HighWaterMark> mark() {
     return replica
@@ -150,9 +153,9 @@ public record VoterState(
    *
    * <p>Only a voter reports its slot as free. A learner, which does not vote yet, has an empty
    * slot, but does not know what it granted under its previous journal. Suppose that a node loses
-   * its journal, {@code VoterReplaced} makes it a voter again, and the primary is revoked before
-   * the node learns that it votes. If the node reported a free slot, the leader could conclude that
-   * the old primary's lease has ended while it is still valid.
+   * its journal, the event {@code VoterReplaced} makes it a voter again, and the primary is revoked
+   * before the node learns that it votes. If the node reported a free slot, the leader could
+   * conclude that the old primary's lease has ended while it is still valid.
    */
   public SlotReport slotReport(MonotonicTime now) {
     return new SlotReport(
@@ -193,9 +196,9 @@ public record VoterState(
   }
 
   /**
-   * Returns what this node tells the other site, or nothing while its newest entry is only
-   * proposed. A switchover between the sites that is announced and then never committed would leave
-   * both sites active (X2).
+   * Returns what this node tells the other site, or nothing until it knows that its newest entry is
+   * committed. If this site announced that it has handed the primary role to the other site, and
+   * that entry were never committed, both sites would have a primary (X2).
    */
   public Optional<SiteReport> siteReport() {
     return committedState().flatMap(this::siteReport);

@@ -18,21 +18,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Follows a planned tightening of the synchronous set (see {@link SyncDecision}) until the ledger
- * can rely on it (S1).
+ * Follows a planned tightening of the synchronous set until the ledger can record it (S1). A
+ * tightening is a change that promises more than before, such as a higher k or a smaller S. It
+ * takes effect in PostgreSQL first, and the ledger records it once enough members of the new S have
+ * the WAL that was written before that (see {@link SyncDecision}).
  */
 final class SyncTightening {
   /**
-   * The position that the members must reach: the LSN {@code x}, which the primary read after the
-   * new setting was in force, on the primary's timeline.
+   * The position that the members of the new S must reach: the LSN {@code x} on the primary's
+   * timeline. The primary read that LSN after its new {@code synchronous_standby_names} was in
+   * force.
    */
   private record Mark(TimelineId timeline, Lsn x) {}
 
   private SyncTightening() {}
 
   /**
-   * Cancels the plan if a member of the planned set is lost, and completes the plan once that set
-   * is in force.
+   * Cancels the plan if a member of the planned set is lost. Completes the plan once the primary
+   * reports that PostgreSQL uses the planned set, and enough members have reached the {@link Mark}.
    */
   static RoleDecision advance(
       RoleView view, SyncPlan plan, NodeReport primary, TimelineId timeline) {
@@ -63,7 +66,8 @@ final class SyncTightening {
 
   /**
    * Returns whether k members of the new S have flushed the WAL up to the mark. Every standby that
-   * joins must also have replayed it.
+   * joins S must also have replayed it. A witness replays nothing, so it only has to have stored
+   * that WAL.
    */
   private static boolean isPast(RoleView view, SyncPlan plan, Mark mark) {
     List<NodeId> past = new ArrayList<>();

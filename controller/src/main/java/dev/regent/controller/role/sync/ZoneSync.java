@@ -11,8 +11,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Tells {@link SyncDecision} which k keeps each commit in two zones, and how to reach that k
- * without breaking the two-zone promise on the way (Z2, Z3). Every step still obeys S1.
+ * Tells {@link SyncDecision} how high k must be so that each commit is stored in two zones, and in
+ * which steps to change S and k so that this stays true meanwhile (Z2, Z3). A zone is a group of
+ * machines that can fail together. Every step still obeys S1.
  *
  * @param confirms whether a standby streams from the serving primary and keeps up
  */
@@ -27,10 +28,11 @@ record ZoneSync(RoleView view, ZoneSpread spread, Predicate<NodeId> confirms) {
   }
 
   /**
-   * Returns the k that keeps each commit in two zones with these members, or 0 if k is not raised
-   * for the zones. It is raised only if that many members confirm already: after the loss of a
-   * zone, its standbys stay members for a while, and commits would wait for them. It is not raised
-   * while the witness is a member, because a witness confirms only with k = 1 (N2).
+   * Returns the k that keeps each commit in two zones with these members, or 0 if k must not be
+   * raised to that number. It is raised only if that many members already confirm commits. The
+   * standbys of a zone that has failed stay members for a while, and with a higher k commits would
+   * wait for them. k is not raised while the witness is a member either, because a witness confirms
+   * only with k = 1 (N2).
    */
   int raised(List<NodeId> members) {
     return spread
@@ -63,10 +65,13 @@ record ZoneSync(RoleView view, ZoneSpread spread, Predicate<NodeId> confirms) {
   }
 
   /**
-   * Returns which of the ready standbys ({@code willing}) join S now. While each commit is in two
-   * zones, they join one at a time, and a standby that needs a higher k joins only together with
-   * that raise. If the ledger added the standby before the raise, a commit could be in the
+   * Returns which of the standbys that are ready to join S ({@code willing}) may join now. While
+   * the current S and k keep each commit in two zones, standbys join one at a time. A standby that
+   * may be in the primary's zone can make a higher k necessary, and then joins only in the same
+   * change that raises k. If it joined before the raise, a commit could be confirmed within the
    * primary's zone alone.
+   *
+   * @param alive the members of S that are not lost
    */
   List<NodeId> admitted(List<NodeId> willing, List<NodeId> alive) {
     int k = sync().confirmations();

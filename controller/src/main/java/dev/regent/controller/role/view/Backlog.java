@@ -28,7 +28,10 @@ public final class Backlog {
         || standby.replayTime().filter(time -> time.compareTo(limit) <= 0).isPresent();
   }
 
-  /** Returns whether replay is blocked, for example by a query or by a pause. */
+  /**
+   * Returns whether the backlog is large and replay is blocked, for example by a query or by {@code
+   * pg_wal_replay_pause()}.
+   */
   public static boolean standsStill(NodeReport standby) {
     return isLong(standby) && still(standby).compareTo(STILL) >= 0;
   }

@@ -21,10 +21,11 @@ import java.util.TreeMap;
  *
  * @param leadingSince when the term was won
  * @param committedAt when the newest entry was committed
- * @param phaseSince when the newest change of phase was committed
- * @param round the round of report requests that is under way (S2)
+ * @param phaseSince when the newest change of phase was committed. The phase says where the primary
+ *     role stands, for example granted, serving, revoked or paused.
+ * @param round the current attempt to collect the data nodes' WAL positions in a failover (S2)
  * @param standbys how well each standby keeps up
- * @param judged the probe of the primary from which {@code standbys} was last updated
+ * @param judged the agent's probe of the primary from which {@code standbys} was last updated
  * @param touchedAt when the primary's agent last heard this leader, according to its reports (R7)
  * @param transfers when large PostgreSQL settings, which most messages omit, were last sent in full
  *     (M18)
@@ -43,7 +44,8 @@ public record LeaderMemory(
   public static final LeaderMemory NONE = since(MonotonicTime.ZERO);
 
   /**
-   * A round of report requests.
+   * One round of report requests, in which the leader asks the data nodes for their WAL positions
+   * in order to choose the next primary.
    *
    * @param number distinguishes this round's answers from those of other rounds
    * @param revision the revision of the revocation that led to the round

@@ -24,7 +24,8 @@ public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
   public static final LongSteps NONE = new LongSteps(Collections.emptySortedMap());
 
   /**
-   * A standby counts as catching up only if its lag exceeds both this size and {@link #LAG_TIME}.
+   * A standby counts as catching up only if it lags by more than this many bytes, and by at least
+   * {@link #LAG_TIME}.
    */
   private static final long LAG_BYTES = 16L << 20;
 
@@ -33,8 +34,9 @@ public record LongSteps(SortedMap<NodeId, Tracked> byNode) {
   /**
    * A step of one node.
    *
-   * @param goal for a standby that is catching up, the primary's position at {@code goalAt}. The
-   *     time to reach it is the standby's lag, however much WAL is written between two reports.
+   * @param goal for a standby that is catching up, the primary's WAL position at the time {@code
+   *     goalAt}. The time that the standby takes to replay up to that position is its lag. Unlike
+   *     the lag in bytes, this does not depend on how much WAL is written between two reports.
    */
   public record Tracked(StepPace pace, Lsn goal, MonotonicTime goalAt) {}
 

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 /**
  * What Akka Cluster has told this voter about the daemons. It affects only the timing of decisions
  * (R8): it can delay planned changes, and it shortens the time for which a primary may serve
- * without its daemon.
+ * without its daemon. A daemon is <i>downed</i> when Akka removes it from its members, usually
+ * because it was unreachable.
  *
  * @param nodes the nodes that Akka has mentioned since this voter started
  */
@@ -21,7 +22,10 @@ public record Membership(SortedMap<NodeId, Status> nodes) {
   /** The membership of a voter that has heard nothing from Akka. */
   public static final Membership NONE = new Membership(Collections.emptySortedMap());
 
-  /** A node that is downed twice within this time is probably at one end of a broken link. */
+  /**
+   * A node that is downed twice within this time is probably at one end of a broken network link.
+   * Akka downs both ends of such a link, they rejoin, and Akka downs them again.
+   */
   static final Duration REPEATED = Duration.ofMinutes(1);
 
   /**
@@ -57,7 +61,10 @@ public record Membership(SortedMap<NodeId, Status> nodes) {
       Optional<MonotonicTime> downedAt,
       boolean repeated) {
 
-    /** Returns whether the node has rejoined too recently to show that its links work again. */
+    /**
+     * Returns whether the node was downed repeatedly, and has rejoined too recently to show that
+     * its links work again.
+     */
     public boolean isOnProbation(MonotonicTime now) {
       return state == State.UP && repeated && now.isBefore(since.plus(PROBATION));
     }

@@ -25,11 +25,11 @@ import java.util.TreeMap;
  *     announced itself
  * @param positions the last known WAL position of each data node. It is kept separately, because a
  *     stopped server reports no position.
- * @param upkeep information for the status and for detecting a journal that has been rolled back,
- *     on which no role decision depends
+ * @param upkeep information that is needed for the status, and for detecting a journal that has
+ *     been rolled back. No role decision depends on it.
  * @param membership what Akka Cluster has reported
- * @param steps the long-running steps of the data nodes, such as base backups, on which no role
- *     decision depends either
+ * @param steps the long-running steps of the data nodes, such as base backups. No role decision
+ *     depends on them either.
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,
@@ -60,7 +60,8 @@ public record Observations(
 
   /**
    * A voter's report of its lease slot. The voter's revision matters, because a voter that has not
-   * accepted the revocation yet can still grant its free slot to the old token again (V2).
+   * yet accepted the entry that revokes the old primary can still grant its free slot to that
+   * primary again (V2).
    *
    * @param accepted the revision that the voter had accepted when it reported
    */

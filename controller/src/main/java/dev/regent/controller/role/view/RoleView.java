@@ -38,7 +38,10 @@ public record RoleView(
     return entry.state();
   }
 
-  /** Returns the maximum TTL in force, which may differ from this node's configuration (V3). */
+  /**
+   * Returns the maximum TTL, which is the longest time for which a voter may grant a lease (V3).
+   * The ledger's value applies, and it may differ from this node's configuration.
+   */
   public Duration ttl() {
     return state().ttl().orElse(lease.ttl());
   }
@@ -79,13 +82,15 @@ public record RoleView(
   }
 
   /**
-   * Returns whether a majority of the voters has seen no renewal of the token for the suspect time
-   * (R1). A voter that has only just started does not count (V3).
+   * Returns whether a majority of the voters has seen no renewal of the token for the suspect time,
+   * which is the silence after which a primary is presumed to have failed (R1). A voter that has
+   * only just started does not count (V3).
    *
-   * <p>A voter's report counts only if the voter had accepted the current entry by then. At the end
-   * of a pause, the holder may have to wait for the lease slots of its former token to expire, and
-   * no voter sees a renewal of its new token meanwhile. If a report from that period were used
-   * after {@code Resumed}, it would revoke a holder that has just acquired its lease.
+   * <p>A voter's report counts only if the voter had accepted the current entry when it reported.
+   * The reason is the end of a pause, at which the primary gets a new token. It may have to wait
+   * for the lease slots of its former token to expire, and no voter sees a renewal of the new token
+   * meanwhile. If a report from that wait were used after the {@code Resumed} event, the leader
+   * would revoke a primary that has just acquired its lease.
    */
   public boolean isSilent(Token token) {
     long suspect = lease.suspectTime().toMillis();
@@ -98,16 +103,17 @@ public record RoleView(
   }
 
   /**
-   * Returns whether the wait for the old holder is over. A majority must have reported a free slot
-   * since the current entry was committed, after accepting that entry. Such a slot can no longer be
-   * granted to the old token.
+   * Returns whether the old primary's lease has certainly ended, so that the leader can stop
+   * waiting for it. A majority must have reported a free slot since the current entry was
+   * committed. Each of these voters must have accepted that entry before it reported, so that it
+   * can no longer grant its slot to the old token.
    *
-   * <p>The acceptance is necessary. A lagging voter could otherwise free its slot on the holder's
-   * Release, report that, and then grant the slot again on a delayed request, because its state
-   * still names the token (V2).
+   * <p>A voter that lacks the entry could free its slot when the old primary releases the lease,
+   * report that, and then grant the slot again on a delayed request, because its replica of the
+   * ledger still names the old token (V2).
    *
-   * <p>Only voters that the state names count, because a voter that has lost its journal does not
-   * know what its previous incarnation granted (V3, L6).
+   * <p>A voter counts only if the ledger names its current incarnation, because a voter that has
+   * lost its journal does not know what it granted before the loss (V3, L6).
    */
   public boolean areSlotsFree() {
     return isMajority(slot ->
@@ -118,8 +124,9 @@ public record RoleView(
   }
 
   /**
-   * Returns whether a voter at {@code accepted} has the current entry. A term has one leader, so
-   * later entries of the same term continue this one. Entries of other terms may not.
+   * Returns whether a voter whose newest entry has the revision {@code accepted} has the current
+   * entry. A term has one leader, so later entries of the same term build on the current one.
+   * Entries of other terms might not.
    */
   private boolean knowsThisEntry(Revision accepted) {
     return accepted.term().equals(revision().term()) && accepted.compareTo(revision()) >= 0;
@@ -142,7 +149,8 @@ public record RoleView(
       }
     }
     TimelineId next = highest.next();
-    // Each site uses its own timeline numbers, because both may promote at the same time (X4).
+    // One site uses odd timeline numbers and the other even ones, because both may promote at the
+    // same time (X4).
     return state().site().filter(site -> !site.owns(next.number())).isPresent()
         ? next.next()
         : next;

@@ -8,10 +8,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks how well a standby keeps up, based on the primary's WAL senders. It relies on progress,
- * because {@code state} can say "streaming" for a standby that has stopped.
+ * Tracks how well a standby keeps up, based on the primary's WAL senders. It relies on the progress
+ * of the flush position, because {@code pg_stat_replication.state} can say "streaming" for a
+ * standby that has stopped.
  *
- * @param missingSince since when the primary has had no WAL sender for the standby
+ * @param missingSince since when the primary has had no streaming WAL sender for the standby
  * @param stuckSince since when the standby's flush position has stayed behind the primary's without
  *     advancing. It is not reset when the WAL sender times out.
  * @param flushed the standby's last known flush position
@@ -65,8 +66,9 @@ public record StandbyHealth(
    * Returns whether the standby is lost. It is lost if at least two probes found no WAL sender and
    * {@code grace} has passed since the first, or if probes have shown it stuck for {@code stall}.
    *
-   * <p>Time alone must not make a standby lost, because a dead primary reports no more probes.
-   * Otherwise k = 0 would be committed for a dead primary, and no standby could take over.
+   * <p>The passing of time without a further probe must not make a standby lost, because the probes
+   * also end when the primary dies. The leader would otherwise record that the dead primary commits
+   * without a standby (k = 0), and no standby could then be promoted.
    */
   public boolean isLost(Duration grace, Duration stall, MonotonicTime now) {
     return missingSince

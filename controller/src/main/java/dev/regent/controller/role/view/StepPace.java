@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Measures how fast the remaining work of a long-running {@link Step} shrinks, to estimate the time
- * left. For a standby that is catching up, that is the rate at which its lag shrinks.
+ * Measures how fast the remaining work of a long-running {@link Step}, such as a base backup,
+ * shrinks, to estimate the time left. For a standby that is catching up, that is the rate at which
+ * its lag shrinks. The rate is measured over a window of at least {@link #WINDOW}.
  *
  * @param since when the voter first saw the step
- * @param advancedAt when the step's amount done last grew, or its {@code work} counter last changed
+ * @param advancedAt when the step last advanced: its bytes done grew, or its {@code work} counter,
+ *     which shows that its processes are active, changed
  * @param older the sample from which the rate is measured, which is one to two windows old
  * @param newer the next sample, which replaces {@code older} once it is itself one window old
  */
@@ -80,7 +82,7 @@ public record StepPace(
     return latest.left();
   }
 
-  /** Returns how long the step has shown neither progress nor work. */
+  /** Returns the time since the step last advanced (see {@link #advancedAt}). */
   public Duration still(MonotonicTime now) {
     return now.since(advancedAt);
   }

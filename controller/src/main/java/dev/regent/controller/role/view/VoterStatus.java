@@ -9,13 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a voter keeps for its status and for its high-water mark, which reveals a journal that has
- * been rolled back. No role decision depends on it.
+ * What a voter keeps for its status and for its high-water mark. That mark records outside the
+ * journal how far the journal has come, and so reveals a journal that has been rolled back. No role
+ * decision depends on this record.
  *
  * @param committed the highest entry that the voter knows to be committed
  * @param warnings what the operator should fix on this node, with at most one warning for each code
  * @param voters the voters' health, as the leader last reported it
- * @param leaderFormat the newest ledger format that its leader reads, if the leader said so (M17)
+ * @param leaderFormat the newest ledger format that this voter's leader can read, if the leader
+ *     said so (M17)
  */
 public record VoterStatus(
     Revision committed,

@@ -10,7 +10,10 @@ import dev.regent.protocol.witness.WitnessWal;
 import java.util.List;
 import java.util.Optional;
 
-/** Derives from the committed state what a data node does with the witness's WAL. */
+/**
+ * Derives from the ledger's committed state whether a data node sends WAL to the witness or fetches
+ * WAL from it.
+ */
 public final class WitnessOrders {
   private WitnessOrders() {}
 
@@ -43,8 +46,9 @@ public final class WitnessOrders {
   }
 
   /**
-   * Returns whether the node fetches the witness's WAL now (N5). It does so even if an operator has
-   * accepted a loss, so that no more is lost than necessary.
+   * Returns whether the node fetches the witness's WAL now, during a failover (N5). It does so even
+   * if an operator has forced the failover with {@code --accept-data-loss}, so that no more is lost
+   * than necessary.
    */
   public static boolean fetches(DatabaseState state, NodeId node) {
     return state.phase() instanceof Phase.Revoked revoked

@@ -28,8 +28,8 @@ public record WitnessView(RoleView view, WitnessWal witness) {
   }
 
   /**
-   * Returns whether the witness may enter S or stay in it. A drained one may do so only in
-   * protection mode, where commits would otherwise wait (Z6).
+   * Returns whether the witness may enter S or stay in it. A drained witness may do so only in
+   * protection mode, where commits would have to wait if no standby confirmed them (Z6).
    */
   public boolean isWanted() {
     boolean isSpared =

@@ -1,5 +1,6 @@
 /**
- * Decides when a witness's WAL counts, and what the data nodes do with it. This package is pure.
+ * Decides when a witness that keeps WAL may confirm commits, and when the data nodes send WAL to it
+ * or fetch WAL from it. This package is pure.
  */
 @NullMarked
 package dev.regent.controller.role.witness;

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tries to archive one of the WAL files that {@link UnarchivedWal} keeps, and releases (deletes)
- * the kept file if that succeeds. A file that is not part of the current history is moved aside
- * instead.
+ * Tries to archive one WAL file of an earlier timeline, which {@link UnarchivedWal} has kept
+ * outside the data directory, and releases (deletes) the kept file if that succeeds. A file that is
+ * not part of the current primary's timeline history is moved to another directory instead, and is
+ * never archived.
  */
 record ArchiveAttempt(
     ServerContext server, UnarchivedWal kept, SqlSession session, SystemId systemId) {
@@ -40,9 +41,10 @@ record ArchiveAttempt(
     if (row.getFirst().equals("off") || (command.isBlank() && !hasLibrary)) {
       return Optional.of("Archiving is not set up on this node; set it up, or delete the files.");
     }
-    // On a primary, let PostgreSQL's archiver do the work. The exception is asynchronous archiving
-    // by pgBackRest, because a file that its background process has picked up cannot be withdrawn.
-    // Regent then runs archive_command itself, as it does on a standby.
+    // On a primary, let PostgreSQL's archiver do the work, unless pgBackRest archives
+    // asynchronously. Regent must be able to take a failing file out of the queue again, which is
+    // impossible once pgBackRest's background process has picked it up. In that case Regent runs
+    // archive_command itself, as it does on a standby.
     if (row.getLast().equals("f")
         && (hasLibrary || !new BackgroundPush(server.layout()).isEnabled())) {
       return onPrimary(file);
@@ -69,13 +71,14 @@ record ArchiveAttempt(
   }
 
   /**
-   * Passes the file to this primary's archiver, and returns why it must still be kept, if it must.
+   * Passes the file to this primary's archiver, and returns why it must still be kept, or empty if
+   * it was released.
    *
    * <p>The former primary may already have archived a file that this node received, and many
    * archives refuse a second copy with the same error as during an outage. To rule out an outage,
-   * the file counts as archived only if the archive refuses it, then accepts a new segment, and
-   * then refuses the file again. A file that is known to be missing from the archive, because this
-   * node's own archiver had not archived it, is kept however often it is refused.
+   * Regent assumes that the archive has a refused file only if the archive then accepts a new
+   * segment, and refuses the file again. It never assumes that for a file that was still waiting
+   * for this node's own archiver, because such a file is known to be missing from the archive.
    */
   private Optional<String> onPrimary(Path file) throws JobFailed, IOException {
     PrimaryArchiver archiver = new PrimaryArchiver(server, session);
@@ -112,8 +115,9 @@ record ArchiveAttempt(
     try {
       new ArchiveReceipts(server, systemId).add(file);
     } finally {
-      // Release the file even if the receipt (see ArchiveReceipts) cannot be written. On a full
-      // volume, nothing else makes room for the next receipt.
+      // The receipt tells the other nodes that this file is archived. Release the file even if the
+      // receipt cannot be written, because on a full volume nothing else makes room for the next
+      // receipt.
       kept.release(file);
     }
     return Optional.empty();

@@ -66,8 +66,8 @@ public record ArchivePosition(ServerContext server) {
   }
 
   /**
-   * Deletes the recorded position. A new primary calls this once it has passed all files after that
-   * position to {@link UnarchivedWal}.
+   * Deletes the recorded position. A new primary calls this once {@link UnarchivedWal} has saved
+   * all files after that position outside the data directory, from where they will be archived.
    */
   void forget() throws IOException {
     server.files().delete(server.layout().archivedNote());
@@ -94,9 +94,9 @@ public record ArchivePosition(ServerContext server) {
     for (Path file : server.files().list(status.wal())) {
       String name = UnarchivedWal.name(file);
       if (WalFiles.isReadByRecovery(name) && WalFiles.timelineOf(name).compareTo(parent) <= 0) {
-        // A segment that is not marked as archived also counts. A base backup leaves such a
-        // segment, and PostgreSQL would eventually archive it again, and get stuck if the archive
-        // refuses a second copy.
+        // A segment without a .done marker is included wherever it lies. A base backup leaves such
+        // a segment. If it were left to PostgreSQL, the archiver would eventually archive it again,
+        // and get stuck if the archive refuses a second copy.
         boolean isUnknown =
             WalFiles.isSegment(name)
                 ? WalFiles.startOf(name, segmentBytes).isAtLeast(next) || !status.isDone(name)

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records which files of {@link UnarchivedWal} this node has archived, for the other data nodes to
- * read. Each such record is called a receipt. Two nodes may keep the same file, and many archives
- * refuse the second copy with the same error as during an outage. The receipt tells the second node
- * that it can delete its copy.
+ * Records which of the WAL files that were left over from earlier timelines ({@link UnarchivedWal})
+ * this node has archived, for the other data nodes to read. Each such record is called a receipt.
+ * Two nodes may keep the same file, and many archives refuse the second copy with the same error as
+ * during an outage. The receipt tells the second node that it can delete its copy.
  */
 record ArchiveReceipts(ServerContext server, SystemId systemId) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveReceipts.class);

@@ -17,7 +17,8 @@ import java.util.OptionalLong;
  * <p>So the backlog is archived first, while the primary still serves. A slow archiver then gets
  * SIGTERM, after which it finishes its current file and starts no other. The new primary archives
  * the remaining segments ({@link ArchivePosition}). If the switchover does not take place, {@link
- * #resume} has that archiver replaced. Without that call, PostgreSQL does so within two minutes.
+ * #resume} makes the paused archiver exit, and the postmaster starts a new one. Without that call,
+ * the same happens by itself within two minutes.
  *
  * <p>Source: pgarch_MainLoop and pgarch_ArchiverCopyLoop in pgarch.c.
  */
@@ -55,9 +56,9 @@ public final class ArchiverPause {
       throw behind();
     }
     boolean isSlow = !isArchived(last) || server.waits().passed(start, QUICK);
-    // Commit once more. Recovery recognizes a target time only when it finds a later commit. If an
-    // upgrade follows, this archive gets no further commits, and its last restorable time could
-    // otherwise not be reached.
+    // Commit once more, because recovery recognizes a time target only when it finds a later
+    // commit. If a major upgrade follows, no further commit of this version is archived. Without
+    // this one, a restore could not reach the latest time that the archive covers.
     server.sql().runWithin(LIMIT, "SELECT txid_current()");
     return isSlow;
   }

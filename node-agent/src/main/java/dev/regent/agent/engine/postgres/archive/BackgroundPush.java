@@ -30,8 +30,8 @@ public record BackgroundPush(Layout layout) {
   }
 
   /**
-   * Kills the processes, so that they archive neither abandoned WAL nor a file that a rewind
-   * overwrites (D3).
+   * Kills the processes, so that they archive neither WAL that a failover has left out of the new
+   * primary's history, nor a file that a rewind overwrites (D3).
    */
   void stop() throws IOException {
     if (layout.files().exists(spool())) {

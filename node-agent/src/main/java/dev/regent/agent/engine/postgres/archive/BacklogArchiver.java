@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Archives {@link UnarchivedWal} in the background, and reports it in status (D3). A thread exists
- * only while there is such WAL.
+ * Archives the WAL files that are left over from earlier timelines, and reports them in the status
+ * (D3). {@link UnarchivedWal} keeps these files outside the data directory. The archiving runs in a
+ * background thread, which exists only while there are such files.
  */
 public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BacklogArchiver.class);
@@ -40,7 +41,10 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
   private final ServerContext server;
   private final UnarchivedWal kept;
 
-  /** A session that showed that {@code archive_mode} is not "on". Only a restart changes that. */
+  /**
+   * The session in which {@code archive_mode} was found not to be "on". Only a restart changes that
+   * setting, and a restart ends the session, so the setting is not read again in this session.
+   */
   private Optional<SqlSession> withoutArchive = Optional.empty();
 
   private boolean isIdle;
@@ -106,8 +110,9 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
         position.forget();
       }
     } else if (row.getLast().equals("t") && !kept.waiting().isEmpty()) {
-      // A former primary may replay its successor's WAL from the archive before it rejoins. Keep
-      // its unarchived files already, because a standby would remove them.
+      // A former primary may replay its successor's WAL from the archive before it rejoins. Save
+      // its unarchived files now and not only when it rejoins, because a server in recovery removes
+      // old segments even if they are not archived.
       try (SqlSession walSender = server.sessions().remote(server.sessions().own())) {
         kept.keepWaiting(
             TimelineHistory.read(walSender, FlushPosition.identify(walSender).timeline()));
@@ -155,7 +160,8 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
 
   /**
    * Returns the current primary's timeline history, or empty if that primary is unknown. Only this
-   * history shows whether a later failover has abandoned a kept file.
+   * history shows whether a kept file is still needed, or holds WAL that a later failover has
+   * discarded.
    */
   private Optional<TimelineHistory> primarysHistory(SqlSession session) throws JobFailed {
     if (!session.isTrue("SELECT pg_is_in_recovery()")) {

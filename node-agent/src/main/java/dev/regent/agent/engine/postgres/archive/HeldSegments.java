@@ -51,7 +51,10 @@ public final class HeldSegments {
     this.held = new ArchiveStatus(live.wal().resolve("regent_fetch"), files);
   }
 
-  /** Returns whether {@link #begin} has been called, and {@link #putBack} has not. */
+  /**
+   * Returns whether {@link #begin} has been called, possibly by an earlier daemon, and {@link
+   * #putBack} has not been called since.
+   */
   public boolean exists() {
     return files.exists(held.wal());
   }
@@ -62,7 +65,7 @@ public final class HeldSegments {
     files.syncDirectoryOf(held.wal());
   }
 
-  /** Holds those of these complete segments of pg_wal that are not known to be archived. */
+  /** Holds each of the given complete segments in pg_wal, unless it is known to be archived. */
   public void hold(List<String> segments) throws IOException {
     String archived = files.read(server.layout().archivedNote()).orElse("").strip();
     for (String name : segments) {
@@ -140,7 +143,8 @@ public final class HeldSegments {
     try {
       new ArchiveCommand(server, row.getFirst()).run(file);
     } catch (JobFailed failed) {
-      // This throws if the job was canceled, in which case the segment must not be given up.
+      // The command also fails when the job is canceled. This call throws in that case, so that the
+      // segment is not taken for refused and deleted.
       Waits.pause(Duration.ZERO);
       LOG.info("Could not archive {}: {}", name(file), failed.getMessage());
       return false;
@@ -149,7 +153,7 @@ public final class HeldSegments {
     return true;
   }
 
-  /** Returns the segments to pg_wal. Call this before PostgreSQL writes any WAL. */
+  /** Puts the held segments back into pg_wal. Call this before PostgreSQL writes any WAL. */
   public void putBack() throws IOException {
     List<Path> segments = segmentsIn(held.wal());
     for (Path file : segments) {

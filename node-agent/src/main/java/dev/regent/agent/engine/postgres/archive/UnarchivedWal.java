@@ -33,12 +33,12 @@ import org.slf4j.LoggerFactory;
  * reinitialization.
  *
  * <p>The files are hard links, so that a switchover does not wait for a backlog to be copied.
- * PostgreSQL must not overwrite them, so {@code wal_recycle} is off while {@link
- * Layout#unarchivedNote} exists. If a file cannot be linked or recycling cannot be turned off, the
- * file is copied.
+ * PostgreSQL must not overwrite them, so {@code wal_recycle} is off while the file {@link
+ * Layout#unarchivedNote}, which names their directory, exists. If a file cannot be linked or
+ * recycling cannot be turned off, the file is copied.
  *
- * <p>A file that this node's archiver had not archived has a {@code .ready} file, as in pg_wal. The
- * others came from a former primary, which may have archived them.
+ * <p>A kept file that was waiting for this node's own archiver has a {@code .ready} marker, as in
+ * pg_wal. The other kept files came from a former primary, which may have archived them.
  *
  * <p>Source: XLogArchiveCheckDone in xlogarchive.c, and RemoveXlogFile in xlog.c.
  */
@@ -65,7 +65,10 @@ public final class UnarchivedWal {
     return live.waitingFiles();
   }
 
-  /** Takes over the waiting files that a recovery along {@code history} would read. */
+  /**
+   * Keeps those files in the archiver's queue that a recovery along {@code history} would read, and
+   * takes them out of that queue.
+   */
   public void keepWaiting(TimelineHistory history) throws IOException {
     new BackgroundPush(layout).stop();
     List<String> needed = new ArrayList<>();
@@ -79,7 +82,10 @@ public final class UnarchivedWal {
     }
   }
 
-  /** Takes over files in pg_wal that a former primary may not have archived. */
+  /**
+   * Keeps these files of pg_wal, which this node received from a former primary that may not have
+   * archived them.
+   */
   void keepReceived(List<String> names) throws IOException {
     // Skip files that are already kept. The archiver may be working on such a file, and only the
     // archiver may mark it as done.
@@ -159,8 +165,9 @@ public final class UnarchivedWal {
   }
 
   /**
-   * Replaces hard links in pg_wal by copies where pg_rewind would overwrite them. These are the
-   * files that the rewind's source has in pg_wal, or may put back there in order to archive them.
+   * Replaces files in pg_wal that are hard links to kept files by copies, wherever pg_rewind would
+   * overwrite them and thereby change the kept files too. That concerns the files that the rewind's
+   * source has in its pg_wal, or may put back there in order to archive them.
    */
   public void protectFromRewind(SqlSession source) throws JobFailed, IOException {
     List<Path> kept = list();

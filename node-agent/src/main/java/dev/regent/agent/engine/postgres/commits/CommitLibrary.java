@@ -57,8 +57,10 @@ public record CommitLibrary(ServerContext server) {
   }
 
   /**
-   * Returns the settings for the server's command line, where they win over ALTER SYSTEM. They are
-   * also written to a file, because PostgreSQL would otherwise log a difference at each reload.
+   * Returns the value of {@code shared_preload_libraries} for the server's command line, where it
+   * wins over ALTER SYSTEM. The map is empty if the configured value needs no change. The value is
+   * also written to a configuration file, because PostgreSQL would otherwise log a difference at
+   * each reload.
    */
   public Map<String, String> prepare(int major) throws JobFailed, IOException {
     if (SettingValues.same(server.startValue(ServerParameters.PROTECT_COMMITS), "off")) {

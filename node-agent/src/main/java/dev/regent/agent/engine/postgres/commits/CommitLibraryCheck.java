@@ -54,8 +54,8 @@ public record CommitLibraryCheck(ServerContext server) implements PeriodicChecks
 
   /**
    * Returns the name, the running value and the next value of {@code shared_preload_libraries} if
-   * the operator has changed it. PostgreSQL cannot detect that change itself, because Regent adds
-   * to the list.
+   * the operator has changed it. PostgreSQL cannot detect that change itself, because Regent
+   * overrides the operator's list in order to add the commit library.
    */
   public Optional<List<String>> pendingLibraries(SqlSession session) throws JobFailed {
     String running = CommitLibrary.withoutIt(session.value("SHOW shared_preload_libraries"));

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Releases waiting commits once no standby is required (S8). PostgreSQL leaves that to the
- * checkpointer, which may be busy with a checkpoint.
+ * Releases the commits that wait for a synchronous standby once no standby is required (S8).
+ * PostgreSQL leaves that to the checkpointer, which may be busy with a checkpoint.
  *
  * <p>A checkpointer that has read the old settings can make commits wait again after the release.
  * As a periodic check, this class therefore repeats the release while commits wait.
@@ -50,9 +50,9 @@ public final class CommitRelease implements PeriodicChecks.Check {
   }
 
   /**
-   * Stops like {@link #stop}, and also terminates every release that a canceled job or an earlier
-   * daemon has left unfinished. Such a backend could otherwise turn synchronous replication off
-   * after it has been turned on again.
+   * Stops like {@link #stop}, and also terminates every backend in which a canceled job or an
+   * earlier daemon has left a release unfinished. Such a backend could otherwise turn synchronous
+   * replication off after it has been turned on again.
    */
   public void stopAndAwaitEnd() throws JobFailed, IOException {
     stop();
@@ -94,7 +94,7 @@ public final class CommitRelease implements PeriodicChecks.Check {
   private static void release(SqlSession session) throws JobFailed {
     if (isAvailable(session)) {
       // The name is set in a separate round trip, so that it is visible in pg_stat_activity before
-      // the release can begin.
+      // the release can begin. stopAndAwaitEnd finds unfinished releases by that name.
       session.run("SET application_name = ?", APPLICATION);
       // These statements are sent separately too, because old minor releases refuse two statements
       // in one message on a replication connection.

@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells the operator of a failover that may have lost rows that a subscription had received. A
- * publisher never resends the rows that the old primary had confirmed, even if the new primary
- * lacks them.
+ * publisher never resends the rows that the old primary had confirmed to it, even if the new
+ * primary lacks them.
  *
- * <p>No rows are missing after a restart in place, or if this node received the old primary's
- * shutdown checkpoint. The check runs after the promotion, so clients do not wait for it.
+ * <p>No rows are missing if the primary was only restarted, or if this node received the old
+ * primary's shutdown checkpoint. The check runs after the promotion, so clients do not wait for it.
  */
 public final class SubscriptionGaps implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SubscriptionGaps.class);
@@ -45,8 +45,9 @@ public final class SubscriptionGaps implements PeriodicChecks.Check {
   }
 
   /**
-   * Records the synchronous rule with which a promotion begins. If it requires no standby, every
-   * subscription may have lost rows.
+   * Records whether commits need a synchronous standby under {@code initial}, the setting with
+   * which a promotion begins. If they need none, replication is taken to have been asynchronous, so
+   * every subscription may have lost rows.
    */
   public void promotingUnder(SyncRule initial) {
     promotedAlone = initial.required() == 0;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Warns of a replication client that confirms commits under a node's name (S7). The warning lasts
+ * Warns of a replication client that uses a node's name as its {@code application_name}, so that
+ * PostgreSQL takes it for a synchronous standby and lets it confirm commits (S7). The warning lasts
  * until the real synchronous standbys have those commits too.
  *
  * <p>The client is not disconnected, because it would confirm all waiting commits each time it
@@ -30,8 +31,9 @@ final class TakenNames implements PeriodicChecks.Check {
 
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
-    // A server that Regent has taken over keeps its own synchronous_standby_names until Regent sets
-    // that parameter.
+    // There is nothing to check while Regent names no synchronous standby. A server that Regent has
+    // taken over may still have the operator's own synchronous_standby_names, and the clients in
+    // that list must not be reported.
     if (server.config().dynamic().syncNames().isEmpty()) {
       clear();
       return;

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Detects that the WAL which the witness keeps goes beyond the WAL that the primary still has (D4).
- * The witness then continues on the primary's timeline, so the lost WAL is not recovered, and this
- * check only notifies the operator.
+ * Detects that the witness has received WAL from a primary which that primary no longer has, as
+ * after a restore of its disk from a snapshot (D4). The lost WAL is not recovered from the witness,
+ * which goes on to store the primary's new timeline. This check only notifies the operator.
  */
 public record WitnessLossCheck(ServerContext server, long segmentBytes) {
   /** Compares the end of the witness's WAL with the history of this primary's timeline. */

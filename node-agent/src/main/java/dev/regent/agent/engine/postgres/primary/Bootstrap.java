@@ -63,7 +63,8 @@ public record Bootstrap(ServerContext server) {
     List<String> whole = new ArrayList<>(command);
     for (String setting : RecoveryMinimums.SETTINGS) {
       // Store the user's value in pg_control now. Every later start begins in recovery, which needs
-      // at least the value in pg_control, so a value below initdb's default could not take effect.
+      // at least the value in pg_control. If initdb's default stayed there, a lower value could not
+      // take effect.
       String value = server.settings().extraSettings().get(setting);
       if (value != null) {
         whole.addAll(List.of("-c", setting + "=" + value));

@@ -19,7 +19,8 @@ public interface ManagedPoolers {
 
   /**
    * Has all poolers finish their transactions on this server and begin no others. That lasts until
-   * the server is closed to clients, or until {@link #release}.
+   * the server is closed to clients, until {@link #release}, or at most for {@link
+   * PgBouncers#DEADLINE}.
    *
    * @return a description of a transaction that was still open at the limit
    */

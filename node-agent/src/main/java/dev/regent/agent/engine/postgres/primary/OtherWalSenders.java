@@ -7,9 +7,10 @@ import dev.regent.protocol.NodeId;
 import java.util.List;
 
 /**
- * The WAL senders that a switchover terminates, because a fast shutdown would wait for the WAL
- * sender of a frozen standby. As many synchronous standbys stay connected as the last commits need,
- * since those commits cannot be canceled (S6).
+ * Terminates the WAL senders that a switchover does not need, because a fast shutdown would wait
+ * for the WAL sender of a frozen standby. The {@code receivers} stay connected, and so do enough
+ * synchronous standbys to confirm the last commits. The commit library does not let the shutdown
+ * cancel a commit's wait for that confirmation (S6).
  *
  * @param receivers the standbys that must receive the last WAL
  */

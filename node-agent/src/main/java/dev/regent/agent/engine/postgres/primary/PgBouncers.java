@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Pauses the PgBouncer instances in front of one server during a switchover or a restart, so that
- * their clients wait instead of getting errors.
+ * their clients wait instead of getting errors. This class controls the operator's own instances
+ * through their admin console, and those that Regent runs through {@link ManagedPoolers}.
  *
  * <p><b>Guarantees.</b> No failover waits for PgBouncer. A node resumes the operator's own
  * instances when it becomes the primary, or is the primary when its daemon starts.

@@ -27,10 +27,13 @@ import java.util.Set;
  * Promotes through the guard, onto exactly the timeline that the ledger reserved (S5).
  *
  * <ol>
- *   <li>One reload closes the server to clients and sets the initial synchronous rule.
+ *   <li>One reload closes the server to clients and sets the {@code synchronous_standby_names} with
+ *       which it leaves recovery.
  *   <li>Clients are disconnected, and every complete record that was received is replayed.
- *   <li>Empty history files take up the timelines below the reserved one.
- *   <li>The guard promotes the server, and standby.signal is put back at once (H1).
+ *   <li>An empty history file is created for each unused timeline number below the reserved one, so
+ *       that PostgreSQL skips those numbers.
+ *   <li>The guard promotes the server. The promotion deletes standby.signal, which is put back at
+ *       once so that any later start begins in recovery (H1).
  *   <li>The users' replication slots are recreated, before any client or standby looks for them.
  * </ol>
  *

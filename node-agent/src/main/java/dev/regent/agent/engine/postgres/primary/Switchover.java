@@ -36,14 +36,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The result is the end of the shutdown checkpoint record. The stopped server's pg_control gives
  * the record's start, and the record gives its own length. It is the old primary's last record, so
- * a target with {@code flushed >= end} has all of its WAL.
+ * a target that has flushed up to that end has all of the old primary's WAL.
  *
- * <p><b>Failure modes.</b> After {@code target-unfit}, {@code archiver-behind}, {@code
- * target-lags}, {@code target-silent} and {@code transaction-open}, the primary keeps serving.
- * After {@code stop-bound}, the server is still stopping, and is closed to clients. After {@code
- * stopped-immediately}, it was killed at the time limit, and the target may lack an unknown amount
- * of WAL. After {@code not-streaming}, the server has stopped, but a target at the other site may
- * lack its last WAL.
+ * <p><b>Failure modes.</b> The job's problem code tells what state the server is in. After {@code
+ * target-unfit}, {@code archiver-behind}, {@code target-lags}, {@code target-silent} and {@code
+ * transaction-open}, the primary keeps serving. After {@code stop-bound}, the server is still
+ * stopping, and is closed to clients. After {@code stopped-immediately}, it was killed at the time
+ * limit, and the target may lack an unknown amount of WAL. After {@code not-streaming}, the server
+ * has stopped, but a target at the other site may lack its last WAL.
  */
 public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drain) {
   private static final Logger LOG = LoggerFactory.getLogger(Switchover.class);
@@ -112,9 +112,10 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
   }
 
   /**
-   * Asks a target at the other site for its position, because it does not report to this site's
-   * leader. A shutdown is clean even if the WAL sender has lost its connection, and after a
-   * handover without the last WAL neither site could serve (X2).
+   * Fails unless a target at the other site has received the WAL up to {@code end}. The target is
+   * queried directly, because it does not report to this site's leader. A clean shutdown is no
+   * proof, because it also succeeds if the WAL sender has lost its connection. If this site gave up
+   * the primary role and the target lacked that WAL, neither site could serve (X2).
    */
   private void requireReceived(Peer target, Lsn end) throws JobFailed, IOException {
     if (!server.waits().until(() -> hasReceived(target, end), RECEIPT_STEP, RECEIPT_LIMIT)) {
@@ -304,8 +305,9 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
    * Waits for the target to catch up while the primary still serves, because no server accepts
    * writes between the stop and the end of the target's replay.
    *
-   * <p>The preceding checkpoint has written WAL, which a healthy target acknowledges within a round
-   * trip. This detects a frozen target, which keeps its connection and would delay the shutdown.
+   * <p>The target must then acknowledge the WAL of the preceding checkpoint, which a healthy target
+   * does within a round trip. That test detects a frozen target, which keeps its connection and
+   * would delay the shutdown.
    */
   private void requireTargetNear(Job.StopForSwitchover job) throws JobFailed, IOException {
     if (!server.waits().until(() -> isNear(job), STEP, job.bound())) {

@@ -67,8 +67,9 @@ public record Replay(ServerContext server) {
   }
 
   /**
-   * Returns a measure of progress. It adds the startup process's work to the replay position,
-   * because a single record may take long.
+   * Returns a number that changes while replay makes progress. It adds a counter of the startup
+   * process's resource usage to the replay position, because the position stands still during a
+   * single record that takes long.
    */
   public long done() throws JobFailed {
     return server.lsn("pg_last_wal_replay_lsn()").value()
