@@ -26,13 +26,17 @@ public final class LeaseRules {
   public enum Refusal {
     /** The replica is not a voter, so it neither grants nor renews (V6). */
     NOT_A_VOTER,
-    /** The accepted state does not name this token and session as granted (V2). */
+    /**
+     * The newest ledger entry that the voter has accepted does not name this token and session as
+     * granted (V2).
+     */
     NOT_GRANTED,
     /** Another token, or an unknown one, holds the slot (V1). */
     SLOT_TAKEN,
     /**
-     * The voter has not accepted the timing profile that the request names, or the requested TTL is
-     * above the voter's maximum (V8).
+     * The voter has not accepted the ledger entry that sets the timing profile (a named set of
+     * timings, including the TTL) under which the request is made, or the requested TTL is above
+     * the voter's maximum (V8).
      */
     PROFILE_UNKNOWN
   }
@@ -64,12 +68,14 @@ public final class LeaseRules {
   }
 
   /**
-   * Returns whether this voter may grant the requested TTL. It may do so only if, after any later
-   * restart, it would grant no lease for at least that long (V3, V8). That wait lasts the voter's
-   * maximum TTL. It is not enough that the maximum is high enough now, because it may come from a
-   * proposal that was never committed, which a later entry takes back. The voter must therefore
-   * also have the timing profile of the revision that the request names, or a later one. That
-   * profile is never taken back, because a holder names only committed revisions.
+   * Returns whether this voter may grant the requested TTL. A restarted voter has forgotten its
+   * grants, so it grants no lease to another token for one maximum TTL. That wait must be at least
+   * as long as the requested TTL (V3, V8).
+   *
+   * <p>It is not enough that the voter's maximum TTL is high enough now, because it may come from a
+   * proposal that was never committed, and a later entry may take it back. The request names the
+   * revision at which its timing profile was set, and the voter must also have that profile or a
+   * later one. That profile is never taken back, because a holder names only committed revisions.
    */
   private static boolean allows(DatabaseState state, Message.LeaseTerms terms, Clock clock) {
     return state.profile().filter(known -> !terms.since().isAbove(known.since())).isPresent()
@@ -90,7 +96,8 @@ public final class LeaseRules {
   /**
    * Returns whether the token in the slot is recorded as fenced, which means that its machine is
    * confirmed to be off. Another token may then take the slot before it expires, which is the
-   * exception in V1. The state keeps the fenced token from the next grant until the promotion.
+   * exception in V1. The state names the fenced token only between the grant to its successor and
+   * that successor's promotion.
    */
   private static boolean isFenced(LeaseSlot slot, Phase phase) {
     return phase instanceof Phase.Granted granted

@@ -15,7 +15,9 @@ import java.util.List;
  * which stores entries but does not vote yet (L6).
  *
  * <p>This is the acceptor of Lamport's "Paxos Made Simple", section 2.2, with the whole state as
- * the value.
+ * the value. A candidate for the leadership sends a Prepare, which asks the voter to promise that
+ * it will accept no entry of a lower term. A leader sends an Accept, which asks the voter to store
+ * an entry.
  */
 public final class Acceptor {
   private Acceptor() {}
@@ -110,8 +112,10 @@ public final class Acceptor {
   }
 
   /**
-   * Returns whether the leader's commit position admits this learner as a voter (L6). The learner's
-   * latest entry must name it as a voter, and must have been committed in the leader's own term.
+   * Returns whether this learner becomes a voter when the leader announces {@code committed} as its
+   * newest committed revision (L6). The learner's latest entry must name it as a voter. That entry
+   * must also be known to be committed: it is from the same term as {@code committed}, and not
+   * above it.
    */
   public static boolean isAdmittedBy(Replica replica, Revision committed) {
     return !replica.admitted() && replica.isNamed() && isCommitted(replica, committed);

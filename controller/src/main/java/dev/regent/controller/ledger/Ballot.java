@@ -14,7 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts a candidate's promises and builds a leader's proposals (L3). */
+/**
+ * Counts the promises that a candidate for the leadership has received, and builds a leader's
+ * proposals (L3). A promise is a vote in an election: the voter will accept no entry of a lower
+ * term than the candidate's.
+ */
 public final class Ballot {
   private static final int TURNS_KEPT = 6;
 
@@ -25,7 +29,10 @@ public final class Ballot {
     /** The candidate has no majority yet. */
     record Pending() implements Count {}
 
-    /** The candidate has won, and must continue from the {@code adopted} entry. */
+    /**
+     * The candidate has won, and must continue from the {@code adopted} entry, which is the highest
+     * entry that any of the promising voters had accepted.
+     */
     record Won(Entry adopted) implements Count {}
   }
 
@@ -62,10 +69,11 @@ public final class Ballot {
   }
 
   /**
-   * Adds the revision from which a new term continues to the list of such revisions (see {@link
-   * Entry#turns}). With that list, a voter that returns after a few elections can notice that the
-   * others have lost a committed entry (see {@link Entry#omits}). Only the last few revisions are
-   * kept.
+   * Returns the list of the revisions from which the latest leaders continued the ledger (see
+   * {@link Entry#turns}), extended by that of {@code before}. A voter that returns after a few
+   * elections can see from this list that a leader continued from before an entry that was
+   * committed, which means that the others have lost that entry (see {@link Entry#omits}). Only the
+   * last few revisions are kept.
    */
   private static Optional<List<Revision>> turning(Entry before) {
     List<Revision> turns = new ArrayList<>(before.turns().orElse(List.of()));

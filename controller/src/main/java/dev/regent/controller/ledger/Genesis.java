@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Builds the first ledger entry, as a pure function of the confirmed voters and settings (L6). */
+/**
+ * Builds the first ledger entry, as a pure function of the founding voters and the settings on
+ * which they have agreed (L6).
+ */
 public final class Genesis {
   /** The revision of every genesis entry, 0.1. */
   public static final Revision REVISION = new Revision(Term.ZERO, 1);

@@ -46,19 +46,23 @@ public sealed interface Leadership {
   }
 
   /**
-   * The replica holds a pre-vote: it asks whether a majority would promise, without persisting
+   * The replica holds a pre-vote: it asks whether a majority would vote for it, without persisting
    * anything (L8).
    */
   record Asking(Term term, List<Voter> willing, MonotonicTime until) implements Leadership {}
 
-  /** The replica has persisted its own promise and is collecting those of the others (L1). */
+  /**
+   * The replica stands for election. It has persisted its own vote and is collecting those of the
+   * others. Each vote is a promise to accept no entry of a lower term (L1).
+   */
   record Candidate(Term term, List<Message.Promise> promises, boolean handOver, MonotonicTime until)
       implements Leadership {}
 
   /**
    * The replica has won its term.
    *
-   * @param committed the newest committed entry, or the adopted entry before the first commit
+   * @param committed the newest committed entry. Before this term's first commit, it is the entry
+   *     that the leader adopted at its election: the highest one that its electors had accepted.
    * @param active whether {@code LeaderElected} is committed, so that decisions may follow (L3)
    * @param lastBeat when the leader last sent a heartbeat
    * @param contacts for each voter, the newest heartbeat that it answered

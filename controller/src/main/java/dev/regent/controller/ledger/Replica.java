@@ -21,14 +21,16 @@ import java.util.Optional;
  * The part of the ledger that one voter keeps on disk.
  *
  * @param incarnation identifies this journal. It is absent only before the {@code Created} event.
- * @param promised the highest term that the voter has promised, to {@code promisedTo} (L1)
+ * @param promised the term below which the voter has promised to accept no entry (L1)
+ * @param promisedTo the candidate to which the voter made that promise; empty if the term comes
+ *     from an accepted entry instead
  * @param accepted the highest entry that the voter has accepted (L2)
  * @param confirmed the newest list of founding voters that it confirmed while the ledger was being
  *     formed (L6)
- * @param admitted false for a learner, which only stores Accepts (L6). It also becomes false when
- *     the ledger replaces this incarnation, so that an old copy of the journal needs a new
- *     admission. A voter that was removed stays admitted, because an older voter set may still
- *     count it (M5).
+ * @param admitted false for a learner, which only stores entries (L6). It also becomes false when
+ *     the ledger replaces this incarnation with another, so that an old copy of the journal cannot
+ *     vote. A voter that was removed stays admitted, because an older voter set may still count it
+ *     (M5).
  */
 public record Replica(
     NodeId self,
@@ -87,8 +89,8 @@ public record Replica(
   }
 
   /**
-   * Returns {@code event} as the journal stores it next: without the large settings that this
-   * replica already has (M18).
+   * Returns {@code event} in the form in which it is appended to the journal. An entry's PostgreSQL
+   * settings can be large, so those that this replica already has are left out (M18).
    */
   public JournalEvent abridged(JournalEvent event) {
     return event instanceof JournalEvent.EntryAccepted(var entry)
@@ -119,7 +121,7 @@ public record Replica(
         admitted && (isNamedBy(entry) || entry.state().voters().hasLeft(signature())));
   }
 
-  /** Returns the identity with which this voter signs its votes. */
+  /** Returns the node and the incarnation that identify this voter in its answers. */
   public Voter signature() {
     return new Voter(self, incarnation.orElseThrow(), "");
   }
@@ -185,7 +187,9 @@ public record Replica(
   }
 
   /**
-   * Returns whether the high-water mark belongs to this incarnation. Any other mark is irrelevant.
+   * Returns whether the high-water mark belongs to this incarnation. The mark records the voter's
+   * highest promise and entry outside the journal, so that a rollback of the journal can be
+   * detected. The mark of any other incarnation is irrelevant.
    */
   public boolean isOfLife(HighWaterMark mark) {
     return incarnation.filter(mark.incarnation()::equals).isPresent();

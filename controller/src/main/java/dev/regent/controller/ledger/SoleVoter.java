@@ -17,8 +17,9 @@ import java.util.Optional;
  */
 public final class SoleVoter {
   /**
-   * How many terms are skipped. The lost voters may have held elections that the survivor missed,
-   * and their agents obey only a higher revision than their last one (L5).
+   * How many terms are skipped. The lost voters may have held elections that the survivor missed.
+   * An agent obeys no Instruction with a lower revision than the last one that it obeyed (L5), so
+   * the new term must be above the terms of those elections.
    */
   private static final long SKIPPED_TERMS = 1000;
 

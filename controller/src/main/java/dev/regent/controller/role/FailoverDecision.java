@@ -93,9 +93,9 @@ public final class FailoverDecision {
   /**
    * Returns why the holder can no longer serve under this token, regardless of PostgreSQL's state.
    *
-   * <p>Three things count: silence at a majority of the voters, a report from the holder's own node
-   * that its session or its lease has ended, and a long absence of its daemon (R1, G6). It is not
-   * enough that the leader cannot reach the holder.
+   * <p>Three things count: a majority of the voters has stopped receiving its lease renewals, its
+   * own node reports that its session or its lease has ended, or its daemon has been absent for a
+   * long time (R1, G6). It is not enough that the leader cannot reach the holder.
    */
   static Optional<RevokeReason> lostHolder(RoleView view, Token token, Session holder) {
     Optional<NodeReport> report = view.fresh(holder.node());
@@ -120,8 +120,8 @@ public final class FailoverDecision {
   /** Returns the reason if the primary's agent reports that PostgreSQL is not writable (R1, R5). */
   private static Optional<RevokeReason> notWritable(NodeReport report) {
     return switch (report.postgres().status()) {
-      // A postmaster that does not answer yet is not known to be down. The holder has its own
-      // timeout for this case.
+      // A postmaster that does not answer yet is not known to be down. If it does not become
+      // writable in time, the holder itself stops renewing the lease.
       case PRIMARY, STARTING -> Optional.empty();
       case STALLED -> Optional.of(RevokeReason.POSTGRES_STALLED);
       case UNRESPONSIVE -> Optional.of(RevokeReason.POSTGRES_UNRESPONSIVE);
@@ -130,9 +130,9 @@ public final class FailoverDecision {
   }
 
   /**
-   * Returns a reason to revoke if a restart in place has taken longer than the setting {@code
-   * restart-first} allows, and a standby can take over (R5). If that setting is zero, this limit
-   * does not apply.
+   * Returns a reason to revoke if a restart in place, in which the primary keeps its lease while
+   * its PostgreSQL restarts, has taken longer than the setting {@code restart-first} allows, and a
+   * standby can take over (R5). If that setting is zero, this limit does not apply.
    */
   private static Optional<RevokeReason> firstRestartEnded(RoleView view, Phase.Granted granted) {
     Duration first = view.settings().timings().restartFirst();

@@ -50,8 +50,9 @@ final class GrantDecision {
   }
 
   /**
-   * Returns the reports that answer this round of requests. Only such a report promises that the
-   * node has disconnected its WAL receiver (S2).
+   * Returns the reports that answer the leader's current request for reports, which it made after
+   * the revocation. Only such a report promises that the node has disconnected its WAL receiver
+   * (S2).
    */
   private static List<NodeReport> answers(RoleView view, LeaderMemory.ReportRound round) {
     return Succession.running(view).stream()
@@ -64,7 +65,10 @@ final class GrantDecision {
         .toList();
   }
 
-  /** Returns whether a live node that might be a better candidate has yet to answer. */
+  /**
+   * Returns whether a live node that might be a better candidate has yet to answer, or has yet to
+   * fetch the WAL that the witness keeps.
+   */
   private static boolean isWorthWaiting(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     LeaderMemory.ReportRound round = view.leaderMemory().round().orElseThrow();
@@ -81,8 +85,9 @@ final class GrantDecision {
   }
 
   /**
-   * Returns whether the requested target's server is restarting. PostgreSQL 12 must restart to
-   * disconnect its WAL receiver, so the node's answer is still to come.
+   * Returns whether the server of the requested target, the node that was named as the next
+   * primary, is restarting. PostgreSQL 12 must restart to disconnect its WAL receiver, so the
+   * node's answer is still to come.
    */
   private static boolean isRestartingTarget(Phase.Revoked revoked, NodeReport report) {
     return revoked.prefers(report.session().node())

@@ -150,8 +150,9 @@ public final class Instructions {
   }
 
   /**
-   * Returns the synchronous rule for the time of a promotion. In the synchronous modes it blocks
-   * all commits, because the new primary must not acknowledge writes that S does not cover (S4).
+   * Returns the rule from which {@code synchronous_standby_names} is set during a promotion. In the
+   * synchronous modes it blocks all commits, because until the promotion is committed in the
+   * ledger, a failover would not know which standbys have the new primary's writes (S4).
    */
   private static SyncRule initial(DatabaseState state) {
     return state.mode() == ProtectionMode.PERFORMANCE ? SyncRule.NONE : SyncRule.BLOCK;
@@ -173,8 +174,9 @@ public final class Instructions {
   }
 
   /**
-   * Tells a node to follow the holder. Another session on the holder's own node cannot follow it,
-   * so that session only stands by (H3). So does a node that has yet to undo a restore (B4).
+   * Tells a node to follow the holder. In two cases the node is told to stay in recovery without
+   * following any primary: if it is the holder's own node in another session (H3), and if it has
+   * yet to put its own data directory back after an abandoned restore (B4).
    */
   private static Desired follow(DatabaseState state, Session holder, NodeId node) {
     if (holder.node().equals(node) || Succession.isUndoingRestore(state, node)) {
@@ -212,11 +214,14 @@ public final class Instructions {
    * Returns how a diverged standby may be repaired. A member of S keeps its data directory, and
    * must leave S before it is rewound (S2).
    *
-   * <p>In {@code protection} mode, a member that is needed for k stays in S even if it cannot
-   * stream. It would then never be repaired, and never confirm commits again, so in this mode a
-   * diverged member may be reinitialized. Suppose that S = {b} and k = 1, and b is promoted but
-   * loses its lease before {@code Promoted} is committed. Node a is then granted as the last
-   * promoted node, and waits (R6) for b, which is ahead on a timeline of its own.
+   * <p>In {@code protection} mode, a member stays in S even if it cannot stream, as long as S would
+   * have fewer than k members without it. It would then never be repaired, and never confirm
+   * commits again, so in this mode a diverged member may be reinitialized.
+   *
+   * <p>For example, a is the primary, S = {b} and k = 1. In a failover, b is promoted but loses its
+   * lease before {@code Promoted} is committed. The role goes back to a, which admits no clients
+   * until b has confirmed its WAL (R6). But b cannot stream from a, because it is on a timeline of
+   * its own.
    */
   private static Remedy remedy(DatabaseState state, NodeId node) {
     if (!state.sync().contains(node)) {

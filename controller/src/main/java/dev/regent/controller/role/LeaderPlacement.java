@@ -57,9 +57,10 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Transfers the leadership if the leader has had no two-way contact with the primary's agent for
-   * the suspect time (or longer under the profile {@code lan}), although a majority does not
-   * suspect the primary (R1). The successor is a voter that has such contact (R7).
+   * Transfers the leadership if the leader has lost two-way contact with the primary's agent,
+   * although a majority of the voters does not consider the primary failed (R1). The contact must
+   * have been missing for as long as Regent waits for a report ({@code LeaseTimings.patience()}).
+   * The successor is a voter that has such contact (R7).
    */
   private static Optional<RoleDecision> outOfTouch(RoleView view) {
     Optional<NodeId> primary = holder(view);
@@ -97,8 +98,9 @@ public final class LeaderPlacement {
   }
 
   /**
-   * Returns whether the primary receives acknowledgments from some voters but not from this one. A
-   * primary without a lease gives no such information.
+   * Returns whether some voters' acknowledgments of lease renewals reach the primary, but this
+   * voter's do not. The result is false if the primary receives none at all, as when it has no
+   * lease.
    */
   private static boolean isUnheard(RoleView view, NodeId primary, NodeId voter) {
     return view.fresh(primary)
@@ -153,8 +155,9 @@ public final class LeaderPlacement {
 
   /**
    * Transfers the leadership to a witness, so that losing the primary's machine does not also lose
-   * the leader. A witness that has given up the leadership avoids leading for three election
-   * timeouts on its own clock (R7), so this leader waits for four after the last committed entry.
+   * the leader. The witness may itself have just given up the leadership, and then declines to lead
+   * for three election timeouts on its own clock (R7). This leader therefore waits until four
+   * election timeouts have passed since the last committed entry.
    */
   private static Optional<RoleDecision> preferWitness(RoleView view, List<NodeId> order) {
     NodeId first = order.getFirst();

@@ -53,8 +53,9 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Returns whether the node's server runs in its role. A task ends only then, because an agent
-   * reports a restart as done when the server has stopped, before it starts again.
+   * Returns whether the node's server runs in its role. An ordered task, such as a restart or a
+   * reinitialization, ends only then. The agent's word is not enough, because it reports a restart
+   * as done when the server has stopped, before it starts again.
    */
   private static boolean isRunning(RoleView view, NodeReport report) {
     return report.session().node().equals(view.serving().holder().node())
@@ -63,8 +64,9 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Completes the addition of a voter once the new voter is voting and has waited long enough to
-   * know the state of its lease slot (V3). The former voter set is then no longer needed (M2).
+   * Completes the addition of a voter once the new voter is voting, and its initial wait is over.
+   * During that wait it cannot yet be relied on to grant a lease or to notice a failed primary
+   * (V3). Until the addition is complete, a majority of the former voter set can decide too (M2).
    */
   private static Optional<LedgerEvent> settle(RoleView view) {
     List<Voter> former = view.state().voters().former().orElse(List.of());
@@ -166,8 +168,8 @@ final class MemberChangeDecision {
   }
 
   /**
-   * Returns whether the node's server has stopped. A silent node counts as stopped, and is retired
-   * when it is next heard from (M10).
+   * Returns whether the node's server has stopped. A silent node counts as stopped, and is told to
+   * stop its server when it is next heard from (M10).
    */
   private static boolean hasLetGo(RoleView view, NodeId node) {
     return view.fresh(node)

@@ -93,8 +93,9 @@ final class PromotionDecision {
   }
 
   /**
-   * Returns whether the report shows a new promotion. A restart in place keeps its token, so the
-   * previous promotion under that token must not count.
+   * Returns whether the report shows a new promotion. A primary that restarts without giving up its
+   * lease starts in recovery and is promoted again under the same token, so the previous promotion
+   * under that token must not count.
    */
   private static boolean isNew(RoleView view, NodeReport.Promoted done) {
     return view.state()
@@ -120,15 +121,17 @@ final class PromotionDecision {
   /**
    * Returns the synchronous set after a promotion (S4). It is the old S without the new primary and
    * with k - 1, or unchanged if the new primary was not in S. If too few members are available and
-   * the mode lets the primary continue alone, k is 0. It is also 0 in the two cases below.
+   * the mode lets the primary continue alone, k is 0. It is also 0 if a restored backup is
+   * promoted, or if the witness is in S and the primary's node or major version changes.
    */
   static SyncSet syncAfter(RoleView view, NodeId primary) {
     if (view.state().isSwitchingToRestore()) {
-      // No standby has the restored history yet (B5).
+      // The new primary was restored from a backup, and no standby has that history yet (B5).
       return SyncSet.ALONE;
     }
     if (view.state().countedWitness().isPresent() && !continuesHistory(view, primary)) {
-      // The witness may lack commits that only the new primary has (N8, N11).
+      // The witness's WAL comes from the previous primary, so it may lack commits that only the new
+      // primary has (N8, N11).
       return SyncSet.ALONE;
     }
     SyncSet next = view.state().sync().without(List.of(primary));

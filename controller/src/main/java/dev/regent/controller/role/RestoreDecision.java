@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the steps from an accepted restore to the promotion of its copy, or back to the old
- * history (B3, B4). The copy is the data directory that the restoring node has recovered from a
+ * Decides the steps of a point-in-time restore after an operator has accepted its result (B3, B4).
+ * They end with the promotion of the copy or, after a failure, with a return to the data from
+ * before the restore. The copy is the data directory that the restoring node has recovered from a
  * backup, beside its own.
  */
 final class RestoreDecision {

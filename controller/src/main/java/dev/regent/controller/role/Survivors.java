@@ -14,8 +14,9 @@ public final class Survivors {
 
   /**
    * Returns the running standbys that a waiting failover cannot promote, because they may lack
-   * acknowledged writes (S2). The list is empty if one of them can be promoted safely. The result
-   * is only for display, and no decision depends on it.
+   * acknowledged writes (S2). The list is empty if one of them can be promoted safely, or if a node
+   * is fetching the WAL that the witness keeps. The result is only for display, and no decision
+   * depends on it.
    */
   public static List<NodeId> mayLackWrites(RoleView view) {
     if (!(view.state().phase() instanceof Phase.Revoked revoked)
@@ -23,7 +24,8 @@ public final class Survivors {
       return List.of();
     }
     List<NodeReport> running = Succession.running(view);
-    // An operator must not be advised to accept a loss that the witness's WAL is about to prevent.
+    // A node that is fetching the witness's WAL is about to get the missing writes, so an operator
+    // must not be advised to accept their loss.
     boolean isFetching = FetchWait.fetching(view).findAny().isPresent();
     return GrantDecision.candidates(view, revoked, running).isEmpty() && !isFetching
         ? running.stream().map(report -> report.session().node()).toList()

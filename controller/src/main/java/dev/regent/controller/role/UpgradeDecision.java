@@ -26,8 +26,8 @@ final class UpgradeDecision {
   private UpgradeDecision() {}
 
   /**
-   * Decides for an upgrade that is neither committed nor aborted yet. No automatic failover happens
-   * during that time.
+   * Decides the next step from the time when the primary begins to stop for the upgrade, until the
+   * change of version is committed or aborted. No automatic failover happens during that time.
    */
   static RoleDecision decide(RoleView view, Upgrade upgrade) {
     return switch (view.state().phase()) {
@@ -51,8 +51,9 @@ final class UpgradeDecision {
             .flatMap(NodeReport::stopped)
             .filter(stop -> stop.token().equals(stopping.token()))
             .map(stop -> new WalPosition(stopping.timeline(), stop.shutdownCheckpointEnd()));
-    // In an online upgrade, the primary reports its stop only when every server of the other
-    // version has all changes (U8).
+    // In an online upgrade, each data node also runs a server of the other major version, which
+    // replicates the primary's changes. The primary reports its stop only when all of those servers
+    // have all changes, so nothing remains to be checked (U8).
     if (end.isPresent() && upgrade.online().isPresent()) {
       return new RoleDecision.Propose(new UpgradeEvent.Committed());
     }
@@ -70,8 +71,9 @@ final class UpgradeDecision {
   }
 
   /**
-   * Returns whether every standby has the WAL up to {@code end}. A standby that lacked some would
-   * still stream after the upgrade, but would have wrong rows (U2).
+   * Returns whether every standby has the WAL up to {@code end}. Each standby reuses its own data
+   * files in the new version, which cannot replay the old version's WAL. A standby that lacked some
+   * WAL would therefore stream normally after the upgrade, but would have wrong rows (U2).
    */
   private static boolean allStandbysHave(RoleView view, NodeId primary, WalPosition end) {
     return view.dataNodes().stream()
@@ -170,9 +172,10 @@ final class UpgradeDecision {
   }
 
   /**
-   * Returns whether the grant waits for the online upgrade's source, the primary from which the
-   * other version replicates. After a canceled switch, the source gets time to start again, because
-   * any other primary would end the upgrade (U7).
+   * Returns whether the grant waits for the source of an online upgrade, which is the primary from
+   * which the servers of the other major version replicate. After a switch to that version was
+   * canceled, the source gets time to start again, because the promotion of any other node would
+   * end the upgrade (U7).
    */
   static boolean waitsForSource(RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
     Duration waited = view.now().since(view.leaderMemory().phaseSince());

@@ -16,11 +16,14 @@ public final class FetchWait {
   private FetchWait() {}
 
   /**
-   * Returns whether a failover that an operator has forced should wait for a fetch. Without the
-   * wait, the old primary would be granted again, or an accepted loss would discard commits that
-   * the witness has. The wait ends when the fetch fails, when the fetching node is silent, or when
-   * that node has not received its Instruction within the time that Regent waits for a report
-   * ({@code LeaseTimings.patience()}).
+   * Returns whether a failover that an operator has forced should wait for a node to fetch the
+   * witness's WAL. Until then, that node may not be a candidate. Without the wait, the role would
+   * therefore go back to the old primary or, if the operator has accepted data loss, to a node that
+   * lacks commits that the witness has.
+   *
+   * <p>The wait ends when the fetch fails, when the fetching node is silent, or when that node has
+   * not received its Instruction within the time that Regent waits for a report ({@code
+   * LeaseTimings.patience()}).
    */
   public static boolean isWorthwhile(
       RoleView view, Phase.Revoked revoked, List<NodeReport> answers) {
@@ -36,8 +39,8 @@ public final class FetchWait {
   }
 
   /**
-   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so the
-   * fetch is over only when the agent's probe has seen that server again.
+   * Returns the nodes that are fetching or about to. A fetch restarts the node's server, so it
+   * counts as over only when the node reports that server as a consistent standby again.
    */
   public static Stream<NodeReport> fetching(RoleView view) {
     return view.dataNodes().stream()
@@ -64,7 +67,10 @@ public final class FetchWait {
         && report.cut().filter(cut -> cut.revision().equals(view.revision())).isPresent();
   }
 
-  /** Returns whether the operator asked for this node, or for any node but the old primary. */
+  /**
+   * Returns whether this node is the target that the operator named. If the operator named none,
+   * every node but the old primary qualifies.
+   */
   private static boolean isWanted(Phase.Revoked revoked, NodeReport report) {
     NodeId node = report.session().node();
     return revoked.preferred().map(node::equals).orElse(!node.equals(revoked.holder().node()));

@@ -51,9 +51,10 @@ public final class FirstGrant {
   }
 
   /**
-   * Adopts a running primary, by starting the new cluster in a pause (H6). A node that was paused
-   * before the ledger was formed runs a server that must keep running. Regent must not touch that
-   * server until its guard is armed, that is, enforces the lease.
+   * Takes over a primary that was running before Regent, by starting the new cluster in a pause
+   * (H6). Such a server is recognized by its node having been paused before the ledger was formed.
+   * It must keep running, so Regent must not touch it until its guard is armed, that is, enforces
+   * the lease.
    */
   private static RoleDecision pauseOver(List<NodeReport> holding) {
     List<SystemId> systems =
@@ -100,8 +101,9 @@ public final class FirstGrant {
   }
 
   /**
-   * Returns whether the node still runs the data directory that a major upgrade has replaced. The
-   * survivor of a disaster recovery may not have switched to its upgraded directory yet (U4).
+   * Returns whether the node still runs the data directory that a major upgrade has replaced. A
+   * first grant also follows a disaster recovery ({@code regent recover}), and the surviving node
+   * may not have switched to its upgraded directory yet (U4).
    */
   private static boolean isOld(RoleView view, NodeReport report) {
     return view.state()

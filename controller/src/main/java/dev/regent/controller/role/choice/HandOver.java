@@ -37,9 +37,9 @@ public final class HandOver {
   }
 
   /**
-   * Returns whether this node held the revoked grant. Such a node may be on a new timeline, from a
-   * promotion that was never committed. That timeline is acceptable, because it began at the end of
-   * the other site's WAL.
+   * Returns whether this node was granted the primary role, and that grant has just been revoked.
+   * Such a node may be on a new timeline, from a promotion that was never committed. That timeline
+   * is acceptable, because it began at the end of the other site's WAL.
    */
   private static boolean wasGranted(RoleView view, NodeReport report) {
     return view.state().phase() instanceof Phase.Revoked revoked

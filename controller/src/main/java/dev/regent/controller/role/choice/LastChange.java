@@ -7,9 +7,9 @@ public final class LastChange {
   private LastChange() {}
 
   /**
-   * Returns whether the voters may change. No addition of a voter may be incomplete, and one
-   * maximum TTL must have passed since the last entry, so that no lease is still counted in an
-   * earlier voter set (L7).
+   * Returns whether the voters may change. The last added voter must have begun to vote. One
+   * maximum TTL must also have passed since the last entry, so that every lease that a majority of
+   * an earlier voter set granted has expired or been renewed (L7).
    */
   public static boolean mayChangeVoters(RoleView view) {
     return !view.state().voters().isOpen() && isLongAgo(view);

@@ -16,8 +16,10 @@ public final class PauseDecision {
   private PauseDecision() {}
 
   /**
-   * Returns the grant that ends a pause. It goes to the node with the only writable server, or
-   * otherwise to the last promoted node.
+   * Returns the grant that ends a pause. It goes to the node with the only writable server, or to
+   * the last promoted node if no server is writable. The result is empty if several servers are
+   * writable, if the writable one is a replaced primary ({@link #isDeposed}), or if the chosen node
+   * does not report.
    */
   public static Optional<LedgerEvent.ResumeRequested> request(RoleView view) {
     List<NodeReport> writable =
@@ -68,9 +70,11 @@ public final class PauseDecision {
   }
 
   /**
-   * Returns whether a resume may set the maximum TTL now (V3). If the value changes, no lease under
-   * the old TTL may be left. The voters that have accepted the pause are a majority and grant no
-   * new lease, so it is enough that the leases from before the pause have expired.
+   * Returns whether a resume may set the maximum TTL now. That is the longest time for which a
+   * voter grants a lease, and a restarted voter waits for that long to outlast the grants that it
+   * has forgotten (V3). If the value changes, no lease under the old TTL may therefore be left. The
+   * voters that have accepted the pause are a majority and grant no new lease, so it is enough that
+   * the leases from before the pause have expired.
    */
   public static boolean mayTakeTtl(RoleView view) {
     return nextTtl(view).equals(view.ttl()) || isLeaseOver(view);
@@ -86,9 +90,10 @@ public final class PauseDecision {
   }
 
   /**
-   * Returns the maximum TTL after the resume. If a timing profile is set and the old lease may not
-   * be over yet, the maximum stays as it is, because a profile works under any higher maximum TTL
-   * (V8).
+   * Returns the maximum TTL after the resume, which is normally the TTL of the timings in force. If
+   * an operator has set those timings with {@code regent set-profile} and the old lease may not be
+   * over yet, the maximum stays as it is. Such timings also work under a maximum that is higher
+   * than their TTL (V8).
    */
   private static Duration nextTtl(RoleView view) {
     return view.state().profile().isPresent() && !isLeaseOver(view)
@@ -111,7 +116,8 @@ public final class PauseDecision {
 
   /**
    * Completes the resume once the holder has its lease and its guard enforces it. If the holder's
-   * session or token has ended, the resume is requested again (trace T30).
+   * session or token has ended, as after a restart of its guard, the resume could never complete,
+   * so it is requested again (trace T30 in docs/internals/safety.md).
    */
   public static RoleDecision whileResuming(RoleView view, Phase.Resuming resuming) {
     Optional<NodeReport> report = view.fresh(resuming.holder().node());

@@ -14,8 +14,8 @@ public enum Reason {
   /** The first grant is waiting for a data directory to reach a consistent state. */
   WAITING_FOR_RECOVERY,
   /**
-   * A running server is being adopted, but not exactly one server is writable, or that server is
-   * not paused or has no known position yet (H6).
+   * A new cluster is taking over a primary that is already running, but not exactly one server is
+   * writable, or that server's node is not paused, or its WAL position is not known yet (H6).
    */
   WAITING_FOR_RUNNING_PRIMARY,
   /** A node is still creating the database. */

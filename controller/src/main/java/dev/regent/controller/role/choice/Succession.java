@@ -73,7 +73,7 @@ public final class Succession {
 
   /**
    * Returns the reports of the nodes whose answer would count: consistent standbys of this database
-   * that are not undoing a restore.
+   * that have their own data directory in place (see {@link #isUndoingRestore}).
    */
   public static List<NodeReport> running(RoleView view) {
     return view.dataNodes().stream()
@@ -85,8 +85,9 @@ public final class Succession {
 
   /**
    * Applies the rule. In the synchronous modes, the last promoted node needs no other answer (see
-   * {@link Candidates#isLastPromoted}). Members of S are candidates once enough of them have
-   * answered, because until then each member might lack a write that another confirmed.
+   * {@link Candidates#isLastPromoted}). Members of S are candidates once |S| - k + 1 of them have
+   * answered. Each write is on k members, so only then is it certain that one of those that
+   * answered has every write.
    */
   private static List<NodeReport> rule(
       RoleView view, NodeId holder, List<NodeReport> answers, Predicate<NodeReport> hasWitnessWal) {
@@ -117,8 +118,10 @@ public final class Succession {
   }
 
   /**
-   * Returns the nodes that are candidates because they have fetched the witness's WAL, which counts
-   * as the witness's answer (N4). Such a node must not be behind any member of S that has answered.
+   * Returns the nodes that are candidates because they have fetched the WAL that the witness keeps.
+   * The witness cannot be promoted, so as a member of S it answers through such a node, and counts
+   * as one of the required answers (N4). The node must not be behind any member of S that has
+   * answered.
    */
   private static List<NodeReport> throughWitness(
       SyncSet sync, List<NodeReport> fetched, List<NodeReport> members) {

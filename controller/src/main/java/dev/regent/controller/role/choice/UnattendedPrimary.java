@@ -10,8 +10,9 @@ import java.time.Duration;
 /** Decides about a primary whose guard renews the lease while its daemon is away (G6, G7). */
 public final class UnattendedPrimary {
   /**
-   * How long the primary may serve without reports if Akka Cluster has downed its daemon. Otherwise
-   * it may serve twice as long. A daemon can need 30 s to restart on an overloaded machine.
+   * How long the primary may serve without reports if Akka Cluster has downed its daemon, that is,
+   * removed it from its members. Otherwise it may serve twice as long. A daemon can need 30 s to
+   * restart on an overloaded machine.
    */
   static final Duration GRACE = Duration.ofSeconds(60);
 

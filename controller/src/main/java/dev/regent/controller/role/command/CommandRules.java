@@ -41,7 +41,10 @@ public final class CommandRules {
     /** Nothing is changed; the refusal says why. */
     record Refuse(CommandResult.Refused refusal) implements Settled {}
 
-    /** The leader first records the current members, and then decides the command again (M8). */
+    /**
+     * The command changes a node, but so far only the configuration files list the nodes. The
+     * leader first records them in the ledger, and then decides the command again (M8).
+     */
     record RecordFirst(LedgerEvent then) implements Settled {}
 
     /** The leader proposes this event unless a data node rejects the settings (M14). */
@@ -67,8 +70,9 @@ public final class CommandRules {
   }
 
   /**
-   * Returns an obstacle if the command needs a newer ledger format and a node is silent. That node
-   * might not have told the leader that it can read the format (M17).
+   * Returns an obstacle if the command needs a newer format of the ledger's records, and a node is
+   * silent. The leader starts to use a format only after the nodes have told it that they can read
+   * it, and the silent node might not have done so (M17).
    */
   private static Optional<String> unconfirmedFormat(RoleView view, Command command) {
     boolean isNew = command.format() >= Format.SCHEDULE && command.format() > view.state().format();
@@ -212,8 +216,9 @@ public final class CommandRules {
   }
 
   /**
-   * Returns the token that the cluster is waiting for this node to release. A resuming primary is
-   * never revoked automatically (H6), so only an operator can end the resume of a node that died.
+   * Returns the token that the cluster is waiting for this node to release. That includes the token
+   * of a node that is taking the lease again at the end of a pause. Such a token is never revoked
+   * automatically (H6), so if the node dies, only an operator can end the wait.
    */
   private static Optional<Token> awaited(Phase phase, NodeId node) {
     return switch (phase) {
@@ -265,7 +270,10 @@ public final class CommandRules {
     return view.state().voters().of(voter.node()).filter(old -> !old.isSame(voter)).isPresent();
   }
 
-  /** Proposes a change to a member. The ledger must record the members first (M8). */
+  /**
+   * Proposes a change to a node. If so far only the configuration files list the nodes, the ledger
+   * must record them first (M8).
+   */
   static Verdict ofMember(RoleView view, LedgerEvent event) {
     return view.state().members().isEmpty()
         ? new Verdict.RecordFirst(event)

@@ -21,8 +21,8 @@ import java.util.Optional;
  * Checks the commands that begin and end a drain, and starts the switchover of a drained primary
  * (Z6).
  *
- * <p>A drained node remains a candidate in a failover, so {@link Succession} does not know about
- * drains.
+ * <p>A drained node remains a candidate in a failover, so {@link Succession}, which determines the
+ * candidates, does not know about drains.
  */
 public final class DrainRules {
   private DrainRules() {}

@@ -119,8 +119,12 @@ public final class MemberRules {
   }
 
   /**
-   * Returns whether protection mode cannot do without this standby. The witness stands in only
-   * during a temporary absence, so a standby must remain that can confirm commits again afterwards.
+   * Returns whether commits in protection mode would wait if this standby stopped confirming them.
+   * A witness that keeps WAL can confirm commits in place of a standby, but it is meant to do so
+   * only until a standby is back. It therefore counts only if some standby can confirm commits
+   * again later, for example after its maintenance.
+   *
+   * @param next the node's options after the command, or empty if the node is being removed
    */
   private static boolean wouldStall(RoleView view, NodeId node, Optional<NodeTags> next) {
     DatabaseState state = view.state();
@@ -150,8 +154,8 @@ public final class MemberRules {
             && view.settings().nodes().stream()
                 .allMatch(other -> other.equals(node) || view.state().zone(other).isEmpty());
     // Commits may wait for more standbys than the operator asked for, so that each commit is in two
-    // zones (Z2). The last node keeps its zone until that number has fallen again, because the rule
-    // that lowers it does not run in a cluster without zones.
+    // zones (Z2). The rule that lowers that number again does not run in a cluster without zones.
+    // The only node that still has a zone must therefore keep it until the number has fallen.
     if (isLast && view.state().syncRule().required() > view.wantedConfirmations()) {
       return refuse(
           Kind.CONFLICT,

@@ -16,8 +16,8 @@ final class OrderRules {
   private OrderRules() {}
 
   /**
-   * Decides the command. It is refused if its signer had not seen the latest order on the same
-   * subject, because a signed order replaces that one and would undo it.
+   * Decides the command. It is refused if its signer had not seen the latest order for the same
+   * setting, because the new order replaces that one and would undo it.
    */
   static Verdict decide(RoleView view, OrderCommand command) {
     long stored = OrderChange.lastNumber(view.state(), command.signed().order().subject());

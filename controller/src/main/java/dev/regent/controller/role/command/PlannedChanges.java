@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a planned change waits because of what Akka Cluster reports (R8).
+ * Decides whether a planned change, such as a switchover or a restart, waits because of what Akka
+ * Cluster reports (R8).
  *
  * <p>The leader's own heartbeats show only the leader's links. Akka's members watch each other, so
  * they also expose a broken link between two other nodes. Every wait here has a limit, after which
@@ -45,8 +46,9 @@ public final class PlannedChanges {
   }
 
   /**
-   * Returns why this node delays planned changes. A downed node that the leader does not hear from
-   * delays nothing: it is gone, so waiting would not help.
+   * Returns why this node delays planned changes. If Akka has downed the node, that is, removed it
+   * from its members, and the leader does not hear from it either, it delays nothing: it is gone,
+   * so waiting would not help.
    */
   private static Optional<String> obstacle(RoleView view, NodeId node, Membership.Status status) {
     Optional<String> what =

@@ -31,8 +31,9 @@ public final class PoolerRules {
   }
 
   /**
-   * Merges a command's plan with the current one. A command that sets or removes the address keeps
-   * the pool size unless it names one, and any other command keeps the address.
+   * Merges the pooler settings of a command with the current ones. A command that sets or removes
+   * the pooler's address keeps the current pool size, unless it names a new size. Any other command
+   * keeps the current address.
    */
   public static PoolerPlan merged(
       PoolerPlan wanted, boolean removesAddress, Optional<PoolerPlan> current) {

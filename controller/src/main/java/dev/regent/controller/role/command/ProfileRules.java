@@ -14,7 +14,10 @@ import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Checks a command that changes the timing profile of a running cluster (V8). */
+/**
+ * Checks a command that changes the timing profile of a running cluster (V8). A profile, such as
+ * {@code fast} or {@code lan}, is a named set of timings that includes the TTL of the lease.
+ */
 final class ProfileRules {
 
   private ProfileRules() {}

@@ -53,9 +53,9 @@ public final class RestoreRules {
   }
 
   /**
-   * Refuses a second restore, with three exceptions: a failed restore may be replaced, so may one
-   * whose node has stopped reporting before it was accepted, and one that is ready may get a new
-   * target.
+   * Refuses a second restore, with three exceptions. A failed restore may be replaced. So may a
+   * restore that the operator has not accepted yet, if its node has stopped reporting. Finally, a
+   * copy that has reached its recovery target may get a new target.
    */
   private static Optional<Verdict> obstacle(
       RoleView view, Restore current, Command.StartRestore order) {
@@ -202,10 +202,14 @@ public final class RestoreRules {
   }
 
   /**
-   * Starts the switch to the copy if the timeline reserved for the copy is still the highest. If a
-   * failover has reserved a higher one in the meantime, the restore is accepted again with a new
-   * timeline. The copy's promotion would otherwise skip the failover's timeline, and archive an
-   * empty history file over that timeline's real one (B2).
+   * Starts the switch to the copy, which has ended its recovery on the timeline that was reserved
+   * when the operator accepted the restore. If a failover has reserved a higher timeline in the
+   * meantime, the restore is accepted again instead, so that the copy first moves to a timeline
+   * above that one.
+   *
+   * <p>Without that step, the copy's promotion would have to skip the number of the failover's
+   * timeline. Regent makes PostgreSQL skip a number by giving it an empty history file, and that
+   * file would be archived over the real one (B2).
    */
   private static LedgerEvent prepared(
       RoleView view, NodeId node, Restore.Accepted accepted, RestoreProgress.Prepared prepared) {

@@ -26,7 +26,10 @@ public final class ScheduleRules {
 
   private ScheduleRules() {}
 
-  /** Returns whether no change of primary is under way, which an additional entry would delay. */
+  /**
+   * Returns whether a primary serves or the cluster is paused. At other times a change of primary
+   * may be under way, and an additional ledger entry would delay it.
+   */
   public static boolean isSettled(RoleView view) {
     return view.state().phase() instanceof Phase.Primary
         || view.state().phase() instanceof Phase.Paused;
@@ -92,8 +95,10 @@ public final class ScheduleRules {
   }
 
   /**
-   * Checks a command that is due. It is refused if it would stop a node that has become the primary
-   * since it was scheduled.
+   * Checks a command that is due. If the primary has changed since the command was scheduled, two
+   * commands are refused, because they would stop a primary that the operator did not mean: a
+   * switchover that names neither a target nor a zone, and a restart of the node that is now the
+   * primary.
    */
   public static Verdict due(RoleView view, Scheduled scheduled) {
     Optional<NodeId> primary = view.state().lastPromoted().map(Promotion::node);

@@ -54,8 +54,9 @@ public final class SettingsRules {
   }
 
   /**
-   * Decides a change of signed settings. They replace all settings, so the command is refused if
-   * the settings have changed since its signer read them.
+   * Decides a change of settings that comes with a signed copy of all resulting settings. That copy
+   * replaces the stored settings as a whole, so the command is refused if they have changed since
+   * its signer read them.
    */
   static Verdict decide(RoleView view, Command.Signed order) {
     Revision since = view.state().serverSettings().orElse(ServerSettings.NONE).since();

@@ -74,9 +74,9 @@ public final class SiteRules {
   private static Verdict begin(RoleView view) {
     boolean isNew = view.state().phase() instanceof Phase.Vacant;
     if (!isNew && view.settings().site().filter(site -> site.number() != 1).isPresent()) {
-      // A running cluster would start as the active site 2 in epoch 2, which deposes a site 1 that
-      // serves in epoch 1. A cluster that was merely restored from a backup could then depose the
-      // real one (X3).
+      // If this were allowed, the running cluster would start as the active site in epoch 2, and
+      // would depose a site 1 that serves in epoch 1. A cluster that was merely restored from a
+      // backup could then depose the real one (X3).
       return CommandRules.refuse(
           Kind.UNFIT,
           "a running cluster can only become site 1; create site 2 with empty directories");
@@ -188,9 +188,10 @@ public final class SiteRules {
   }
 
   /**
-   * Selects the best node to promote. Nodes on an abandoned timeline come last, even though that
-   * timeline may have the highest number. Among the others, a node that an operator has excluded
-   * from promotion is chosen only if no other qualifies.
+   * Selects the best node to promote. Nodes on an abandoned timeline, which this site began after
+   * the other site had already taken over, come last, even though that timeline may have the
+   * highest number. Among the others, a node that an operator has excluded from promotion is chosen
+   * only if no other qualifies.
    */
   private static Optional<NodeReport> best(RoleView view, List<NodeReport> fit) {
     List<NodeReport> current =

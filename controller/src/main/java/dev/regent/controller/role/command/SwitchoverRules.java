@@ -237,8 +237,9 @@ public final class SwitchoverRules {
   }
 
   /**
-   * Returns the target's lag in bytes. The target's own report can be a heartbeat older than the
-   * primary's, so the flush position that the primary sees counts too.
+   * Returns the target's lag in bytes. The target's own report can be up to one heartbeat interval
+   * older than the primary's, so the flush position that the primary sees for the target is used if
+   * it is higher.
    */
   private static long lag(PostgresView primary, NodeReport target) {
     Lsn reached =

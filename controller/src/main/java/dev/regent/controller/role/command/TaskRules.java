@@ -117,9 +117,10 @@ final class TaskRules {
   }
 
   /**
-   * Refuses to restart the primary if a standby could take over. A primary on which new sessions
-   * fail may always be restarted, because the standby can have the same fault without having
-   * noticed it yet, and could then not serve as the primary.
+   * Refuses to restart the primary if a standby could take over, because a switchover should come
+   * first. The exception is a primary on which new client connections fail, which may always be
+   * restarted. The standby can have the same fault without having noticed it yet, so a switchover
+   * might not help.
    */
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {
     boolean servesClients =
@@ -143,8 +144,9 @@ final class TaskRules {
   }
 
   /**
-   * Returns whether one of the node's warnings advises reinitializing it in place. A command that
-   * Regent advises must be accepted (I14).
+   * Returns whether one of the node's warnings advises reinitializing it in place, that is, by
+   * overwriting its data directory instead of building a new one beside it. A command that Regent
+   * advises must be accepted (I14).
    */
   private static boolean offersInPlace(RoleView view, NodeId node) {
     return view.fresh(node).flatMap(NodeReport::warnings).orElse(List.of()).stream()
@@ -167,8 +169,8 @@ final class TaskRules {
   }
 
   /**
-   * Returns why the node's data directory cannot be replaced by another directory, if the node has
-   * warned about a mount point.
+   * Returns why the node's data directory cannot be replaced by renaming another directory, if the
+   * node has warned of that. The directory may be a mount point, for example, or contain one.
    */
   static Optional<String> irreplaceable(RoleView view, NodeId node) {
     return view.fresh(node).stream()

@@ -162,8 +162,8 @@ final class UpgradeRules {
     if (!streams) {
       return Optional.of("is not streaming; regent status shows why");
     }
-    // The primary's view of a standby can be a heartbeat newer than the standby's own report, so
-    // the higher of the two replay positions is used.
+    // The primary's view of a standby can be up to one heartbeat interval newer than the standby's
+    // own report, so the higher of the two replay positions is used.
     Lsn replayed =
         primary.walSenders().stream()
             .filter(sender -> sender.node().equals(standby.session().node()))

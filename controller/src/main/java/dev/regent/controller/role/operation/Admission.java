@@ -13,8 +13,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Refuses a command that {@link Overlaps} forbids during a current {@link Activity}, such as a
- * switchover or a restore. An automatic failover is not a command, so it is never checked here.
+ * Refuses a command that must not start during a current {@link Activity}, such as a switchover or
+ * a restore. {@link Overlaps} is the table of the forbidden combinations. An automatic failover is
+ * not a command, so it is never checked here.
  */
 public final class Admission {
   private Admission() {}
@@ -36,8 +37,9 @@ public final class Admission {
   }
 
   /**
-   * Returns the node that the activity occupies, if any. An abandoned restore does not count,
-   * because removing its lost node must stay possible: that removal ends the restore.
+   * Returns the node that the activity occupies, if any. An abandoned restore, which only waits for
+   * its node to put the original data directory back, does not count. If that node is lost,
+   * removing it is the way to end the restore, so the removal must stay possible.
    */
   private static Optional<NodeId> busyNode(Activity activity) {
     return switch (activity) {

@@ -29,10 +29,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Determines the outcome of an operation from a later ledger entry. The switch is exhaustive, so a
- * new event type needs a case here, unless it is a {@link ServiceEvent}, which counts as done once
- * it is committed. A service event that starts lasting work, such as a backup, needs a case of its
- * own.
+ * Determines the outcome of an operation from the ledger entry that started it and a later entry.
+ *
+ * <p>The {@code switch} over the starting event is exhaustive, so a new event type needs a case
+ * here. The exception is a {@link ServiceEvent}, an event of an optional service such as the
+ * pooler, which counts as done once it is committed. A service event that starts lasting work, such
+ * as a backup, still needs a case of its own.
  */
 final class OutcomeRules {
   private static final OperationOutcome DONE = new Done();
@@ -202,8 +204,8 @@ final class OutcomeRules {
     }
     NodeId node = order.nodes().getFirst();
     if (latest instanceof LedgerEvent.Promoted) {
-      // A restart of the primary ends with its promotion, so it has succeeded. A standby that is
-      // promoted drops its task unfinished.
+      // A restarted primary starts in recovery and is promoted again, so for the primary this event
+      // means that the restart has succeeded. A standby that is promoted drops its task unfinished.
       return doneOrFailed(
           begun.state().isLastPromoted(node), node + " became the primary before it had finished");
     }

@@ -55,7 +55,10 @@ record Overlaps(
   private static final Overlaps SERVING =
       new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, YES, YES);
 
-  /** The row for commands that would end an online upgrade, or make its switch impossible. */
+  /**
+   * The row for commands that would end an online upgrade, or make its switch to the other major
+   * version impossible.
+   */
   private static final Overlaps NO_COPIES =
       new Overlaps(NO, NO, YES, YES, YES, YES, YES, YES, NO, YES);
 
@@ -63,8 +66,9 @@ record Overlaps(
       new Overlaps(YES, YES, YES, YES, YES, YES, YES, YES, NO, YES);
 
   /**
-   * The row for restarts and reloads. A node has one task at a time, so a new one would erase a
-   * pending restart or reinitialization.
+   * The row for restarts and reloads. The ledger holds only one pending restart, reload or
+   * reinitialization for each node, so a new command would erase a pending restart or
+   * reinitialization.
    */
   private static final Overlaps TASK =
       new Overlaps(NO, NO, NODE, NODE, YES, YES, YES, YES, YES, YES);
@@ -110,7 +114,8 @@ record Overlaps(
       // SetNode is allowed without a primary, because a standby that was excluded from promotion
       // may be the only node left.
       case Command.SetNode set -> set.delay().orElse(Duration.ZERO).isZero() ? ANY_TIME : DELAY;
-      // A reinitialization in place may replace an ordinary one that is waiting for disk space.
+      // A reinitialization in place overwrites the data directory. It may replace an ordinary one
+      // that is waiting for the disk space to build a second directory.
       case Command.RunTask task when task.kind() == NodeTask.Kind.COPY_IN_PLACE -> SERVING;
       case Command.RunTask task -> task.kind() == NodeTask.Kind.COPY ? REINIT : TASK;
       case BackupCommand.StartBackup _ -> BACKUP;

@@ -32,9 +32,9 @@ record Readiness(
     List<NodeId> current = state.voters().nodes();
     List<NodeId> ordered =
         state.members().orElseThrow().stream().filter(Member::votes).map(Member::node).toList();
-    // The removal of a voter can be committed while an addition that was ordered before it is
-    // stuck. The voter set then has only those current voters that are to keep their vote, so that
-    // set is a possible outcome too.
+    // Suppose that an operator has ordered the addition of one voter and then the removal of
+    // another. If the addition is stuck, the removal can be committed first. That leaves only those
+    // current voters that are to keep their vote, so this set is a possible outcome too.
     List<NodeId> staying = current.stream().filter(ordered::contains).toList();
     List<NodeId> former =
         state.voters().former().map(set -> set.stream().map(Voter::node).toList()).orElse(current);
@@ -49,8 +49,8 @@ record Readiness(
   }
 
   /**
-   * Returns the readiness that a placement has once all nodes are healthy and all changes are
-   * complete.
+   * Returns what a cluster with these nodes and zones could rely on once all nodes are healthy and
+   * all changes are complete.
    */
   static Readiness healthy(Placement placement) {
     List<NodeId> standbys =
@@ -62,7 +62,8 @@ record Readiness(
             standbys.stream()
                 .filter(node -> home.filter(zone -> placement.survives(node, zone)).isEmpty())
                 .count();
-    // Z2 raises k above the number of standbys in the primary's zone.
+    // The leader raises k above the number of standbys that may be in the primary's zone, so that
+    // each commit reaches a second zone (Z2).
     int wanted = Math.max(placement.confirmations(), near + 1);
     return new Readiness(
         List.of(placement.ids(Placement.Node::votes)),

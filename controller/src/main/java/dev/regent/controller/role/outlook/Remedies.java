@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Says why a {@link Placement} cannot survive the loss of a zone even when all nodes are healthy,
- * and how to correct that. It names a command only if the command would be accepted now (I14).
+ * Says why the distribution of the nodes and votes over the zones (the {@link Placement}) does not
+ * survive the loss of a zone even when all nodes are healthy, and how to correct that. It names a
+ * command only if the command would be accepted now (I14).
  */
 final class Remedies {
   private static final String BY = "an operator";

@@ -22,8 +22,9 @@ record VotePlan(List<Command.SetVote> steps, List<Zone> survivable) {
 
   /**
    * Returns the plan that makes the loss of the most zones survivable, or nothing if no plan is an
-   * improvement. Every zone whose loss is survivable already must stay so. Among equal plans, it
-   * picks the one with the fewest steps, and then the one that takes the fewest votes away.
+   * improvement. Only plans that end with 3, 5 or 7 voters are considered, and every zone whose
+   * loss is survivable already must stay so. Among equal plans, it picks the one with the fewest
+   * steps, and then the one that takes the fewest votes away.
    */
   static Optional<VotePlan> best(Placement placement) {
     List<Zone> before = ZoneLoss.survivable(placement);

@@ -11,15 +11,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Describes how a membership change affects which zones may fail (see {@link ZoneLoss}). The
- * comparison assumes that all nodes are healthy, because the change outlasts the present faults.
+ * Describes how a membership change affects which zones may fail, that is, could be lost without a
+ * lasting outage or lost commits (see {@link ZoneLoss}). The comparison assumes that all nodes are
+ * healthy, because the change outlasts the present faults.
  */
 public final class ZoneForecast {
   private ZoneForecast() {}
 
   /**
    * Returns the effect of an event that adds or removes a node, or changes its vote or its zone.
-   * The result is empty for other events, and if no node has a zone.
+   * The result is empty for other events, if no node has a zone before the event, and if no primary
+   * has been promoted yet.
    *
    * @param configured the number of synchronous standbys in the configuration
    */

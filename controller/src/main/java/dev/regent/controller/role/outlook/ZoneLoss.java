@@ -30,7 +30,10 @@ record ZoneLoss(Placement placement, Readiness readiness, Zone zone) {
   /** Why the zone must not fail. */
   record Obstacle(Cause cause, String text) {}
 
-  /** Returns the loss of a zone once all nodes are healthy and all changes are complete. */
+  /**
+   * Returns the case in which the zone is lost while all nodes are healthy and no change is under
+   * way.
+   */
   static ZoneLoss whenHealthy(Placement placement, Zone zone) {
     return new ZoneLoss(placement, Readiness.healthy(placement), zone);
   }

@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The answer to the question "which zone may fail now?" (Z4; see {@link ZoneLoss} for the
- * conditions). No decision depends on it.
+ * The answer to the question "which zone may fail now?" (Z4). A zone may fail if the cluster would
+ * then accept commits again without an operator, and would lose none that it has acknowledged (see
+ * {@link ZoneLoss}). No decision depends on the answer.
  *
  * @param commitsInTwoZones whether every acknowledged commit is in two zones (Z2, Z3)
  */
@@ -47,7 +48,8 @@ public record ZoneOutlook(
   /**
    * Returns the outlook, or nothing if no node has a zone.
    *
-   * @param unsettled why no zone may fail at this moment, wherever the nodes are
+   * @param unsettled a reason that applies to every zone at this moment, if there is one, such as
+   *     that this node cannot reach a majority
    */
   public static Optional<ZoneOutlook> of(
       RoleView view, NodeTroubles troubles, Optional<String> unsettled) {

@@ -196,7 +196,9 @@ public final class SyncDecision {
     if (sync.admits(rule)) {
       return Optional.of(new RoleDecision.Propose(new LedgerEvent.SyncPlanned(rule, target)));
     }
-    // If several things change at once, the new members join in the ledger first.
+    // PostgreSQL cannot change to the new rule yet without breaking the ledger's promise, because
+    // the rule names too many standbys outside S. The new members therefore join S in the ledger
+    // first, and a later decision plans the rest.
     List<NodeId> grown = new ArrayList<>(sync.members());
     grown.addAll(joining);
     return Optional.of(changed(new SyncSet(grown, sync.confirmations()), SyncReason.JOINED));

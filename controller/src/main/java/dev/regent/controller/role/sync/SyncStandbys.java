@@ -18,7 +18,10 @@ import java.util.List;
 
 /** Judges which standbys the synchronous set has lost, and which may join it (S1). */
 final class SyncStandbys {
-  /** How long after the first promotion of an upgrade a standby may take to connect (U5). */
+  /**
+   * How long a standby may take to connect after the first promotion on the other major version,
+   * before it counts as lost (U5).
+   */
   private static final Duration UPGRADE_GRACE = Duration.ofSeconds(10);
 
   private SyncStandbys() {}
@@ -34,8 +37,10 @@ final class SyncStandbys {
   }
 
   /**
-   * Returns the standbys that are ready to join S. They join an empty S one at a time, because
-   * going straight to {@code ANY 1 (b, c)} would break rule S1 (see {@link SyncDecision}).
+   * Returns the standbys that are ready to join S. They join an empty S one at a time. When
+   * PostgreSQL waits for j of the standbys P, rule S1 requires {@code k + |P \ S| <= j}. Going
+   * straight to {@code ANY 1 (b, c)} would break that rule, because two standbys would be outside
+   * S.
    */
   static List<NodeId> joining(RoleView view, Phase.Primary primary) {
     SyncSet sync = view.state().sync();
@@ -62,8 +67,8 @@ final class SyncStandbys {
   /**
    * Returns whether a member of S has stopped confirming commits, or should leave S for another
    * reason. It has stopped if the primary has no WAL sender for it, and either its agent reports it
-   * down or the grace period is over. It has also stopped if its flush position does not advance
-   * for the time that {@link #stall} gives.
+   * down or the sender has been missing for the configured grace period. It has also stopped if its
+   * flush position does not advance for the time that {@link #stall} gives.
    */
   static boolean isLost(RoleView view, NodeId node) {
     if (isAboutToStop(view, node) || isRelieved(view, node) || isSpared(view, node)) {
@@ -109,9 +114,10 @@ final class SyncStandbys {
   }
 
   /**
-   * Returns whether the node is the witness and should leave S, which it does like a lost member.
-   * That is the case if the witness is no longer wanted in S, or once the standbys confirm commits
-   * steadily again (N2).
+   * Returns whether the node is the witness and should leave S, in which case it is treated as a
+   * lost member. The witness confirms commits only while no standby does, so it leaves once the
+   * standbys confirm steadily again (N2). It also leaves if it may no longer be in S, for example
+   * because an operator has told it to stop keeping WAL.
    */
   private static boolean isRelieved(RoleView view, NodeId node) {
     return WitnessView.of(view)
