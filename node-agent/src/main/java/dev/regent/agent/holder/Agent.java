@@ -18,10 +18,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The entry point to the decision core of one data node's agent.
+ * The entry point to the decisions of one data node's agent.
  *
- * <p>The daemon's actor and the simulator call only {@link #initial}, {@link #decide} and {@link
- * #nextWake}.
+ * <p>The daemon's actor and the simulator drive the agent with {@link #initial}, {@link #decide}
+ * and {@link #nextWake}.
  */
 public final class Agent {
   private Agent() {}
@@ -59,8 +59,9 @@ public final class Agent {
 
     /**
      * Returns the saved Instruction if the guard confirms that this session obeyed it last (L5,
-     * H1). The previous daemon would have kept following it without hearing from the leader. The
-     * new one does the same, because the lease is running out while it starts.
+     * H1), and the node is not paused. The previous daemon would have kept following that
+     * Instruction without hearing from the leader. The new daemon does not wait for the leader
+     * either, because the lease is running out while the daemon starts.
      */
     Optional<Instruction> order() {
       return last.filter(
@@ -139,7 +140,9 @@ public final class Agent {
   }
 
   /**
-   * Returns whether clients are waiting for a probe to show that the standbys have caught up (R6).
+   * Returns whether this node is a primary that does not admit clients yet, and on which no job is
+   * running. Such a primary admits clients once a probe of PostgreSQL shows that its synchronous
+   * standbys have caught up (R6), so the clients are waiting for that probe.
    */
   public static boolean awaitsStandbys(AgentState state) {
     return state.work().running().isEmpty()

@@ -11,7 +11,10 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import java.time.Duration;
 
-/** An action that the agent's actor performs after a step. Effects are performed in order. */
+/**
+ * An action that the agent has decided on in response to an input. The agent's actor performs the
+ * effects of an input in order.
+ */
 public sealed interface AgentEffect {
   /** Sends a message to a node's voter. */
   record Send(NodeId to, Message message) implements AgentEffect {}
@@ -35,15 +38,18 @@ public sealed interface AgentEffect {
   record MarkDead(Token token) implements AgentEffect {}
 
   /**
-   * Stores the Instruction's revision in the guard before its first effect (L5), and saves the
-   * Instruction for the next daemon.
+   * Stores the Instruction's revision in the guard before the agent acts on the Instruction (L5),
+   * and saves the Instruction for the next daemon.
    */
   record Obey(Instruction instruction) implements AgentEffect {}
 
   /** Durably disarms the guard for a committed pause, or ends the pause (H6). */
   record Pause(boolean paused) implements AgentEffect {}
 
-  /** Starts a job. Only one runs at a time, and its end arrives as {@link AgentInput.JobEnded}. */
+  /**
+   * Starts a job, which is one operation on PostgreSQL, such as a start or a promotion. Only one
+   * job runs at a time, and its end arrives as {@link AgentInput.JobEnded}.
+   */
   record Run(long number, Job job) implements AgentEffect {}
 
   /** Cancels the running job as soon as that is safe. Its {@code JobEnded} still arrives. */

@@ -9,7 +9,10 @@ import dev.regent.protocol.Token;
 import dev.regent.protocol.message.Message;
 import java.util.Optional;
 
-/** An event to which an agent reacts. */
+/**
+ * An event to which an agent reacts. Some events concern a job, which is one operation on
+ * PostgreSQL that the agent has started, such as a promotion.
+ */
 public sealed interface AgentInput {
   /** A message for the agent ({@link Message#isForAgent}) has arrived. */
   record Received(NodeId from, Message message) implements AgentInput {}
@@ -17,7 +20,9 @@ public sealed interface AgentInput {
   /** The time returned by {@link Agent#nextWake} has been reached. */
   record Wake() implements AgentInput {}
 
-  /** Something that the daemon adds to reports has changed, so a report is due. */
+  /**
+   * Information that the daemon adds to the agent's status reports has changed, so a report is due.
+   */
   record ReportWanted() implements AgentInput {}
 
   /** The result of a probe of PostgreSQL that started at {@code begun}. */
@@ -32,7 +37,11 @@ public sealed interface AgentInput {
   /** The guard has accepted or refused the deadline of a renewal (H3). */
   record Armed(Token token, MonotonicTime deadline, boolean accepted) implements AgentInput {}
 
-  /** The guard's answer to the {@link AgentEffect.AskRenewal} of the given time. */
+  /**
+   * The guard's answer to a request for its deadline ({@link AgentEffect.AskRenewal}).
+   *
+   * @param askedAt when the agent made that request
+   */
   record Renewing(MonotonicTime askedAt, Optional<RenewalStatus> status) implements AgentInput {}
 
   /** Fencing has ended. It is confirmed if no process of the data directory is left. */

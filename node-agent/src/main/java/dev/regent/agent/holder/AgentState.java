@@ -14,16 +14,17 @@ import java.util.Optional;
 
 /**
  * The complete state of an agent. It is not persisted; the guard holds whatever must outlive the
- * daemon.
+ * daemon. The agent learns the state of PostgreSQL from probes, and changes it with jobs. A job is
+ * one operation, such as a start or a promotion.
  *
- * @param obeyed the last obeyed revision, which belongs to the session (L5)
+ * @param obeyed the revision of the last Instruction that this session obeyed (L5)
  * @param order the Instruction in force. It is absent until this daemon has one.
  * @param request the leader's request for this node's WAL position, while the answer must wait for
  *     the WAL receiver to be disconnected and for a new probe (S2)
  * @param clock the last known offset between the wall clock and the boot clock (V5)
  * @param vip whether this node has the VIP
  * @param checkpointed the token under which the checkpoint after the promotion was made
- * @param taskDone the revision that requested the last completed task
+ * @param taskDone the revision that ordered the last completed one-time task, such as a restart
  */
 public record AgentState(
     AgentSetup setup,
@@ -42,7 +43,10 @@ public record AgentState(
     Optional<Token> checkpointed,
     Optional<Revision> taskDone) {
 
-  /** An unanswered report request and its time of arrival. Only a later probe can answer it. */
+  /**
+   * An unanswered request of the leader for this node's WAL position, and its time of arrival. Only
+   * a probe that starts after that time can answer it.
+   */
   public record Asked(Message.ReportRequest request, MonotonicTime at) {}
 
   /** Whether this node has the VIP, as far as this daemon knows (P1). */
@@ -144,10 +148,13 @@ public record AgentState(
         && work.last().filter(last -> facts.observedAt().isBefore(last.at())).isEmpty();
   }
 
-  /** The job that ended last. Nothing new is planned until a probe has seen its result. */
+  /**
+   * The job that ended last. With few exceptions, no new job is chosen until a probe has seen its
+   * result.
+   */
   public record Ended(Job job, MonotonicTime at) {}
 
-  /** A job that the engine is running. */
+  /** A job that is running, with the revision of the Instruction under which it was started. */
   public record Running(long number, Job job, Revision revision, MonotonicTime since) {}
 
   /** The sequence number and time of the last report. {@code due} requests another one now. */

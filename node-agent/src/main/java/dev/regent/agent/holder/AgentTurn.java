@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The mutable working state of one step, which results in an immutable {@link AgentStep}. */
+/**
+ * The agent's mutable state during one step, which is the handling of one input. The step results
+ * in an immutable {@link AgentStep}.
+ */
 final class AgentTurn {
   private final MonotonicTime now;
   private final List<AgentEffect> effects = new ArrayList<>();
@@ -215,14 +218,15 @@ final class AgentTurn {
         .forEach(node -> effects.add(new AgentEffect.Send(node, message)));
   }
 
-  /** Requests a report at the end of this step. */
+  /** Has a status report sent to the voters at the end of this step. */
   void reportSoon() {
     reporting = new AgentState.Reporting(reporting.sequence(), reporting.sentAt(), true);
   }
 
   /**
-   * Requests a report, except during a change of primary. The leader then waits only for a
-   * candidate's answer and for the promotion, and other reports would delay those.
+   * Like {@link #reportSoon}, but does nothing during a change of primary. The leader then waits
+   * only for the WAL positions of the candidates for promotion, and for the promotion itself. Other
+   * reports would delay the reports that carry those.
    */
   void reportProgress() {
     if (desired()

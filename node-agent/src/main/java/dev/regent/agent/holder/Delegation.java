@@ -8,17 +8,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The agent's view of the renewals that its guard makes under the current token (G4, G5).
+ * The agent's view of the lease renewals that its guard makes by itself under the current token
+ * (G4, G5). The guard renews once it has a {@link RenewalPlan}, which names the keepers to ask and
+ * the timings.
  *
- * @param active whether the guard may have a {@link RenewalPlan}, from this daemon or from the
- *     previous one
+ * @param active whether the guard may have a plan, from this daemon or from the previous one
  * @param keepers the keepers whose voters have sent this daemon a permit, with which the guard can
  *     renew their lease grants
  * @param plan the plan that this daemon last gave to the guard
  * @param askedAt when the agent last asked the guard for its deadline
  * @param answeredFor when the agent asked the last question that the guard has answered
- * @param notBefore when the wall clock last jumped. Renewal requests that the guard sent earlier
- *     confirm nothing (V5).
+ * @param notBefore when the wall clock last jumped. The machine may have been frozen then, so
+ *     renewal requests that the guard sent earlier do not prove that the lease is still held (V5).
  */
 public record Delegation(
     boolean active,

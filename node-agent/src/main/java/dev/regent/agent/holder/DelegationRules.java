@@ -17,14 +17,17 @@ import java.util.Optional;
 final class DelegationRules {
   private DelegationRules() {}
 
-  /** Keeps the permit of an acknowledgment that the holder has counted. */
+  /** Remembers the permit, if any, that came with a voter's acknowledgment of a lease request. */
   static void permitted(AgentTurn turn, Message.LeaseAck ack, Duration validFor) {
     ack.permit()
         .map(permit -> new RenewalPlan.Keeper(ack.voter(), permit, validFor))
         .ifPresent(keeper -> become(turn, turn.lease().delegation().with(keeper)));
   }
 
-  /** Gives the guard a new plan if anything in it has changed. */
+  /**
+   * Sends the guard the keepers, permits and timings with which it renews the lease ({@link
+   * RenewalPlan}), if any of that has changed since it was last sent.
+   */
   static void delegate(AgentTurn turn) {
     Delegation delegation = turn.lease().delegation();
     if (delegation.keepers().isEmpty() || !turn.lease().isLive(turn.now())) {
@@ -63,8 +66,9 @@ final class DelegationRules {
   }
 
   /**
-   * Returns whether the lease has run out as far as this daemon knows, but the guard has not been
-   * heard since. A daemon that was frozen would otherwise fence a primary whose lease is live.
+   * Returns whether the lease has run out as far as this daemon knows, but the guard, which may
+   * have renewed it, has not been heard since. The daemon must wait for the guard's answer before
+   * it fences. Otherwise a daemon that was frozen would fence a primary whose lease is live.
    */
   static boolean awaitsGuard(AgentTurn turn) {
     Lease lease = turn.lease();

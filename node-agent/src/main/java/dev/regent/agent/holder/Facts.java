@@ -10,16 +10,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What the agent knows about its PostgreSQL server and the results of its jobs.
+ * What the agent knows about its PostgreSQL server from probes, and from the results of its jobs. A
+ * job is one operation on the server, such as a start or a promotion.
  *
  * @param observed the last probe, which started at {@code observedAt}
  * @param look the number of that probe. It increases with every probe of a session, even across
  *     daemons.
- * @param hungSince since when, without a break, the server has not answered, or has flushed no WAL
- *     although a process is waiting for that
+ * @param hungSince when the server began to hang, if it still does. It hangs if it does not answer,
+ *     or if it flushes no WAL although a process is waiting for a flush.
  * @param notWritableSince since when the server has not been writable
  * @param progress the progress of the server's recovery
- * @param followed the completed follow job, for as long as the server keeps following
+ * @param followed the completed job that made the server a standby of a primary, for as long as the
+ *     server keeps following that primary
+ * @param problem the failure of a job, which the agent reports to the leader
  */
 public record Facts(
     Optional<Observation> observed,
@@ -223,7 +226,10 @@ public record Facts(
         next);
   }
 
-  /** Moves the current problem to a new revision, at which the failed action is still wanted. */
+  /**
+   * Returns the facts with the reported job failure assigned to a newer revision, at which the
+   * failed job is still wanted.
+   */
   Facts withProblemAt(Revision revision) {
     return withProblem(
         problem.map(known ->
@@ -231,8 +237,8 @@ public record Facts(
   }
 
   /**
-   * Restarts the clock that measures how long the server has not been writable, so that the server
-   * gets the whole time limit again (R5).
+   * Restarts the clock that measures how long the server has not been writable. The agent gives up
+   * the lease when that time passes a limit, so the server gets the whole limit again (R5).
    */
   Facts awaitingWritable(MonotonicTime now) {
     return new Facts(

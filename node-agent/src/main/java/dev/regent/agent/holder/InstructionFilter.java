@@ -15,8 +15,9 @@ final class InstructionFilter {
   private InstructionFilter() {}
 
   /**
-   * Handles an Instruction. An abridged one whose omitted settings this node does not have is
-   * treated as lost, and the leader then sends it in full (M18).
+   * Handles an Instruction. The leader may omit large PostgreSQL settings from an Instruction,
+   * expecting that this node has them already. If this node does not have them, the Instruction is
+   * ignored as if it had been lost, and the leader then sends it in full (M18).
    */
   static void received(AgentTurn turn, NodeId from, Instruction instruction) {
     instruction
@@ -38,7 +39,8 @@ final class InstructionFilter {
   }
 
   /**
-   * Stores the Instruction with the session before its first effect, and applies any pause (H6).
+   * Has the guard store the Instruction's revision before anything is done under it, and starts or
+   * ends a pause if the Instruction says so (H6).
    */
   private static void obey(AgentTurn turn, Instruction instruction) {
     boolean changes =
@@ -57,7 +59,7 @@ final class InstructionFilter {
       turn.note(AgentLog.describe(instruction.desired()) + " revision=" + instruction.revision());
       startOver(turn, instruction.desired());
     } else {
-      // The problem is reported again at the new revision, because a new leader considers only
+      // A job's failure is reported again at the new revision, because a new leader considers only
       // failures that are reported at its own revision.
       turn.become(turn.facts().withProblemAt(instruction.revision()));
     }
@@ -69,9 +71,11 @@ final class InstructionFilter {
   }
 
   /**
-   * Starts or ends the guard's pause (H6). A resume ends the pause only by arming the guard,
-   * because a guard that is neither paused nor armed would kill the server that should keep
-   * running. For the same reason, Observe does not end the pause of a node that is being adopted.
+   * Starts or ends the guard's pause (H6). {@link Desired.Resume} does not end the pause here, but
+   * only when the guard is armed, because a guard that is neither paused nor armed would kill the
+   * running primary. For the same reason, {@link Desired.Observe}, the state before the first
+   * primary is granted, does not end a pause: a node on which Regent takes over an already running
+   * server begins paused.
    */
   private static void pauseAsTold(AgentTurn turn, Desired desired) {
     if (desired instanceof Desired.Resume || desired instanceof Desired.Observe) {
@@ -108,9 +112,10 @@ final class InstructionFilter {
   }
 
   /**
-   * Handles the leader's request for a report, which must name the revision that this session obeys
-   * (S2). If a standby gets the request while it follows a primary, it is the target of a
-   * switchover. It then probes its server, so that it can report that the primary has stopped (R3).
+   * Handles the leader's request for this node's WAL position. The request is ignored unless it
+   * names this session and the revision that the session obeys (S2). If a standby gets the request
+   * while it follows a primary, it is the target of a switchover. It then probes its server at
+   * once, so that the leader soon learns whether it has the stopped primary's last WAL (R3).
    */
   static void asked(AgentTurn turn, Message.ReportRequest request) {
     boolean ours =

@@ -51,7 +51,7 @@ public record Lease(
         Delegation.NONE);
   }
 
-  /** Starts requesting a token immediately. */
+  /** Starts requesting the lease under this token, with the first round due immediately. */
   Lease seeking(Token wanted, MonotonicTime now) {
     return new Lease(
         Optional.of(wanted),

@@ -106,8 +106,8 @@ final class LeaseHolder {
 
   /**
    * Returns whether the server has been unwritable for too long to keep renewing (R5). For a server
-   * that is to be promoted, only the time without progress in recovery counts, because killing it
-   * would only restart the recovery.
+   * that is to be promoted, only the time without progress in recovery counts. Giving up on a
+   * recovery that is advancing would gain nothing, because the recovery would have to start again.
    */
   private static boolean isPastItsTime(AgentTurn turn) {
     Facts facts = turn.facts();
@@ -159,8 +159,9 @@ final class LeaseHolder {
   }
 
   /**
-   * Counts an acknowledgment in the newest voter set, if it matches the current round, token and
-   * session (V5), and the requested TTL (V8).
+   * Counts a voter's acknowledgment toward a majority of the newest voter set that this agent
+   * knows. It is ignored unless it matches the current round, token and session (V5), and the
+   * requested TTL (V8).
    */
   static void acked(AgentTurn turn, Message.LeaseAck ack) {
     Lease lease = turn.lease();
@@ -210,8 +211,9 @@ final class LeaseHolder {
     boolean cutShort = lease.validUntil().plus(fenceLead(turn)).isBefore(lease.armedUntil());
     if (cutShort
         && turn.order().filter(order -> order.voters().isMajority(lease.acks())).isEmpty()) {
-      // The guard's answer is for requests that were sent before the wall clock jumped, so it
-      // confirms nothing.
+      // A jump of the wall clock has shortened the lease (see checkClocks), and no majority has
+      // acknowledged the current round yet. The guard's answer is therefore taken to be for
+      // requests that were sent before the jump, which do not prove that the lease is still held.
       return;
     }
     hold(turn, armed.token(), armed.deadline());
@@ -256,8 +258,8 @@ final class LeaseHolder {
 
   /**
    * Gives up the lease (H2, V7). The token is first marked dead in the guard, and then the node is
-   * fenced. A server in recovery that was never told to promote is harmless (V4), and keeps
-   * replaying.
+   * fenced. A server in recovery that was never told to promote is not killed, because it cannot
+   * write (V4). It keeps replaying WAL.
    */
   static void lose(AgentTurn turn, String why) {
     Token token = turn.lease().token().orElseThrow();

@@ -19,7 +19,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Updates the agent's state with the results of probes and jobs. */
+/**
+ * Updates the agent's state with the results of probes of PostgreSQL and of jobs. A job is one
+ * operation on the server, such as a start or a promotion.
+ */
 final class Outcomes {
   private static final Duration FIRST_RETRY = Duration.ofMillis(250);
   private static final int MAX_DOUBLINGS = 5;
@@ -45,7 +48,10 @@ final class Outcomes {
     answerRequest(turn, observed);
   }
 
-  /** Clears a possibly outstanding promotion once the server is stopped or promoted (V4). */
+  /**
+   * Records that no signal to promote can still take effect, once a probe shows that the server is
+   * stopped or has left recovery (V4).
+   */
   private static void settle(AgentTurn turn, AgentInput.Observed observed) {
     boolean over =
         switch (observed.observation().postgres().status()) {
@@ -59,7 +65,10 @@ final class Outcomes {
     }
   }
 
-  /** The parts of a probe whose change triggers an immediate report. Positions alone do not. */
+  /**
+   * The parts of a probe whose change triggers an immediate report. A change of WAL positions alone
+   * triggers none.
+   */
   private record News(
       PostgresStatus status,
       boolean consistent,
@@ -88,8 +97,9 @@ final class Outcomes {
   }
 
   /**
-   * Answers a report request with a probe that started after it, and that found a consistent
-   * standby with a disconnected WAL receiver (S2).
+   * Answers the leader's pending request for this node's WAL position, if this probe is fit for
+   * that. The probe must have started after the request arrived, and must have found a consistent
+   * standby whose WAL receiver was disconnected at the request's revision (S2).
    */
   private static void answerRequest(AgentTurn turn, AgentInput.Observed observed) {
     Optional<Message.ReportRequest> request =
@@ -187,8 +197,8 @@ final class Outcomes {
   }
 
   /**
-   * Records that the server admits clients without waiting for a probe to show it, because the VIP
-   * and the poolers are waiting.
+   * Records at once that the server admits clients. It does not wait for a probe to show that,
+   * because the VIP and the poolers are waiting for this fact.
    */
   private static void opened(AgentTurn turn) {
     if (turn.status() == PostgresStatus.PRIMARY) {
@@ -237,8 +247,8 @@ final class Outcomes {
   /**
    * Records a failure and schedules the retry. The delay doubles with each failure, up to 8 s.
    * After a failure that a retry cannot fix, the agent waits 30 s or until the desired state
-   * changes. The problem is reported at the newest revision, because a job that was not canceled is
-   * still wanted.
+   * changes. The failure is reported at the newest obeyed revision, even if the job began under an
+   * older one: the job was not canceled, so the newest Instruction still wants it.
    */
   private static void failed(
       AgentTurn turn, AgentState.Running running, JobResult.Failed failed, AgentState.Work work) {

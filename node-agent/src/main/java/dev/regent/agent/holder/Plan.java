@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Chooses the next job toward the desired state, based on the last probe. A fencing token is dead
- * once it has been released or this node has been fenced. Under a dead token, the only goal is a
- * server in recovery (V7).
+ * Chooses the next job, an operation such as a start or a promotion, that brings PostgreSQL closer
+ * to the state that the Instruction requests. The choice is based on the last probe of the server.
+ * A fencing token is dead once this node has released its lease or has been fenced. Under a dead
+ * token, the only goal is a server in recovery (V7).
  */
 final class Plan {
   /**
@@ -162,9 +163,9 @@ final class Plan {
   }
 
   /**
-   * Returns whether the reload that applies the {@link SyncRule} may also admit clients, because
-   * the ledger requires no synchronous standby (R6). After a failure the two steps are separate, so
-   * that an error in pg_hba.conf does not keep the SyncRule from being applied.
+   * Returns whether the reload that sets {@code synchronous_standby_names} may also admit clients,
+   * because the ledger requires no synchronous standby (R6). After a failed job, the two get
+   * separate reloads, so that an error in pg_hba.conf does not keep the setting from being applied.
    */
   private static boolean opensAtOnce(AgentTurn turn, Desired.Serve serve) {
     boolean waitsForNobody = serve.sync().isAlone() && serve.rule().required() == 0;
@@ -178,11 +179,11 @@ final class Plan {
    * Returns whether the Instruction's {@link SyncRule}, the value of {@code
    * synchronous_standby_names}, is known to be in force.
    *
-   * <p>In two cases, the rule must have been confirmed under the current revision, even if it has
-   * not changed since an earlier one. If the ledger's synchronous set does not match the rule yet,
-   * the leader is waiting for a fresh WAL position that was read with the rule in force (S1). If
-   * the rule waits for no standby, the ledger may be about to record that commits are no longer
-   * synchronous (M12).
+   * <p>In two cases, the leader may be waiting for a fresh WAL position that was read with the rule
+   * in force. The job that applies the rule reads that position, so the job must have run under the
+   * current revision, even if the rule is unchanged. In the first case, the ledger's synchronous
+   * set does not match the rule yet (S1). In the second, the rule waits for no standby, and the
+   * ledger may be about to record that commits are no longer synchronous (M12).
    */
   static boolean isInForce(AgentTurn turn, Desired.Serve serve) {
     boolean planned =
@@ -195,8 +196,9 @@ final class Plan {
   }
 
   /**
-   * Admits clients once the required number of synchronous standbys, which may be zero, have
-   * flushed up to the end of recovery (R6).
+   * Admits clients once enough synchronous standbys have flushed WAL up to where this server's
+   * recovery ended (R6); the required number may be zero. Then adds the VIP and orders a
+   * checkpoint.
    */
   private static Optional<Job> open(AgentTurn turn, Desired.Serve serve) {
     Observation seen = turn.facts().observed().orElseThrow();
@@ -239,8 +241,8 @@ final class Plan {
             .isPresent();
     return switch (turn.status()) {
       case DYING -> Optional.of(new Job.Kill());
-      // If the daemon died after the stop, the job runs again and reads the position from the
-      // control file.
+      // If the daemon died after the stop, the job runs again and reads the final WAL position from
+      // the control file.
       case PRIMARY, STOPPED ->
           stopped || failed ? Optional.empty() : Optional.of(stop(turn, handOff));
       case ABSENT, STANDBY, STARTING, STALLED, UNRESPONSIVE -> Optional.empty();
@@ -262,10 +264,11 @@ final class Plan {
   }
 
   /**
-   * Keeps the server in recovery with its WAL receiver durably disconnected (S2; see {@link
-   * Job.Cut}). This need not wait until the leader asks for the node's WAL position, because no
-   * standby should follow a revoked primary. A pending step of a restore comes first, so that the
-   * node reports on the data directory that the ledger expects to be in place (B3, B4).
+   * Keeps the server in recovery while there is no primary, with its WAL receiver durably
+   * disconnected (S2; see {@link Job.Cut}). Disconnecting need not wait until the leader asks for
+   * the node's WAL position, because no standby should follow a revoked primary. A pending step of
+   * a point-in-time restore comes first, because it can replace the data directory, and the node
+   * must report the position of the directory that the ledger expects (B3, B4).
    */
   private static Optional<Job> stand(AgentTurn turn) {
     Optional<NodeTask> restore =

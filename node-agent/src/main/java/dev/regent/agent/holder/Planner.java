@@ -12,7 +12,8 @@ import dev.regent.protocol.report.PostgresStatus;
 import java.util.Optional;
 
 /**
- * Starts and cancels the jobs that bring PostgreSQL into the state that the Instruction requests.
+ * Starts and cancels the jobs that bring PostgreSQL into the state that the Instruction requests. A
+ * job is one operation on the server, such as a start or a promotion.
  */
 final class Planner {
   private Planner() {}
@@ -38,9 +39,10 @@ final class Planner {
   }
 
   /**
-   * Returns whether the VIP may stay. Clients that kept working through a pause keep working
-   * through the resume (H6). In a switchover, the primary serves until it stops, and afterward its
-   * machine should refuse connections (R3). Without the VIP, clients' packets would be lost and
+   * Returns whether the VIP may stay on this node in this desired state. It stays at the end of a
+   * pause, so that clients that kept working during the pause are not interrupted (H6). It also
+   * stays while the primary stops for a switchover, so that the machine actively refuses
+   * connections after the stop (R3). If no machine had the VIP, clients' packets would be lost and
    * retransmitted only after 1, 3 and 7 s, however soon the next primary is ready.
    */
   private static boolean mayHaveVip(Desired desired) {

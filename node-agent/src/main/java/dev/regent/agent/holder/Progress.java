@@ -7,9 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Tracks the progress of the server's recovery. Any change of {@link Observation#recovery} between
- * two probes counts as progress. A server that has died loses its progress, because one that keeps
- * crashing during recovery would otherwise get unlimited time.
+ * Tracks the progress of the server's recovery. Each probe of the server reports a number that
+ * changes whenever recovery advances ({@link Observation#recovery}), so any change between two
+ * probes counts as progress. The time of the last progress is forgotten when the server dies,
+ * because a server that keeps crashing during recovery would otherwise never reach its time limit.
  *
  * @param advancedAt when a probe last showed progress, or {@link MonotonicTime#ZERO} if none has
  * @param bytesPerSecond the recent replay rate while there was a backlog, or 0 if it is unknown
@@ -18,7 +19,10 @@ public record Progress(MonotonicTime advancedAt, long bytesPerSecond) {
   /** The progress before the first probe. */
   public static final Progress NONE = new Progress(MonotonicTime.ZERO, 0);
 
-  /** The smoothing period of the replay rate. Older samples have less than half of the weight. */
+  /**
+   * The smoothing period of the replay rate. All samples that are older than this together have
+   * less than half of the weight.
+   */
   private static final Duration MEMORY = Duration.ofSeconds(5);
 
   /** Returns the progress after a probe that started at {@code begun}. */

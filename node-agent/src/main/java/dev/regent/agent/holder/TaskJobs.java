@@ -6,7 +6,10 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.report.PostgresStatus;
 import java.util.Optional;
 
-/** Chooses the job for an operator's one-time task. */
+/**
+ * Chooses the job for a one-time task that an operator has ordered: a restart, a reload or a
+ * reinitialization.
+ */
 final class TaskJobs {
   private TaskJobs() {}
 

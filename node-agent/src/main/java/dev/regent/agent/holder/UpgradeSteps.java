@@ -9,7 +9,8 @@ import dev.regent.protocol.upgrade.Upgrade;
 import java.util.Optional;
 
 /**
- * Chooses this node's job for the stage of an upgrade that its Instruction names (U1 to U4, U8).
+ * Chooses this node's part in a major-version upgrade of PostgreSQL, according to the stage of the
+ * upgrade that the node's Instruction names (U1 to U4, U8).
  */
 final class UpgradeSteps {
   private UpgradeSteps() {}

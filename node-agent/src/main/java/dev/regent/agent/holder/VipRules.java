@@ -41,9 +41,9 @@ final class VipRules {
    *
    * <p>A new daemon must assume that the previous one added the VIP, which the guard would keep
    * until its deadline. Without that assumption, the new daemon could kill PostgreSQL and release
-   * the lease while the address remains, and the next primary would add the address a second time.
-   * Before its first Instruction, the new daemon leaves the VIP alone, because the previous lease
-   * may continue.
+   * the lease while the address remains, and the address would be on two nodes once the next
+   * primary adds it. Before its first Instruction, the new daemon leaves the VIP alone, because
+   * this node may still be the primary under the previous daemon's lease.
    */
   static void drop(AgentTurn turn) {
     boolean mayBeHere =

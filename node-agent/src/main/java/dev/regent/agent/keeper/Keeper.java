@@ -21,8 +21,8 @@ public final class Keeper {
   }
 
   /**
-   * Returns the key that authenticates the datagrams of the current permit, or empty if no permit
-   * is open.
+   * Returns the key that authenticates the datagrams of the current permit, or empty if the voter
+   * has issued no permit or has withdrawn it.
    */
   public Optional<PermitKey> key() {
     return store.read().map(extension -> extension.terms().key());

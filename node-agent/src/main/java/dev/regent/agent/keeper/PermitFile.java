@@ -26,8 +26,9 @@ public final class PermitFile {
   private PermitFile() {}
 
   /**
-   * Returns the file of a database, and creates it if needed. If the run directory is on a disk, it
-   * gets a link to a file in {@code /dev/shm}.
+   * Returns the permit file of the database that has this run directory, and creates the file if
+   * needed. If the run directory is on a disk, the file is created in {@code /dev/shm}, and the run
+   * directory gets a link to it.
    *
    * @return nothing if this machine has no suitable file system
    */

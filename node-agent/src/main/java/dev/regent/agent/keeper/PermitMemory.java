@@ -17,12 +17,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A {@link PermitStore} in memory that two processes can share.
+ * Holds the permit that a voter shares with its keeper, in memory that two processes can map. The
+ * permit is <i>open</i> from when the voter issues it until the voter withdraws (closes) it. While
+ * it is open, the keeper may extend the voter's lease grant.
  *
  * <p>All synchronization goes through one 64-bit state word. It is positive while the permit is
  * open, and is then the time of the last extension. Closing the permit negates the word, and each
- * opening or extension raises its magnitude. A keeper that read the permit's terms while the voter
- * was replacing them therefore fails its compare-and-set.
+ * opening or extension raises its magnitude, so the word never returns to an earlier value. A
+ * keeper that read the permit's contents while the voter was replacing them therefore fails its
+ * compare-and-set.
  */
 public final class PermitMemory implements PermitStore {
   /** The size of the memory. A change of the layout needs another file name. */

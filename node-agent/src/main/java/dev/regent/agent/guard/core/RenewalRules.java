@@ -67,9 +67,9 @@ final class RenewalRules {
   }
 
   /**
-   * Counts a keeper's acknowledgment. Each keeper has a deadline, which follows from the newest
-   * request that it has acknowledged. The guard's deadline moves to the latest time that the
-   * deadlines of a majority reach.
+   * Counts a keeper's acknowledgment. An acknowledgment allows the server to run for a fixed time
+   * after the request was sent, so each keeper allows a deadline of its own. The guard's deadline
+   * moves to the latest time that a majority of the keepers allows.
    */
   static GuardStep acknowledged(GuardState state, GuardInput.Acknowledged ack, MonotonicTime now) {
     Optional<Renewal> live = live(state, now);

@@ -3,9 +3,12 @@ package dev.regent.agent.guard.core;
 import dev.regent.protocol.MonotonicTime;
 
 /**
- * The operations that the guard process is running, so that one does not undo another.
+ * The operations that the guard process is running, recorded so that one does not undo another. One
+ * of them is the scan, a search for processes in the data directory, with which an unarmed guard
+ * finds servers that it must kill.
  *
- * @param starting whether a server is being started, which a scan could mistake for a foreign one
+ * @param starting whether the guard is starting a server, which a scan could mistake for a server
+ *     that something else has started
  * @param promoting whether a signal to promote is being sent
  * @param kills the number of kills in progress, during which nothing is started
  * @param scanning whether a scan is in progress

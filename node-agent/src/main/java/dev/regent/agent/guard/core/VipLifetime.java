@@ -2,7 +2,10 @@ package dev.regent.agent.guard.core;
 
 import java.time.Duration;
 
-/** The address lifetime that the kernel enforces as a backstop (P1). */
+/**
+ * Computes the lifetime ({@code valid_lft}) with which the VIP is added. The kernel removes the
+ * address when that time has passed without a refresh, even if Regent has failed to remove it (P1).
+ */
 public final class VipLifetime {
   private static final Duration MARGIN = Duration.ofMillis(1500);
 

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an unarmed guard does on its own. It kills every process of the data directory (H3), except
- * for a server that the guard itself started and that is still in recovery (trace T29).
+ * What an unarmed guard does on its own. It regularly scans for processes that work in the data
+ * directory and kills them (H3), except for a server that the guard itself started and that is
+ * still in recovery (trace T29).
+ *
+ * <p>The guard also scans while its token is <i>condemned</i>, which means that the token is still
+ * armed but has been marked as dead. It then kills nothing because of a scan, and only waits for
+ * proof that no server is writable.
  */
 final class WatchRules {
   private WatchRules() {}
@@ -39,9 +44,10 @@ final class WatchRules {
   }
 
   /**
-   * Records that the directory has no process, or only a server in recovery (V4). A condemned
-   * token, which is armed but marked as dead, is disarmed now, because its deadline would otherwise
-   * kill the standby that was started after it. The watchdog may be stopped (H4).
+   * Records that the directory has no process, or only a server in recovery (V4). A condemned token
+   * is disarmed at this point, because the guard would otherwise kill a harmless standby at the
+   * token's deadline. Stopping the kernel watchdog is allowed from then on (H4). Nothing changes
+   * while a live token is armed.
    */
   static GuardStep settle(GuardStep step) {
     GuardState state = step.next();
@@ -70,7 +76,7 @@ final class WatchRules {
   }
 
   // Kills the processes, unless the token is condemned. In that case the daemon is already stopping
-  // the server, and the deadline covers a failure to do so.
+  // the server, and if the daemon fails, the guard kills the server at the token's deadline.
   private static GuardStep kill(GuardState state, Optional<Long> spare) {
     if (state.rights().isCondemned()) {
       return GuardStep.to(state);

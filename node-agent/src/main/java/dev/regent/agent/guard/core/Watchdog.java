@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * The guard's view of the kernel watchdog (H4).
  *
- * @param terms the configuration. If it is empty, the other components never change.
- * @param harmless whether the watchdog should be stopped. That is so if it has been proven since
- *     the last arming that nothing is writable, during a pause, and for a guard that was never
- *     armed.
+ * @param terms the configuration. If it is empty, the device is never used.
+ * @param harmless whether the watchdog should be stopped. That is so in three cases: the guard has
+ *     never been armed, a pause is in effect, or it has been proven since the last arming that no
+ *     server is writable.
  * @param busy whether the device is being fed or stopped
  * @param nextTry the earliest time for the next feed or retry
  */
@@ -38,14 +38,17 @@ public record Watchdog(
     return new Watchdog(terms, new WatchdogState.Resting(), true, false, MonotonicTime.ZERO);
   }
 
-  /** Returns the last moment at which a feed still resets the machine by the end of the lease. */
+  /**
+   * Returns the last moment at which the watchdog may be fed. After a later feed, a machine that
+   * freezes would be reset only after the lease has ended.
+   */
   Optional<MonotonicTime> lastFeed(Armed armed) {
     return terms.map(it -> armed.deadline().plus(it.guardBudget()).minus(it.timeout()));
   }
 
   /**
-   * Returns when the guard will have killed the server: its deadline plus half of {@link
-   * WatchdogPolicy#guardBudget}.
+   * Returns the time by which the guard is expected to have killed the server if the lease is not
+   * renewed. That is halfway between the guard's deadline and the end of the lease.
    */
   Optional<MonotonicTime> killedBy(Optional<Armed> armed) {
     return terms.flatMap(

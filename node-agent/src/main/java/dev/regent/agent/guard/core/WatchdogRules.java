@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides after every step whether to feed or stop the kernel watchdog (H4).
+ * Decides after each of the guard's inputs whether to feed or stop the kernel watchdog (H4).
  *
  * <p><b>Guarantees.</b> (1) The watchdog is fed only while a token is armed, and never so late that
  * a frozen machine would be reset after the lease has ended. (2) A working guard causes no reset.
  * It stops the watchdog once it has proven that nothing is writable, or when the watchdog would
- * expire before the guard's own deadline. The machine is therefore reset only if the guard or the
- * machine has frozen, or if a killed process survives until the end of the lease.
+ * expire before the guard has had time to kill the server at its deadline. The machine is therefore
+ * reset only if the guard or the machine has frozen, or if a killed process survives until the end
+ * of the lease.
  *
  * <p>See Documentation/watchdog/watchdog-api.rst in the Linux sources.
  */

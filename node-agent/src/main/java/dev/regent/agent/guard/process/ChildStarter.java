@@ -88,7 +88,8 @@ final class ChildStarter {
         : Optional.of("processes " + alive + " are still at work in " + data + ": kill them first");
   }
 
-  // The child starts with the data directory as its working directory, so that no scan misses it.
+  // The child starts with the data directory as its working directory. The guard finds the server's
+  // processes by their working directory, and so finds the child from its first moment.
   private Process fork(Launch launch) throws IOException {
     Path logFile = Path.of(launch.logFile());
     ProcessBuilder builder =

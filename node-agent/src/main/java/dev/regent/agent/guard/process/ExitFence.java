@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Fences the server when the guard exits by itself, because nothing would then enforce the
- * deadline. During a pause, nothing is killed.
+ * Kills the server when the guard exits after an internal error, and stops it when the guard is
+ * told to terminate, because nothing would enforce the deadline afterward. During a pause, this
+ * class kills no process, but a guard that is told to terminate still shuts its server down.
  *
  * <p>The kernel watchdog is stopped only during a pause or if no process is left (H4). Otherwise
  * the kernel resets the machine.
@@ -33,7 +34,9 @@ final class ExitFence {
     this.machine = machine;
   }
 
-  /** Fences the server and halts the JVM after an internal error. It does not return. */
+  /**
+   * Kills the server, unless paused, and halts the JVM after an internal error. It does not return.
+   */
   void breakDown(Throwable cause) {
     try {
       cause.printStackTrace();
@@ -45,9 +48,9 @@ final class ExitFence {
 
   /**
    * Registers a shutdown hook for the SIGTERM that the guard gets when the machine shuts down. The
-   * hook cleanly stops the server that the guard started, which would otherwise get SIGQUIT when
-   * the guard exits. It also disarms the watchdog, which could otherwise reset the machine while it
-   * is still writing to its disks.
+   * hook cleanly stops the server that the guard started, even during a pause, because that server
+   * would otherwise get SIGQUIT when the guard exits. The hook also stops the watchdog, which could
+   * otherwise reset the machine while the machine is still writing to its disks.
    */
   void atShutdown() {
     Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "last-act"));

@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Performs effects on worker threads, and posts their results. An immediate kill has a thread of
- * its own, so it waits for no other kind of effect, not even for a kill that began with SIGQUIT.
+ * Performs the actions that the guard has decided on ({@link GuardEffect}) on worker threads, and
+ * posts their results to the guard's loop. An immediate kill has a thread of its own, so it waits
+ * for no other kind of action, not even for a kill that began with SIGQUIT.
  */
 final class GuardEffectRunner {
   private static final Duration KILL_BOUND = Duration.ofSeconds(3);

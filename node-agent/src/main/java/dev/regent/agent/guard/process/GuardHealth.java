@@ -14,8 +14,11 @@ import java.util.function.Supplier;
 
 /**
  * Answers the HTTP health checks for the primary and the pooler while the daemon is down or frozen
- * (G9). Requests are served by a thread of normal priority for which the guard's loop never waits,
- * so no request delays fencing.
+ * (G9). A working daemon keeps sending the guard a {@link HealthNotice}, which says which checks
+ * succeed. The guard takes over when the daemon has disconnected or its last notice has expired.
+ *
+ * <p>Requests are served by a thread of normal priority for which the guard's loop never waits, so
+ * no request delays fencing.
  */
 final class GuardHealth {
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -38,8 +41,9 @@ final class GuardHealth {
 
   void hear(HealthNotice notice) {
     if (heard.isEmpty()) {
-      // The code that answers is loaded in advance. HAProxy's second failed check can come after
-      // 250 ms, which leaves no time to load it then.
+      // The code that answers is loaded in advance. Once the daemon is gone, HAProxy marks the node
+      // as down at the second failed check, which can come 250 ms after the first. That leaves no
+      // time to load classes.
       worker.begin(() -> {
         var _ = Libc.preferNewerListener();
         var _ = HealthAnswers.to("GET / HTTP/1.0", notice.database(), Passing.NONE);
@@ -77,8 +81,8 @@ final class GuardHealth {
   }
 
   /**
-   * Answers health checks until none passes. Failures are caught and logged, because an uncaught
-   * exception would make the guard fence the server.
+   * Answers health checks for as long as at least one of them would succeed. Exceptions are caught
+   * and logged, because an uncaught exception would make the guard fence the server.
    */
   private void serve(HealthNotice notice) {
     try (HealthListener listener = new HealthListener(notice.database())) {

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs this node's keeper on the thread of the guard's loop. Another thread opens the permit file
- * and the socket, because that may block.
+ * Runs this node's keeper on the thread of the guard's loop. Another thread opens the keeper's
+ * socket and the file through which the voter shares its permit, because opening them may block.
  */
 final class GuardKeeper {
   private final Selector selector;
@@ -37,7 +37,10 @@ final class GuardKeeper {
     this.log = log;
   }
 
-  /** Starts the keeper unless it already runs as requested, and answers from another thread. */
+  /**
+   * Starts the keeper, unless it already runs with the same file and endpoint. The result is passed
+   * to {@code answer} on another thread.
+   */
   void start(ToGuard.Keep keep, Consumer<Answer> answer) {
     opener.begin(() -> {
       try {
@@ -80,9 +83,10 @@ final class GuardKeeper {
   }
 
   /**
-   * Stops answering and closes the permit, for a daemon of an older release whose voter does not
-   * know the permit file. A permit that stayed open would be honored again after the next upgrade,
-   * whatever that voter has granted in between (G8).
+   * Stops the keeper and withdraws its permit. This is called when a daemon of an older release
+   * connects, whose voter knows nothing of permits and would never withdraw this one. If the permit
+   * stayed valid, a keeper would honor it again after Regent is upgraded, even if the voter had
+   * granted the lease to another node in between (G8).
    */
   void abandon() {
     running.ifPresent(one -> one.store().close());

@@ -27,11 +27,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The guard's decision loop. It handles messages from daemons, the results of effects and the
- * passing of time, one input at a time.
+ * The guard's decision loop. It handles one input at a time: a message from a daemon, the passing
+ * of time, or the result of an effect. An effect is an action that the guard has decided on, such
+ * as a kill or a promotion.
  *
- * <p>It does nothing that can block. An armed guard waits for at most 100 ms, because the wait does
- * not count the time for which the machine is suspended, while the deadline does.
+ * <p>The loop does nothing that can block. While the guard is armed, the loop sleeps for at most
+ * 100 ms at a time. A sleep does not count the time for which the machine is suspended, but the
+ * deadline does, so a long sleep could end well after the deadline.
  */
 final class GuardLoop {
   private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
@@ -64,7 +66,10 @@ final class GuardLoop {
     selector.wakeup();
   }
 
-  /** Returns the current state to any thread, for the check just before an effect (H3). */
+  /**
+   * Returns the current state. Any thread may call this. A worker thread uses it to check that an
+   * action is still allowed immediately before performing it (H3).
+   */
   GuardState state() {
     return state;
   }
@@ -161,8 +166,8 @@ final class GuardLoop {
     }
   }
 
-  // Handles a hello. A daemon of another protocol version does not take the guard over, and reads
-  // only the version from the reply.
+  // Handles a daemon's first message. A daemon of another protocol version does not take the guard
+  // over, and reads only the version from the reply.
   private void hello(Pipe pipe, ToGuard.Hello hello, GuardEffectRunner runner) throws IOException {
     if (!hello.knowsKeepers()) {
       keeper.abandon();

@@ -6,7 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The HTTP responses of a guard that answers for its daemon. */
+/**
+ * The HTTP responses with which a guard answers health checks while its daemon is down or frozen.
+ */
 final class HealthAnswers {
   private static final Pattern PASSING =
       Pattern.compile(
@@ -17,8 +19,8 @@ final class HealthAnswers {
   private static final String UNKNOWN = "{\"state\":\"unknown\"}";
 
   /**
-   * The response to every request that does not pass. Its code "down" tells the regent command that
-   * nothing was done, so the command asks the next node.
+   * The response to a health check that fails, and to every request that is not a health check. Its
+   * code "down" tells the regent command that nothing was done, so the command asks the next node.
    */
   private static final String DOWN =
       "{\"error\":\"down\",\"message\":\"this node's daemon is not answering, and its guard"

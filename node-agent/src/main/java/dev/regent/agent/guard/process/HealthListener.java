@@ -20,8 +20,9 @@ import java.util.Deque;
 import java.util.function.Supplier;
 
 /**
- * Listens on the daemon's HTTP port, even if a frozen daemon still has it open. It reads only the
- * first line of a request, and its memory does not grow with the number of clients.
+ * Lets the guard answer health checks on the daemon's HTTP port, even if a frozen daemon still has
+ * that port open. It reads only the first line of a request, and its memory does not grow with the
+ * number of clients.
  */
 final class HealthListener implements AutoCloseable {
   private static final int MOST_CLIENTS = 64;
@@ -50,7 +51,7 @@ final class HealthListener implements AutoCloseable {
     return Libc.preferNewerListener();
   }
 
-  /** Answers requests for as long as any check passes. */
+  /** Answers requests for as long as at least one kind of health check would succeed. */
   void serveWhile(Supplier<Passing> checks, Duration interval) throws IOException {
     for (Passing passing = checks.get(); !passing.equals(Passing.NONE); passing = checks.get()) {
       for (SelectionKey key : selector.selectedKeys()) {

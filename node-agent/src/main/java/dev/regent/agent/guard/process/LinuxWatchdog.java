@@ -14,9 +14,10 @@ import java.util.Optional;
  * just before closing stops it.
  *
  * <p>A device is refused if it is not a character device, is in use, or cannot be stopped
- * (nowayout). It is also refused if its driver sets a different timeout: a longer one would reset
- * the machine after the lease has ended, and a shorter one would reset it under a healthy guard. A
- * driver without support for {@code V} stops at every close, even if the guard is killed.
+ * (nowayout). It is also refused if its driver sets another timeout than the requested one: a
+ * longer one would reset the machine after the lease has ended, and a shorter one would reset it
+ * under a healthy guard. If the driver does not support {@code V}, every close stops the watchdog,
+ * including the close that happens when the guard is killed.
  *
  * <p>See Documentation/watchdog/watchdog-api.rst and the watchdog's sysfs attributes in
  * Documentation/ABI/testing of the Linux sources.
@@ -171,7 +172,8 @@ public final class LinuxWatchdog implements WatchdogDevice {
   }
 
   /**
-   * Checks a device without opening it, because writing to another kind of file would damage it.
+   * Checks, without opening the path, that it is a character device and is not known to be
+   * unstoppable. Feeding a regular file by mistake would damage that file.
    *
    * @throws IOException with the reason why a guard would refuse the device
    */

@@ -18,8 +18,8 @@ final class MemoryProtection {
       warn("could not exempt the guard from the OOM killer: " + notAllowed.getMessage());
     }
     // Future mappings are locked only if the limit on locked memory is unlimited. That limit does
-    // not apply to root, but it does apply to the threads that act as PostgreSQL's user, and the
-    // JVM would crash if a mapping failed on such a thread.
+    // not apply to root, but it does apply to those threads of the guard that have switched to
+    // PostgreSQL's operating-system user. The JVM would crash if a mapping failed on such a thread.
     if (Account.isRoot() && !Libc.keepInMemory(isLockedMemoryUnlimited())) {
       warn("could not lock the guard's memory; it needs the capability CAP_IPC_LOCK");
     }

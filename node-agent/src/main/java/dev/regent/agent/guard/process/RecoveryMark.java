@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * <p>The state "in production" alone does not prove that. A crashed primary leaves this state
  * behind, and the next server changes it only after syncing the data directory, which can take
- * seconds. It is proof if the file has changed since the start, because the first change sets the
- * state to "in recovery".
+ * seconds. The state is proof only if the file has also changed since the server started. The
+ * server's first change sets the state to "in recovery", so "in production" must then have been
+ * written later.
  *
  * <p>See StartupXLOG and pg_control.h of PostgreSQL, where the state follows one 64-bit and two
  * 32-bit fields.

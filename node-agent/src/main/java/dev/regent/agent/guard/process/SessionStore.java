@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * Stores the sessions' start counter. Each session of a node is higher than all earlier ones,
- * provided that either the file or the wall clock is correct.
+ * Stores the counter that orders a node's sessions. Each session gets a higher counter than all
+ * earlier ones, provided that either the file or the wall clock is correct.
  */
 final class SessionStore {
   private final Path file;

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** A message from a guard to its daemon. */
 public sealed interface FromGuard {
-  /** The answer to a hello, with the guard's session and state. */
+  /** The answer to a daemon's first message, the hello. It has the guard's session and state. */
   record Welcome(Session session, Held held) implements FromGuard {}
 
   /**

@@ -20,7 +20,7 @@ public final class GuardArguments {
 
   private GuardArguments() {}
 
-  /** Returns the arguments with which the launcher starts a guard. */
+  /** Returns the arguments with which the daemon starts a guard. */
   public static List<String> of(GuardSettings settings) {
     List<String> arguments = new ArrayList<>();
     arguments.add("node=" + settings.node());

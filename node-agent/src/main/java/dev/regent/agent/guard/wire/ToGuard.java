@@ -16,15 +16,22 @@ public sealed interface ToGuard {
    */
   record Hello(int version, boolean knowsKeepers, boolean sharesPort) implements ToGuard {}
 
-  /** Asks the guard to run the keeper with this file of permits, at this UDP endpoint (G1). */
+  /**
+   * Asks the guard to run the keeper at this UDP endpoint (G1).
+   *
+   * @param permits the path of the file through which the voter shares its permit with the keeper
+   */
   record Keep(long request, String permits, Endpoint endpoint) implements ToGuard {}
 
-  /** Tells the guard how the daemon answers health checks (G9). */
+  /**
+   * Tells the guard which HTTP health checks succeed, so that the guard can answer them if the
+   * daemon dies or freezes (G9).
+   */
   record Health(long request, HealthNotice notice) implements ToGuard {}
 
   /** A command, with a request number that the answer repeats. */
   record Ask(long request, GuardCommand command) implements ToGuard {}
 
-  /** A request with a verb of a newer daemon, which the guard refuses. */
+  /** A request of a type ({@code verb}) that only a newer release knows. The guard refuses it. */
   record Unknown(long request, int verb) implements ToGuard {}
 }

@@ -23,11 +23,12 @@ import java.util.Optional;
 
 /**
  * Encodes and decodes the frames between a daemon and its guard. A frame has a four-byte length, a
- * one-byte verb and the verb's fields, all big-endian.
+ * one-byte message type (the verb) and the fields of that message, all big-endian.
  *
  * <p>A daemon and a guard with the same {@link #VERSION} are compatible. A new verb needs no new
- * version, because an older guard refuses verbs that it does not know. A change of meaning does,
- * and the launcher then replaces the guard after confirming that it has exited (H3).
+ * version, because an older guard refuses verbs that it does not know. A change to the meaning of
+ * an existing verb needs a new version. A daemon that finds a guard of another version kills it,
+ * confirms that it has exited, and starts a new one (H3).
  *
  * <p>A malformed frame causes an {@link IOException}, and its connection is closed.
  */
@@ -41,7 +42,7 @@ public final class Wire {
 
   private Wire() {}
 
-  /** Returns the frame of a hello. */
+  /** Returns the frame of a hello, which is a daemon's first message on a connection. */
   public static ByteBuffer hello(int version) {
     return frame(out -> {
       out.writeByte(Verb.HELLO.number());
@@ -111,7 +112,8 @@ public final class Wire {
       DatabaseName database = new DatabaseName(Fields.text(in));
       boolean primary = in.readBoolean();
       Duration validFor = Duration.ofMillis(in.readInt());
-      // A daemon of release 0.4.0 does not send the last field.
+      // A daemon of release 0.4.0 does not send the frame's last field, which says whether the
+      // pooler's health check succeeds. The field then reads as false.
       return new HealthNotice(endpoint, database, primary, in.read() > 0, validFor);
     } catch (IllegalArgumentException invalid) {
       throw new IOException("the notice about health checks is invalid", invalid);

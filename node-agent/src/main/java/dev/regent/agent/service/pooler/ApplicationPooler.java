@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The pooler of an application machine, which is a machine outside the cluster that runs PgBouncer
- * for its own applications. It talks only to the PostgreSQL servers of the data nodes, and learns
- * their roles from each one's {@link RouteNotice}.
+ * for its own applications. It talks only to the PostgreSQL servers of the data nodes. From each of
+ * them it fetches a {@link RouteNotice}, which says whether that server takes writes or reads, and
+ * which has the pooler's settings.
  */
 public final class ApplicationPooler {
   static final String HOST = "localhost";
@@ -89,8 +90,8 @@ public final class ApplicationPooler {
   }
 
   /**
-   * Returns the database in which PgBouncer looks up roles. It is the database of the session that
-   * received this notice from the primary.
+   * Returns the database in which PgBouncer looks up the roles of its clients. It is the database
+   * to which this pooler was connected when it fetched this notice from the primary.
    */
   private String lookupDatabase(RouteNotice notice) {
     return watches.values().stream()
@@ -130,7 +131,10 @@ public final class ApplicationPooler {
     return new NoticeRouting(notices);
   }
 
-  /** This machine as its port controllers see it. */
+  /**
+   * Gives each {@link PortController}, which manages the PgBouncer process of one port, what it
+   * needs to know about this machine and the servers.
+   */
   private final class Machine implements PortController.Surroundings {
     @Override
     public Optional<NoticeRouting> routing() {
@@ -148,7 +152,10 @@ public final class ApplicationPooler {
       return settings.orElseThrow();
     }
 
-    /** Does nothing, because each {@link ServerWatch} sends the state with its next query. */
+    /**
+     * Does nothing, because the machine's state is sent to each server anyway, with the next query
+     * that fetches the server's notice (see {@link ServerWatch}).
+     */
     @Override
     public void reportChanged() {}
   }

@@ -36,8 +36,9 @@ final class Console implements AutoCloseable {
   private static final int MOST_MESSAGE_BYTES = 1 << 16;
 
   /**
-   * The maximum number of rows kept from one answer. It is enough, because a port has at most 5,000
-   * clients, which bounds the pools and server connections that are in use.
+   * The number of kept rows at which an answer is treated as an error. It is high enough, because a
+   * PgBouncer process has at most 5,000 clients, which bounds the pools and server connections that
+   * are in use.
    */
   private static final int MOST_KEPT_ROWS = 20_000;
 

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all poolers to pause and finish their transactions on this node's server, and waits for
- * their answers. The request and the answers travel in the nodes' reports. A pooler that is dead or
- * cut off delays the caller only until the time limit.
+ * Asks all poolers to hold back new transactions and let the running ones on this node's server
+ * finish, and waits for their answers. The request and the answers travel in the status reports
+ * that the nodes send each other. A pooler that is dead or cut off delays the caller only until the
+ * time limit.
  */
 final class DrainRequests implements ManagedPoolers {
   private static final Logger LOG = LoggerFactory.getLogger(DrainRequests.class);
@@ -33,8 +34,9 @@ final class DrainRequests implements ManagedPoolers {
   private volatile Optional<Long> request = Optional.empty();
 
   /**
-   * The application machines (see {@link ApplicationPooler}), which answer through their sessions
-   * with this node's server.
+   * The application machines, which are machines outside the cluster that run their own pooler
+   * ({@link ApplicationPooler}). They send no reports, and answer through their SQL sessions with
+   * this node's server instead.
    */
   interface Machines {
     List<MachineSessions.Machine> now();
@@ -54,8 +56,8 @@ final class DrainRequests implements ManagedPoolers {
 
   /**
    * Ends the request when it has expired, or when the server has closed to clients or stopped
-   * answering. The poolers do not use a closed or stopped server anyway, so they need no request to
-   * keep their clients waiting.
+   * answering. The poolers send nothing to a closed or stopped server, so they keep their clients
+   * waiting even without the request.
    */
   synchronized void observe(NodeReport own) {
     boolean expired =
@@ -135,7 +137,10 @@ final class DrainRequests implements ManagedPoolers {
     }
   }
 
-  /** Returns the first matching port of each node. */
+  /**
+   * Returns, for each node, the first of its pooler's ports that matches. Each port is served by a
+   * PgBouncer process of its own.
+   */
   private SortedMap<NodeId, PoolerReport.Port> ports(Predicate<PoolerReport.Port> wanted) {
     SortedMap<NodeId, PoolerReport.Port> found = new TreeMap<>();
     for (NodeReport report : recent.get()) {

@@ -31,9 +31,10 @@ import java.util.regex.Pattern;
 import org.postgresql.util.PasswordUtil;
 
 /**
- * The login of an application machine (see {@link ApplicationPooler}). It is a PostgreSQL role
- * without privileges of its own, which may ask for the {@link RouteNotice} and for the password
- * verifiers of the roles that may use the machine's pooler.
+ * The login of an application machine, which is a machine outside the cluster that runs its own
+ * pooler ({@link ApplicationPooler}). The login is a PostgreSQL role without privileges of its own.
+ * It may ask a server which statements that server takes (the {@link RouteNotice}), and for the
+ * password verifiers of the roles that may use the machine's pooler.
  *
  * @param servers the data nodes, as the machine last knew them
  */
@@ -150,7 +151,8 @@ public record MachineKey(DatabaseName database, String name, String password, Li
     properties.setProperty("preferQueryMode", "simple");
     properties.setProperty("allowEncodingChanges", "true");
     properties.setProperty("assumeMinServerVersion", "13");
-    // A machine's new key must survive a failover, so its commit waits for the standbys.
+    // A machine that joins sets its role's new password through this session. That change must
+    // survive a failover, so commits wait for the synchronous standbys.
     properties.setProperty(
         "options", SessionOptions.forAnyRole(Versions.OLDEST) + " -c synchronous_commit=on");
     properties.setProperty("connectTimeout", "1");

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Invites application machines (see {@link ApplicationPooler}), lets them join, and removes them.
- * Each machine is a PostgreSQL role.
+ * Invites application machines, lets them join, and removes them. An application machine is a
+ * machine outside the cluster that runs its own pooler ({@link ApplicationPooler}). Each one logs
+ * in with a PostgreSQL role of its own.
  */
 public final class MachineRoles {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(30);
@@ -33,11 +34,12 @@ public final class MachineRoles {
   private MachineRoles() {}
 
   /**
-   * Creates the role of a machine, with a password that is valid for an hour and for one machine.
+   * Creates the role of a machine, with a password that is valid for an hour and can be used to
+   * join only once.
    *
    * @param roles the roles that may log in through the machine's pooler
-   * @return the invitation, or nothing if the machine has joined already, in which case only its
-   *     list of roles is replaced
+   * @return the invitation, which is a key with that password. It is empty if the machine has
+   *     joined already, in which case only its list of roles is replaced.
    */
   public static Optional<MachineKey> invite(
       PostgresSettings local, Endpoint primary, String name, List<String> roles)
@@ -187,8 +189,9 @@ public final class MachineRoles {
   }
 
   /**
-   * Stores the new key and replaces the invitation's password with it. The change is committed
-   * last, so the token stays valid if this machine cannot run a pooler or store its key.
+   * Stores the new key, and changes the role's password from that of the invitation to that of the
+   * new key. The change is committed last, so the invitation stays valid if this machine cannot run
+   * a pooler or store its key.
    */
   private static void accept(SqlSession sql, MachineKey key, RouteNotice notice, Path file)
       throws JobFailed, IOException {

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The application machines (see {@link ApplicationPooler}), as a data node sees them among the
- * sessions of its server.
+ * The application machines, as a data node sees them among the SQL sessions of its server. An
+ * application machine is a machine outside the cluster that runs its own pooler ({@link
+ * ApplicationPooler}).
  */
 final class MachineSessions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MachineSessions.class);

@@ -9,11 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The state of an {@link ApplicationPooler}. Its machine shows the state to each data node as the
- * {@code application_name} of its session, which can have 63 characters.
+ * The state of the pooler on a machine outside the cluster ({@link ApplicationPooler}). The machine
+ * shows the state to each data node as the {@code application_name} of its SQL session, which can
+ * have 63 characters.
  *
- * @param answered the ID of the request to pause on which all of its ports have acted; see {@link
- *     DrainRequests}
+ * @param answered the ID of a data node's request that poolers hold back new transactions (see
+ *     {@link DrainRequests}). It is present once all of the machine's PgBouncer processes have
+ *     acted on that request.
  */
 record MachineState(Activity activity, Optional<Long> answered, PoolerReport.Load load) {
   private static final Pattern FORM =
@@ -22,7 +24,10 @@ record MachineState(Activity activity, Optional<Long> answered, PoolerReport.Loa
               + " (\\d{1,5}) (\\d{1,5}) (\\d{1,7}) (\\d{1,5})");
   private static final long LONGEST_WAIT_MILLIS = 9_999_999;
 
-  /** A pooler is draining while a transaction is still open on a server that wants to stop. */
+  /**
+   * What the pooler is doing. It is draining while one of its transactions is still open on a
+   * server that is about to stop.
+   */
   enum Activity {
     SERVING,
     PAUSED,

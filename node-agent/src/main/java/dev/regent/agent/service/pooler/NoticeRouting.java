@@ -10,7 +10,9 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 /**
- * Decides where each port of an {@link ApplicationPooler} sends its statements. It has no side
+ * Decides to which server each port of an {@link ApplicationPooler}, the pooler on a machine
+ * outside the cluster, sends its statements. It decides from the servers' notices, in which each
+ * server says whether it takes writes or reads, and whether it is about to stop. It has no side
  * effects.
  *
  * @param notices the notices of the servers that have answered recently, with the highest timeline
@@ -41,8 +43,8 @@ record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Route
   }
 
   /**
-   * Returns false, because an application machine has no ledger, and learns of a failover only from
-   * the new primary.
+   * Returns false. This machine has no ledger that could tell it that a primary was revoked, and
+   * learns of a failover only from the new primary.
    */
   @Override
   public boolean isDeposed(NodeId node) {
@@ -57,7 +59,10 @@ record NoticeRouting(SequencedMap<NodeId, RouteNotice> notices) implements Route
         .findFirst();
   }
 
-  /** Returns the primary's notice, whose settings and list of servers are the ones that count. */
+  /**
+   * Returns the primary's notice, from which the pooler takes its settings and its list of servers.
+   * It is empty if no primary has answered, or if the primary is about to stop.
+   */
   Optional<RouteNotice> ofPrimary() {
     return offering(RouteNotice.Offer.WRITES).stream().findFirst().map(notices::get);
   }

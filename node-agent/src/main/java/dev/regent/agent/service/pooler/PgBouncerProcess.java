@@ -27,9 +27,9 @@ final class PgBouncerProcess implements AutoCloseable {
   private static final Duration PAUSE_LIMIT = Duration.ofSeconds(2);
 
   /**
-   * The states of a server connection that neither a pause nor a reload ends. They include a
-   * connection that awaits the answer to PgBouncer's own query, which has no client but still
-   * occupies a place in the pool.
+   * The states in which a server connection stays open despite PAUSE and RELOAD. They include the
+   * state of a connection that awaits the answer to PgBouncer's own query. Such a connection has no
+   * client, but still occupies a place in the pool.
    */
   private static final Set<String> BUSY =
       Set.of("active", "tested", "active_cancel", "being_canceled");
@@ -59,8 +59,9 @@ final class PgBouncerProcess implements AutoCloseable {
   }
 
   /**
-   * Stops the pools from growing until their size is set again, and waits for the logins that are
-   * under way. PgBouncer counts a login that a pause interrupts as failed, and then drops clients.
+   * Stops the pools from growing until their size is set again, and waits a limited time for
+   * PgBouncer's logins to the server that are under way. PgBouncer counts a login that PAUSE
+   * interrupts as failed, and then drops clients.
    */
   void finishLogins() throws IOException, InterruptedException {
     set(Map.of("default_pool_size", "1", "reserve_pool_size", "0"));

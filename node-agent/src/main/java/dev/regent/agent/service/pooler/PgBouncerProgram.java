@@ -74,8 +74,8 @@ public final class PgBouncerProgram {
   }
 
   /**
-   * Checks that PgBouncer is usable and that the port is free. PgBouncer's own start is no such
-   * check, because it succeeds even if it can bind only some of its addresses.
+   * Checks that PgBouncer is usable and that the port is free. Starting PgBouncer would not reveal
+   * a port that is taken, because PgBouncer starts even if it can bind only some of its addresses.
    *
    * @throws IOException with what the operator has to fix first
    */

@@ -14,11 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Starts and stops the PgBouncer processes of a machine. They outlive the daemon. */
+/**
+ * Starts and stops the PgBouncer processes of a machine, one for each of the pooler's ports. The
+ * processes outlive the daemon.
+ */
 sealed interface PgBouncerSupervisor {
   Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Creates the directory of a port. */
+  /** Creates the directory for the files of the process that serves this port. */
   PortFiles prepare(PoolerPort kind, int port) throws IOException;
 
   boolean isRunning(PoolerPort kind) throws IOException;

@@ -13,9 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToIntFunction;
 
 /**
- * Keeps the pools of one PgBouncer process within the port's allowance, which is its part of the
- * machine's {@link Share} of server connections. It also notices when the process cannot log in to
- * the server.
+ * Watches the PgBouncer process that serves one of the pooler's ports. All ports of a machine
+ * together may open a limited number of server connections (the {@link Share}), and one port's part
+ * of that number is its <em>allowance</em>. This class keeps the process's pools within the
+ * allowance. It also notices when the process cannot log in to the server.
  *
  * <p>A <em>reading</em> is one run of SHOW POOLS. A <em>lookup</em> is the query with which
  * PgBouncer fetches a client's password verifier from the server. A <em>probe</em> is a test login
@@ -130,8 +131,9 @@ final class PoolWatch {
     isUseless = isFailing && !pgbouncer.isPaused() && pools.stream().noneMatch(Pool::isConnected);
     long end = System.nanoTime();
     isOvercommitted = !pgbouncer.isPaused() && limits.isOvercommitted(pools, allowance);
-    // Keep the short interval while growth is limited, even without clients. The connections that
-    // departed clients left behind can fill a port's allowance.
+    // Keep the short interval while the pools are held below their full size, even without clients.
+    // The connections that departed clients left behind can fill the allowance, and only a later
+    // reading lifts the limit once they have closed.
     boolean limitsGrowth = limits.growthLimit() < share.poolSize();
     Duration usual = load.clients() > 0 || limitsGrowth ? WITH_CLIENTS : WITHOUT_CLIENTS;
     Duration interval = isOvercommitted ? WHILE_OVERCOMMITTED : usual;
@@ -147,9 +149,10 @@ final class PoolWatch {
   }
 
   /**
-   * Tracks whether PgBouncer can log in, and starts a probe when one is due. Every client login
-   * needs a lookup, so a connected lookup pool proves that logins work. If connections are scarce,
-   * a lookup may be waiting for one, so any connected pool counts.
+   * Tracks whether PgBouncer can log in to the server, and starts a probe when one is due. Every
+   * client login needs a lookup, and lookups have a pool of their own, so a server connection in
+   * that pool proves that logins work. If connections are scarce, that pool may still be waiting
+   * for one, so a connection in any pool counts as proof.
    */
   private void checkLogins(List<Pool> pools, boolean isCrowded) {
     long now = System.nanoTime();
@@ -170,8 +173,9 @@ final class PoolWatch {
   }
 
   /**
-   * Tests a lookup with an unknown role. The answer "no such user" proves success. The pools cannot
-   * show that, because PgBouncer closes the connection of a lookup that finds no role.
+   * Tests a lookup with an unknown role. The answer "no such user" proves that the lookup reached
+   * the server. SHOW POOLS cannot show that success, because PgBouncer closes the connection of a
+   * lookup that finds no role.
    */
   private void probe(AtomicBoolean succeeded) {
     Optional<String> answer = Console.provokeLookup(files.files(), files.socket());

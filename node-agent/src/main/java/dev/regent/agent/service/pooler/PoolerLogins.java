@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * Sets up this node's PostgreSQL for the logins of all poolers: the role and the function with
- * which they look up password verifiers, their pg_hba.conf rules, and the authority of their
- * certificates.
+ * which they look up password verifiers, their pg_hba.conf rules, and the certificate authority
+ * that signs their client certificates.
  */
 final class PoolerLogins {
   private static final String ROLE = RolePasswords.POOLER_ROLE;
@@ -52,8 +52,8 @@ final class PoolerLogins {
   }
 
   /**
-   * Creates the marker file that admits the poolers. The engine's periodic checks notice it, update
-   * the server's configuration files, and reload.
+   * Creates the marker file that admits the poolers. The agent's periodic checks of the server
+   * notice the file, update the server's configuration files, and reload.
    */
   void admit() throws IOException {
     server.files().replaceIfDifferent(server.layout().poolerMarker(), "");
@@ -87,12 +87,16 @@ final class PoolerLogins {
         problem.isEmpty() && hasAuthorities && PoolerSchema.exists(sql) && (ready || hasRules(sql));
   }
 
-  /** Returns what {@link #check} would find, and changes nothing. Any thread may call this. */
+  /**
+   * Returns the {@link #problem} that {@link #check} would find, and changes nothing. Any thread
+   * may call this.
+   */
   Optional<String> obstacle(ServerSecurity security) {
     try (SqlSession sql = server.sessions().fresh()) {
       return serverProblem(sql, security);
     } catch (JobFailed down) {
-      // The agent reports a server that is down, and the node's pooler can serve without it.
+      // A server that is down is no obstacle. The agent reports that failure separately, and this
+      // node's pooler can use the servers of other nodes.
       return Optional.empty();
     }
   }

@@ -12,6 +12,7 @@ import java.util.function.Function;
 /**
  * The guard's own renewal of the armed token (G4). A round is one renewal request to every keeper.
  *
+ * @param plan the token, the voters, the keepers and the timings, as the daemon last sent them
  * @param open whether the server has admitted clients, and has not exited since
  * @param fedAt when the daemon last armed the guard
  * @param nextRound when the next round is due

@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Measures the time between successful renewals, whether the daemon or the guard made them. The
- * result helps the operator to choose a timing profile, and no decision depends on it.
+ * Measures the time between successful lease renewals, whether the daemon or the guard made them.
+ * The result helps the operator to choose a timing profile, which is a named set of timings such as
+ * the lease's duration. No decision depends on it.
  *
  * @param round when the requests of the newest successful renewal were sent
  * @param latest the latest unusual gap
