@@ -29,7 +29,10 @@ public sealed interface BackupEvent extends ServiceEvent {
   /** The ordered backup succeeded or failed. */
   record BackupEnded(BackupResult result) implements BackupEvent {}
 
-  /** The primary found that the repository's backups or gaps have changed. */
+  /**
+   * The primary found that the backups in the repository, or the gaps in its WAL archive, have
+   * changed.
+   */
   record RepositoryRead(BackupSummary summary, String by) implements BackupEvent {}
 
   /** An event about restore tests. */

@@ -7,14 +7,20 @@ public enum GrantReason {
    * data nodes, or it created the database.
    */
   FIRST,
-  /** The node is the best of the candidates that certainly have every acknowledged write (S2). */
+  /**
+   * The node is the best of the candidates that certainly have every acknowledged write, judged
+   * first by its WAL position (S2).
+   */
   BEST_CANDIDATE,
   /**
-   * The node was the last to be promoted, so it can be chosen without reports from other nodes
-   * (S2).
+   * The node was the last to be promoted. It has every acknowledged write, so it can be chosen
+   * without reports from other nodes (S2).
    */
   LAST_PROMOTED,
-  /** The node is the target of a switchover or a failover command, and is safe under S2. */
+  /**
+   * The node is the target of a switchover or a failover command, and has all the WAL that the
+   * replication mode requires of a new primary (S2).
+   */
   CHOSEN,
   /**
    * The node is within the permitted lag in performance mode. The event records how many bytes may

@@ -115,7 +115,7 @@ public sealed interface LedgerEvent {
       long bytesPossiblyLost)
       implements LedgerEvent {}
 
-  /** The primary is to restart in place, under an unbroken lease, on a new timeline (R5, S5). */
+  /** The primary is to restart on its node, on a new timeline, and keeps its lease (R5, S5). */
   record RestartPlanned(TimelineId timeline) implements LedgerEvent {}
 
   /** The granted node has left recovery on the granted timeline (S4). */
@@ -129,8 +129,8 @@ public sealed interface LedgerEvent {
 
   /**
    * The fence program (STONITH) or a named operator confirmed that the machine of this token's
-   * holder is off. That holder has either been revoked, or been told to take the lease again at the
-   * end of a pause (V1, H6).
+   * holder is off. The holder is either a revoked primary, or the node that was told to take the
+   * lease again at the end of a pause (V1, H6).
    */
   record PrimaryFenced(Token token, String by) implements LedgerEvent {}
 
@@ -160,14 +160,16 @@ public sealed interface LedgerEvent {
   }
 
   /**
-   * Plans a stricter synchronous set. PostgreSQL applies {@code rule} first, and the ledger changes
-   * to {@code target} afterward (S1).
+   * Plans a stricter synchronous set, such as one with more confirmations. PostgreSQL first applies
+   * {@code rule} as {@code synchronous_standby_names}, and the ledger's set changes to {@code
+   * target} afterward (S1).
    */
   record SyncPlanned(SyncRule rule, SyncSet target) implements LedgerEvent {}
 
   /**
    * The synchronous set S, or its number of confirmations k, has changed (S1). If S contains the
-   * witness, the event may name the witness's WAL store (N6).
+   * witness, the event may record the ID of the witness's WAL store and how far it reaches, so that
+   * a store which has lost WAL is recognized later (N6).
    */
   record SyncSetChanged(SyncSet sync, SyncReason reason, Optional<StoreMark> store)
       implements LedgerEvent {
@@ -196,8 +198,9 @@ public sealed interface LedgerEvent {
    * Begins to end a pause. The event is a grant with its own fencing token: the holder takes the
    * lease and leaves PostgreSQL as it is (H6).
    *
-   * @param ttl the maximum TTL from now on. It may change only while no lease exists, so a request
-   *     that replaces an unfinished resume must keep the current value (V3).
+   * @param ttl the longest TTL that voters may grant from now on. It may change only while no lease
+   *     exists. An unfinished resume may already have led to a lease, so a request that replaces
+   *     one must keep the current value (V3).
    */
   record ResumeRequested(Session holder, TimelineId timeline, Lsn position, Optional<Duration> ttl)
       implements LedgerEvent {}
@@ -212,7 +215,7 @@ public sealed interface LedgerEvent {
   record ModeOrdered(ProtectionMode mode, int confirmations, String by) implements LedgerEvent {}
 
   /**
-   * The ordered asynchronous mode is in force (M12).
+   * The change to the asynchronous mode that an operator ordered has taken effect (M12).
    *
    * @param reached a WAL position after all writes of the synchronous mode, read after commits had
    *     stopped waiting for standbys
@@ -247,8 +250,8 @@ public sealed interface LedgerEvent {
   record VoterAdded(Voter voter) implements OfMembers {}
 
   /**
-   * The newest voter now votes and grants leases, so a majority of the previous voter set is no
-   * longer enough (M2).
+   * The newest voter now votes and grants leases. Until this event, a majority of the previous
+   * voter set was also enough for a decision, in case that voter never arrived (M2).
    */
   record VotersSettled() implements OfMembers {}
 
@@ -258,7 +261,10 @@ public sealed interface LedgerEvent {
    */
   record VoterRemoved(NodeId node) implements OfMembers {}
 
-  /** An operator confirmed that all other nodes are gone. No leader proposes this event (L9). */
+  /**
+   * An operator confirmed that all nodes but one are gone for good. No leader proposes this event:
+   * {@code regent recover} writes it directly to the survivor's journal (L9).
+   */
   record ClusterRecovered(
       FormationId formation, Voter voter, Member member, List<NodeId> gone, String by)
       implements OfMembers {}
@@ -304,8 +310,8 @@ public sealed interface LedgerEvent {
   }
 
   /**
-   * A change of parameters or of pg_hba.conf rules, with the signed settings that replace those in
-   * the ledger.
+   * A change of parameters or of pg_hba.conf rules. {@code after} is the complete result, signed by
+   * a data node, and replaces the settings in the ledger.
    */
   record SettingsSigned(OfSettings change, ServerSettings after) implements OfSettings {}
 
@@ -347,10 +353,17 @@ public sealed interface LedgerEvent {
   /** The events of the optional services, which are listed in {@link ServiceEvent}. */
   sealed interface OfService extends LedgerEvent permits ServiceEvent {}
 
-  /** A hook has ended. The event is only for the history, and no decision depends on it. */
+  /**
+   * An operator's hook program has ended. The same event records a protective step that Regent took
+   * on its own, or a change of the trust list. It is only for the history, and no decision depends
+   * on it.
+   */
   record HookRan(HookResult result) implements ServiceEvent {}
 
-  /** The active site, or its primary, has changed. A site that is not active has no token (X1). */
+  /**
+   * The active site, which is the one that may have the primary, or its primary has changed. A site
+   * that is not active has no fencing token (X1).
+   */
   record SiteChanged(
       SiteState site, Optional<SystemId> systemId, @Limit(bytes = Limit.MESSAGE_BYTES) String why)
       implements LedgerEvent {}

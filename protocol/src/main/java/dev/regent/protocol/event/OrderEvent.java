@@ -14,9 +14,15 @@ import dev.regent.protocol.order.SignedOrder;
 public sealed interface OrderEvent extends LedgerEvent.OfOrders {
   SignedOrder signed();
 
-  /** An administrator's change, with the order that results from it. */
+  /**
+   * An administrator's change, such as a new replication mode, with the signed value that results
+   * from it.
+   */
   record Signed(LedgerEvent change, SignedOrder signed) implements OrderEvent {}
 
-  /** An order has a new signature. */
+  /**
+   * An order that is already in the ledger gets a new signature, as when the certificate authority
+   * is replaced. Its value does not change.
+   */
   record Restated(SignedOrder signed, String by) implements OrderEvent {}
 }

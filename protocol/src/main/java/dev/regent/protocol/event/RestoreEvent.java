@@ -26,7 +26,10 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = RestoreEvent.RestoreDiscarded.class, name = "restore-discarded")
 })
 public sealed interface RestoreEvent extends LedgerEvent.OfRestore {
-  /** An administrator ordered a copy beside this node's data directory, or moved its target. */
+  /**
+   * An administrator ordered a copy beside this node's data directory, or changed the recovery
+   * target of an existing copy.
+   */
   record RestoreOrdered(
       NodeId node,
       RestoreTarget target,
@@ -35,7 +38,7 @@ public sealed interface RestoreEvent extends LedgerEvent.OfRestore {
       Optional<TablespaceMap> tablespaces)
       implements RestoreEvent {}
 
-  /** The copy has paused at its target and can be inspected. */
+  /** The copy's recovery has paused at the recovery target, and the copy can be inspected. */
   record RestoreReady(RestoreProgress.Paused paused) implements RestoreEvent {}
 
   /**
@@ -45,7 +48,7 @@ public sealed interface RestoreEvent extends LedgerEvent.OfRestore {
   record RestoreAccepted(RestorePoint point, TimelineId timeline, String by)
       implements RestoreEvent {}
 
-  /** Revokes the primary, and makes the copy the only candidate (B3). */
+  /** Revokes the primary, and makes the copy the only candidate for promotion (B3). */
   record RestoreSwitchStarted(RestoreProgress.Prepared prepared) implements RestoreEvent {}
 
   /**

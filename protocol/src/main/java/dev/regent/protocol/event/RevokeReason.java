@@ -3,8 +3,9 @@ package dev.regent.protocol.event;
 /** The reason why a primary's right to write ended. It is stored, logged and counted. */
 public enum RevokeReason {
   /**
-   * A majority of the voters saw no lease renewal for the suspect time (R1), or only the guard has
-   * renewed the lease for too long, without its daemon (G6).
+   * A majority of the voters saw no lease renewal for the suspect time, which is how long they wait
+   * before they consider the primary failed (R1). This reason is also used if the primary's daemon
+   * has been absent for too long, while only its guard renewed the lease (G6).
    */
   SILENT,
   /** The primary's own agent says that PostgreSQL died or stopped (R1, R5). */
@@ -28,8 +29,9 @@ public enum RevokeReason {
   /** A switchover was aborted after it had been authorized (R3). */
   SWITCHOVER_ABORTED,
   /**
-   * An operator asked for a failover, or confirmed that the machine of the primary that was to take
-   * the lease again after a pause is off (H6).
+   * An operator asked for a failover. This reason is also used at the end of a pause, if the node
+   * that was told to take the lease again is down and an operator has confirmed that its machine is
+   * off (H6).
    */
   OPERATOR,
   /** The chosen node could not be promoted, or another node can be promoted much sooner. */

@@ -5,8 +5,9 @@ import dev.regent.protocol.Format;
 
 /**
  * An event of an optional service, such as the pooler or the backups. Such an event changes neither
- * the phase nor the voters. Restores and upgrades change the phase, so their events are declared
- * elsewhere. Declare the events of a new service in this file.
+ * the voters nor the phase, which says who is or is becoming the primary. Restores and upgrades
+ * change the phase, so their events are declared elsewhere. Declare the events of a new service in
+ * this file.
  */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = LedgerEvent.PoolerChanged.class, name = "pooler-changed"),
@@ -21,7 +22,10 @@ public sealed interface ServiceEvent extends LedgerEvent.OfService
         LedgerEvent.NotifyChanged,
         LedgerEvent.HookRan,
         BackupEvent {
-  /** Returns the format that a node must know to read this event, whatever the state is (M17). */
+  /**
+   * Returns the lowest version of the ledger's {@link Format} that has this kind of event. A node
+   * must know at least that version to read the event, whatever else the entry contains (M17).
+   */
   default int format() {
     return switch (this) {
       case PoolerChanged _ -> Format.POOLER;

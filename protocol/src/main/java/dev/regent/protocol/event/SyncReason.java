@@ -3,8 +3,8 @@ package dev.regent.protocol.event;
 /** The reason why the synchronous set changed. */
 public enum SyncReason {
   /**
-   * A standby joined the set, after it had flushed the WAL that the primary had written when the
-   * stricter rule took effect (S1).
+   * A standby joined the set. This reason is also used when a planned change to a stricter set,
+   * such as one with more confirmations, is completed (S1).
    */
   JOINED,
   /** Standbys were lost, and the primary continues with fewer, as availability mode allows. */
@@ -17,6 +17,9 @@ public enum SyncReason {
   SET_ASIDE,
   /** The witness confirms commits in place of a standby (N2). */
   WITNESS,
-  /** The members' zones allow fewer confirmations than before (Z2). This value needs format 18. */
+  /**
+   * Fewer confirmations than before are enough to keep each commit in two zones (Z2). Only a
+   * release that reads version 18 of the ledger's format knows this value.
+   */
   ZONES
 }

@@ -25,7 +25,10 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
   /** Authorizes the stop of the primary for an upgrade in place (U1). */
   record Started(UpgradePlan plan, String by) implements UpgradeEvent {}
 
-  /** Every data node has the old version's last WAL, and the primary is revoked (U2). */
+  /**
+   * The primary has stopped and is revoked, and every data node has all the WAL that it wrote with
+   * the old version (U2).
+   */
   record Sealed(WalPosition end) implements UpgradeEvent {}
 
   /**
@@ -41,8 +44,9 @@ public sealed interface UpgradeEvent extends LedgerEvent.OfUpgrade {
   record Committed() implements UpgradeEvent {}
 
   /**
-   * An upgrade in place ends on the old version (U3), or an operator undoes a failed switch of
-   * versions (U4). If {@code stillServing} is true, the primary never stopped.
+   * An upgrade in place is given up, and the old version stays (U3). The event is also used when an
+   * operator undoes a committed change of version because the nodes failed to carry it out (U4). If
+   * {@code stillServing} is true, the primary never stopped.
    */
   record Aborted(@Limit(bytes = Limit.MESSAGE_BYTES) String why, boolean stillServing)
       implements UpgradeEvent {}

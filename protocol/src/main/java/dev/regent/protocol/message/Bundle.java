@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Envelopes that are sent to one node together, in their original order.
+ * Messages, each in its envelope, that are sent to one node together, in their original order.
  *
- * @param proof the sender's identity; absent in an unsecured cluster, and from release 0.4.0 or
- *     older
+ * @param proof the proof of the sender's identity; absent in an unsecured cluster, and if the
+ *     sender runs release 0.4.0 or older
  */
 public record Bundle(List<Envelope> envelopes, Optional<SenderProof> proof) {
   public Bundle(List<Envelope> envelopes) {

@@ -32,7 +32,10 @@ import java.util.Optional;
   @JsonSubTypes.Type(value = Desired.Rest.class, name = "rest")
 })
 public sealed interface Desired {
-  /** A state that only the holder of {@code token} may have, while that token is live (V7, H1). */
+  /**
+   * A desired state that only the holder of {@code token} may have, and only while that token is
+   * not dead (V7, H1).
+   */
   sealed interface Holding extends Desired permits Lead, Serve, HandOff {
     Token token();
   }
@@ -49,8 +52,8 @@ public sealed interface Desired {
   /**
    * Take the lease under {@code token}, then promote onto {@code timeline}, closed to clients.
    *
-   * @param rule the rule during the promotion. In the synchronous modes it lets no commit be
-   *     acknowledged (S4).
+   * @param rule the value of {@code synchronous_standby_names} during the promotion. In the
+   *     synchronous modes it lets no commit be acknowledged (S4).
    * @param ownTimeline present if this node was the last primary, and must therefore still have all
    *     the WAL of this timeline (D4). Older releases ignore it.
    */
@@ -90,12 +93,13 @@ public sealed interface Desired {
   record Yield(Token token) implements Desired {}
 
   /**
-   * The state while there is no primary. The node runs in recovery and is not rewound. It
-   * disconnects its WAL receiver before it answers a {@link ReportRequest} (S2).
+   * The state while there is no primary. The node runs in recovery and is not rewound. When the
+   * leader asks for its WAL position with a {@link ReportRequest}, it disconnects its WAL receiver
+   * before it answers (S2).
    *
    * @param successor present if this node is about to be promoted. The configuration reload that
-   *     disconnects the WAL receiver then also closes the server to new clients, which saves the
-   *     promotion a reload. Older releases ignore it.
+   *     disconnects the WAL receiver then also closes the server to new clients, so that the
+   *     promotion needs one reload fewer. Older releases ignore it.
    */
   record Stand(@JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> successor)
       implements Desired {

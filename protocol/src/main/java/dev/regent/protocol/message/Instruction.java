@@ -27,7 +27,8 @@ import java.util.Optional;
  *     (M8)
  * @param task the one-time operation to perform on PostgreSQL now, if any
  * @param serverSettings PostgreSQL's settings for all data nodes; empty until an operator sets some
- * @param profile the profile that overrides the timings in the node's configuration file (V8)
+ * @param profile the named set of timings that an operator has chosen, which overrides those in the
+ *     node's configuration file (V8)
  * @param upgrade the latest upgrade of PostgreSQL, unless it ended without having changed the
  *     version
  * @param witness present while a witness keeps WAL
@@ -47,8 +48,8 @@ public record Instruction(
     Optional<WitnessOrder> witness)
     implements Message {
   /**
-   * Returns this Instruction without the content of large settings, for an agent that already has
-   * them (M18).
+   * Returns this Instruction for an agent that already has its PostgreSQL settings. If those are
+   * large, their content is left out, and only their revision is named (M18).
    */
   public Instruction abridged() {
     return serverSettings
@@ -58,8 +59,9 @@ public record Instruction(
   }
 
   /**
-   * Returns the complete Instruction, or nothing if it was abridged against settings other than
-   * {@code known}.
+   * Reverses {@link #abridged} by filling in the omitted settings from {@code known}. Returns
+   * nothing if {@code known} is not the revision of the settings that was omitted. A complete
+   * Instruction is returned as it is.
    */
   public Optional<Instruction> restored(Optional<ServerSettings> known) {
     Optional<ServerSettings> abridged = serverSettings.filter(one -> one.base().isPresent());

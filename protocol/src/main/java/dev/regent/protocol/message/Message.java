@@ -90,13 +90,14 @@ public sealed interface Message
    * Announces a node that does not vote yet, because its cluster is not formed or its journal is
    * new (L6).
    *
-   * @param lastExchange the newest exchange in which this voter confirmed a vector (see {@link
-   *     ConfirmVector})
-   * @param settingsHash the hash of the shared settings; if it differs, both nodes report that
+   * @param lastExchange the number of the newest attempt to form the cluster in which this voter
+   *     confirmed the list of voters (see {@link ConfirmVector})
+   * @param settingsHash the hash of the settings that all nodes must share; if two nodes' hashes
+   *     differ, both report that
    * @param machine identifies the machine, to tell whether a new journal is on the same machine as
    *     the old one
-   * @param member the sender as its own file describes it, which the leader needs to add it (M8);
-   *     empty from an older release
+   * @param member the sender as its own configuration file describes it, which the leader needs to
+   *     add it (M8); empty from an older release
    */
   record Hello(
       Incarnation incarnation,
@@ -138,17 +139,17 @@ public sealed interface Message
    * @param handOver whether the leader asked this candidate to stand for election (R7). A voter
    *     then promises even if it has heard from that leader recently, which otherwise makes it
    *     refuse (L8).
-   * @param settings the revision of the candidate's settings if they are large, so that a promise
-   *     can leave them out (M18)
+   * @param settings the revision of the PostgreSQL settings that the candidate has, if they are
+   *     large, so that the entry in a {@link Promise} need not repeat them (M18)
    */
   record Prepare(Term term, boolean handOver, Optional<Revision> settings) implements Message {
-    /** Creates the request of a candidate without large settings. */
+    /** Creates the request of a candidate whose PostgreSQL settings are not large. */
     public Prepare(Term term, boolean handOver) {
       this(term, handOver, Optional.empty());
     }
   }
 
-  /** A voter's promise, with its accepted entry and its lease slot (L1). */
+  /** A voter's promise, with the newest entry that it has accepted and its lease slot (L1). */
   record Promise(Term term, Voter voter, Optional<Entry> accepted, SlotReport slot)
       implements Message {}
 
@@ -170,7 +171,10 @@ public sealed interface Message
    */
   record AcceptRefused(Revision revision, Term promised) implements Message {}
 
-  /** The voter lacks the settings that an abridged entry builds on, and needs it whole (M18). */
+  /**
+   * Asks the leader for a complete entry. The leader sent it without its large PostgreSQL settings,
+   * and the voter does not have the earlier settings from which to restore them (M18).
+   */
   record EntryWanted(Revision revision) implements Message {}
 
   /**
@@ -178,7 +182,8 @@ public sealed interface Message
    *
    * @param voters the voters that cannot contribute to a majority or have warnings; empty from an
    *     older release
-   * @param format the newest format that the leader reads (M17); empty before format 7
+   * @param format the newest version of the ledger's record format that the leader reads (M17);
+   *     empty if the leader's release is older than version 7 of that format
    */
   record Beat(
       Term term,
@@ -214,7 +219,10 @@ public sealed interface Message
   /** The leader has stopped leading, and asks the receiver to stand for election (R7). */
   record HandOver(Term term) implements Message {}
 
-  /** Asks for the lease (V1, V5). {@code terms} is present once an operator has set a profile. */
+  /**
+   * Asks for the lease (V1, V5). {@code terms} is present once an operator has set a timing
+   * profile, which overrides the timings of the configuration files.
+   */
   record LeaseRequest(Token token, Session session, Round round, Optional<LeaseTerms> terms)
       implements Message {
 
@@ -228,7 +236,8 @@ public sealed interface Message
   record LeaseTerms(Duration ttl, Revision since) {}
 
   /**
-   * Grants the lease. It names the voter's voter set (L7), and the TTL that was asked for (V8).
+   * Grants the lease. It names the revision of the voter set that this voter knows (L7), and the
+   * TTL that was asked for (V8).
    *
    * @param permit lets the holder's guard renew this grant by UDP; empty from a voter that has no
    *     keeper (G1)
@@ -259,9 +268,9 @@ public sealed interface Message
   record ReleaseAck(Token token, Session session, Round round, Voter voter) implements Message {}
 
   /**
-   * Asks a candidate to disconnect its WAL receiver and report its position (S2), after the wait
-   * for the old holder's lease has ended. A node that follows a primary, such as the target of a
-   * switchover, only probes its server and reports (R3).
+   * Asks a candidate for promotion to disconnect its WAL receiver and report its position (S2),
+   * after the wait for the old holder's lease has ended. A node that follows a primary, such as the
+   * target of a switchover, only probes its server and reports (R3).
    *
    * @param revision the committed revision whose Instruction the session has obeyed
    */
@@ -293,8 +302,8 @@ public sealed interface Message
       implements Message {}
 
   /**
-   * Returns whether the message may be large, because it may carry large settings, the notification
-   * records, or a change of either.
+   * Returns whether the message may be large. That is so if it may carry large PostgreSQL settings,
+   * the ledger's record of webhooks and their notifications, or a change of either.
    */
   default boolean isBulky() {
     return switch (this) {

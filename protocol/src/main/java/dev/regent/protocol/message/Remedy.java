@@ -14,8 +14,8 @@ public enum Remedy {
   /**
    * The node cannot leave the synchronous set, because {@code protection} mode always needs k
    * members. Only a complete copy of the promoted primary, which has every acknowledged write, may
-   * replace its directory. The node is not a candidate until the copy is consistent, and the old
-   * directory is kept (D1).
+   * replace its directory. The node is not a candidate for promotion until the copy's recovery has
+   * reached consistency, and the old directory is kept (D1).
    */
   COPY,
 

@@ -11,13 +11,15 @@ import java.util.Optional;
  * @param free whether the slot is empty, has expired or was released, so that the voter would grant
  *     the lease to a new token (V1)
  * @param remainingMillis the time until the slot expires; 0 if it is free
- * @param watched the token in the voter's accepted state, whose renewals it watches
+ * @param watched the token that the voter's newest ledger entry names, and whose renewals the voter
+ *     therefore watches
  * @param silentMillis the time since the last renewal of {@code watched}
  * @param opinion whether the voter can judge the holder's silence. After a restart, it cannot do so
- *     for one maximum TTL plus the suspect time (V3).
+ *     for the longest TTL that it may have granted, plus the time of silence after which a holder
+ *     is suspected (V3).
  * @param daemonSilentMillis the time since the last renewal by the holder's daemon, as opposed to
- *     its guard. It is empty if the latest renewal came from the daemon, and from a release without
- *     keepers (G7).
+ *     its guard. It is empty if the latest renewal came from the daemon, or if the voter's release
+ *     has no keepers (G7).
  */
 public record SlotReport(
     Optional<Token> token,

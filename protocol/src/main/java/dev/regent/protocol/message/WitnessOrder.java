@@ -13,8 +13,10 @@ import java.util.Optional;
  *
  * @param counted the store on which acknowledged commits depend, if this node sends WAL to it or
  *     must fetch WAL from it
- * @param relay the promotion whose WAL this node sends to the witness. If it is empty, the node
- *     fetches the WAL of the {@code counted} store once it has answered a report request (N5).
+ * @param relay present if this node sends its WAL to the witness; it is the promotion that made
+ *     this node the primary. If it is empty, the node fetches the WAL of the {@code counted} store
+ *     during a failover, once it has disconnected its WAL receiver and told the leader its WAL
+ *     position (N5).
  * @param synchronous the data nodes in the synchronous set
  * @param keptFor the standbys for which the store keeps all WAL that they still lack (N9)
  */

@@ -32,8 +32,9 @@ import java.util.Optional;
  * @param cut present once the node has disconnected its WAL receiver in answer to a {@code
  *     ReportRequest} (S2)
  * @param leader the last leader that the agent heard, and how long ago (R7)
- * @param answered the voters that acknowledged the current or the previous lease round, and with
- *     which the node therefore has contact in both directions (R7); empty from an older release
+ * @param answered the voters that acknowledged the node's latest request for the lease or the one
+ *     before, and with which the node therefore has contact in both directions (R7); empty from an
+ *     older release
  * @param look the number of the probe that produced {@code postgres}. Several reports can repeat
  *     one probe, and each probe has its own number (S1). It is empty from an older release.
  * @param warnings what the operator should fix on this node, although nothing has failed yet; empty
@@ -41,7 +42,8 @@ import java.util.Optional;
  * @param recovery the progress of recovery; empty if it has no work left, and from an older release
  * @param notWritableMillis how long PostgreSQL has not been writable; empty while it is writable,
  *     and from an older release
- * @param taskDone the revision that ordered the last completed task
+ * @param taskDone the revision that ordered the last one-time task that the node has completed,
+ *     such as a restart
  * @param copying the progress of a copy of the database that this node is making
  * @param watchdogTtl the lease duration for which the node's kernel watchdog is set up, if it has
  *     one (H4)
@@ -87,11 +89,12 @@ public record NodeReport(
     Optional<Step> step) {
 
   /**
-   * The answer to a report request (S2): the node has disconnected its WAL receiver, and keeps it
-   * disconnected until it gets an Instruction newer than {@code revision}.
+   * The answer to the leader's request for a report during a failover (S2): the node has
+   * disconnected its WAL receiver, and keeps it disconnected until it gets an Instruction newer
+   * than {@code revision}.
    *
-   * @param fetched the witness's WAL store, once this node has sealed it against further writes and
-   *     has all of its WAL (N5)
+   * @param fetched the witness's WAL store, once this node has made it refuse further WAL from the
+   *     old primary and has fetched all of its WAL (N5)
    */
   public record Cut(Revision revision, long request, Optional<StoreId> fetched) {
     public Cut(Revision revision, long request) {
@@ -103,8 +106,9 @@ public record NodeReport(
   public record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) {}
 
   /**
-   * The rule of {@code revision} is in force for every backend, and the WAL position {@code x} was
-   * read after that (S1).
+   * The value of {@code synchronous_standby_names} ({@code rule}) that the Instruction of {@code
+   * revision} asked for is in force for every backend. The WAL position {@code x} was read after
+   * that, so every commit under an earlier value lies before it (S1).
    */
   public record Sync(Revision revision, SyncRule rule, Lsn x) {}
 
@@ -129,7 +133,10 @@ public record NodeReport(
       message = MessageText.forReaders(message);
     }
 
-    /** Returns whether another grant to the same node would probably fail in the same way. */
+    /**
+     * Returns whether this node would probably fail in the same way if it were granted the primary
+     * role again.
+     */
     public boolean barsPromotion() {
       return code.equals(ProblemCode.PRE_PROMOTE.text())
           || code.equals(ProblemCode.NOT_PROMOTED.text());
@@ -159,8 +166,9 @@ public record NodeReport(
     }
 
     /**
-     * Returns whether this warning says that the node can be reinitialized in place. Reports of
-     * existing releases have no field for that, so the message is searched for the option's name.
+     * Returns whether this warning says that the node can be reinitialized by overwriting its data
+     * directory. Reports of existing releases have no field for that, so the message is searched
+     * for {@code reinit --in-place}.
      */
     public boolean offersCopyInPlace() {
       return is(WarningCode.MOUNT_POINT) && message.contains("reinit --in-place");
@@ -279,7 +287,10 @@ public record NodeReport(
     return warnings.orElse(List.of()).stream().anyMatch(one -> one.is(code));
   }
 
-  /** Returns why this node would serve badly. It remains a candidate in a failover (Q3). */
+  /**
+   * Returns why this node would serve badly as the primary, if it would. Such a node can still be
+   * promoted in a failover (Q3).
+   */
   public Optional<String> impairment() {
     return warnings.orElse(List.of()).stream()
         .flatMap(one -> Warning.impairment(one.code()).stream())
@@ -293,7 +304,10 @@ public record NodeReport(
         .findFirst();
   }
 
-  /** Returns whether PostgreSQL would commit under a live lease, as {@code /primary} reports. */
+  /**
+   * Returns whether PostgreSQL would commit and the node holds a live lease. The server may still
+   * be closed to clients; see {@link #open}.
+   */
   public boolean isWritable() {
     return postgres.status() == PostgresStatus.PRIMARY && lease.isPresent();
   }

@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * How often, in the last {@link #DAYS} days, a node was unresponsive while it was the primary. This
- * helps operators to choose a timing profile, and no decision depends on it.
+ * helps operators to choose a timing profile, which sets how soon such a silence causes a failover.
+ * No decision depends on it.
  *
  * @param observedMillis how long the node was the primary in that period
  * @param failovers how many of its silences would have caused a failover under each profile

@@ -35,7 +35,7 @@ public record Step(
     COPY,
     /** A new copy from a backup. */
     RESTORE,
-    /** A repair in place from a backup. */
+    /** A restore from a backup that overwrites the node's existing data directory. */
     REPAIR,
     /** The fetch of the WAL that only the witness has. */
     FETCH;

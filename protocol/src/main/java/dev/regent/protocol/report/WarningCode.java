@@ -109,7 +109,10 @@ public enum WarningCode {
     return code.equals(WRAPAROUND_VACUUM.text) || (isTarget && code.equals(SLOTS_AT_RISK.text));
   }
 
-  /** Returns how this warning keeps the clients of a primary from working, if it does. */
+  /**
+   * Returns how a primary with this warning fails its clients, such as "commits wait", or nothing
+   * if it does not.
+   */
   public static Optional<String> hindrance(String code) {
     if (code.equals(NEW_SESSIONS.text) || code.equals(CONNECTIONS_FAILING.text)) {
       return Optional.of("new sessions fail");

@@ -43,8 +43,8 @@ final class PoolerPorts implements AutoCloseable {
   }
 
   /**
-   * Returns the {@link PoolerVerdict} of the transaction port, or empty until that port has a
-   * controller. Never blocks.
+   * Returns the transaction port's judgment of whether clients should use it, or empty until that
+   * port has a controller. Never blocks.
    */
   Optional<PoolerVerdict> verdict() {
     return ports.stream()
@@ -53,7 +53,9 @@ final class PoolerPorts implements AutoCloseable {
         .findFirst();
   }
 
-  /** Makes the controllers check their routing at once. Never blocks. */
+  /**
+   * Makes each controller check at once whether its port points at the right server. Never blocks.
+   */
   void wake() {
     ports.forEach(PortController::wake);
   }
@@ -69,7 +71,10 @@ final class PoolerPorts implements AutoCloseable {
     }
   }
 
-  /** Starts the processes that are not running, and returns what keeps any from serving. */
+  /**
+   * Starts the PgBouncer processes that are not running, and returns the problems that keep any
+   * port from serving.
+   */
   List<String> run(PoolerPlan plan) throws IOException {
     if (ports.isEmpty() || ports.getFirst().files().port() != plan.port()) {
       release();
@@ -92,7 +97,10 @@ final class PoolerPorts implements AutoCloseable {
     return problems;
   }
 
-  /** Pauses the processes that an earlier daemon has left pointing at this server. */
+  /**
+   * Pauses each PgBouncer process that an earlier daemon has left running, if it points at the
+   * server of the given node.
+   */
   void pauseLeftovers(NodeId server) throws IOException, InterruptedException {
     for (PoolerPort kind : PoolerPort.values()) {
       Optional<PortFiles> left =
@@ -154,7 +162,8 @@ final class PoolerPorts implements AutoCloseable {
         PgBouncerProgram.requireStartable(host, files.port());
         supervisor.start(files.kind());
       } else if (!files.files().exists(files.socket())) {
-        // The process still listens on the port of an earlier plan.
+        // The process still listens on a port number that is no longer configured. Stop it, so that
+        // the next call starts it on the new one.
         supervisor.stop(files.kind());
       }
       return port.status().awaitReport(START_LIMIT)

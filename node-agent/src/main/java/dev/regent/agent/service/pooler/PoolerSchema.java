@@ -6,7 +6,10 @@ import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.sql.Sql;
 import java.util.List;
 
-/** The roles and functions in Regent's maintenance database that poolers use. */
+/**
+ * The roles and functions that poolers use. The functions are in the maintenance database, which is
+ * the database that Regent connects to for its own SQL.
+ */
 final class PoolerSchema {
   /**
    * The condition for roles whose password verifier a pooler may look up. It excludes superusers
@@ -20,9 +23,9 @@ final class PoolerSchema {
               + " AND rolpassword LIKE 'SCRAM-SHA-256$%'");
 
   /**
-   * The body of the function that looks up a role's password verifier. An application machine (see
-   * {@link ApplicationPooler}) may look up only the roles that are listed in the comment on its own
-   * role.
+   * The body of the function that looks up a role's password verifier. A pooler on a machine
+   * outside the cluster ({@link ApplicationPooler}) logs in with a role of its own. It may look up
+   * only the roles that are listed in the {@code COMMENT ON ROLE} of that role.
    */
   private static final Sql LOOKUP =
       Sql.of(
@@ -39,8 +42,9 @@ final class PoolerSchema {
           RouteNotice.FILE);
 
   /**
-   * The body of the function that accepts an invitation, which is a role with an expiry time. It
-   * replaces the password and removes the expiry, so it works only once.
+   * The body of the function with which a machine outside the cluster accepts its invitation to run
+   * a pooler. An invitation is a role with an expiry time. The function replaces the role's
+   * password and removes the expiry, so it works only once.
    */
   private static final Sql ACCEPT =
       Sql.of(

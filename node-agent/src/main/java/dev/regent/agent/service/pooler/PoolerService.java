@@ -22,10 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The managed pooler of one data node. Once a second, this service compares the node with the
- * ledger's plan for the pooler, and has {@link PoolerSetup} do the slow work. Each {@link
- * PortController} does the urgent work for one port. Nothing else in the daemon waits for the setup
- * or the controllers, except that a planned stop of the server waits for a bounded time.
+ * The managed pooler of one data node. Once a second, this service reads the pooler's configuration
+ * (its plan) from the ledger, and has {@link PoolerSetup} do the slow work of putting it into
+ * force. The urgent work, such as following a change of primary, is done by one {@link
+ * PortController} for each port. Nothing else in the daemon waits for the setup or the controllers,
+ * except that a planned stop of the server waits for a bounded time.
  */
 public final class PoolerService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerService.class);
@@ -80,7 +81,7 @@ public final class PoolerService implements Service {
   /**
    * Pauses the PgBouncer processes that point at this node's server, if that server is stopped.
    * Call this before the agent starts. The agent restarts the server closed to clients, possibly
-   * before the ports have learned of their new target. An unpaused PgBouncer would then pass the
+   * before PgBouncer has been pointed at another server. An unpaused PgBouncer would then pass the
    * server's login refusals on to its clients.
    */
   public void holdClientsOfStoppedServer() {
@@ -144,7 +145,10 @@ public final class PoolerService implements Service {
     return PortSettingsSource.listenAddresses(server.settings());
   }
 
-  /** Holds new transactions, waits at most 2 s for the open ones, runs a step, and resumes. */
+  /**
+   * Makes new transactions wait, waits at most 2 s for the open ones to end, runs a step, and
+   * resumes. The port for session pooling is neither paused nor waited for.
+   */
   public void betweenTransactions(Runnable step) {
     ports.betweenTransactions(step);
   }
@@ -201,7 +205,10 @@ public final class PoolerService implements Service {
     return setup.notice(before, drains.request());
   }
 
-  /** Stops PgBouncer because the node is stopping. Without a daemon, its targets would go stale. */
+  /**
+   * Stops PgBouncer because the node is stopping. Without a daemon, PgBouncer could not follow a
+   * change of primary.
+   */
   public void stop() {
     stoppingSince.ifPresent(
         since -> ports.awaitNoClients(STOP_NOTICE.minus(context.now().since(since))));

@@ -57,8 +57,8 @@ final class PoolerSetup implements DrainRequests.Machines {
   }
 
   /**
-   * Returns the application machines (see {@link ApplicationPooler}) that the last {@link #run}
-   * found. Never blocks.
+   * Returns the application machines that the last {@link #run} found. These are machines outside
+   * the cluster that run a pooler of their own ({@link ApplicationPooler}). Never blocks.
    */
   List<PoolerReport.Machine> machines() {
     return machines.stream().map(MachineSessions.Machine::report).toList();
@@ -81,7 +81,10 @@ final class PoolerSetup implements DrainRequests.Machines {
     return server.settings().security().filter(known -> known.tls() != PostgresTls.OFF);
   }
 
-  /** Does one round of work, and returns what keeps the pooler from serving. */
+  /**
+   * Does whatever is still needed to put the plan into force, and returns what keeps the pooler
+   * from serving. It is called about once a second.
+   */
   Optional<String> run(PoolerPlan plan) throws IOException {
     round++;
     Optional<ServerSecurity> security = security();
@@ -119,9 +122,10 @@ final class PoolerSetup implements DrainRequests.Machines {
   }
 
   /**
-   * Returns the notice for application machines. It is empty until this daemon has its own report
-   * and a plan, so that a starting daemon does not overwrite its predecessor's notice with less
-   * information.
+   * Returns the notice that tells application machines which statements this node's server takes,
+   * and which pooler settings to use. The result is empty until this node's agent has reported and
+   * a plan is in force. A starting daemon therefore does not overwrite the previous daemon's notice
+   * while it still knows less than that daemon did.
    */
   Optional<RouteNotice> notice(RouteNotice.Offer before, Optional<Long> drain) {
     Optional<Routing> informed = node.routing().filter(known -> known.isHeard(known.self()));
@@ -142,8 +146,8 @@ final class PoolerSetup implements DrainRequests.Machines {
   }
 
   /**
-   * Undoes the setup. {@code publisher} is told before the file with its {@link RouteNotice} is
-   * deleted.
+   * Undoes the setup, which deletes the file with the {@link #notice}. {@code publisher} writes
+   * that file, and is told of the deletion beforehand.
    */
   void withdraw(RoutePublisher publisher) throws IOException {
     planInForce = Optional.empty();

@@ -70,9 +70,9 @@ final class PoolerSurroundings implements PortController.Surroundings {
   }
 
   /**
-   * Sends a report once all ports have answered a request to pause (see {@link DrainRequests}) and
-   * have no open transaction. A switchover waits for the last port, so earlier reports would only
-   * delay the one that matters.
+   * Sends the node's report once all ports have answered a request to pause (see {@link
+   * DrainRequests}) and have no open transaction on the server that is to stop. A switchover waits
+   * for the last port, so earlier reports would only delay the one that matters.
    */
   @Override
   public void reportChanged() {

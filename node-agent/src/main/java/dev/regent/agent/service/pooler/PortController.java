@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one PgBouncer process pointed at the right server, and paused while there is none. It stops
- * the process when {@link PortOutage} says so. It has a thread of its own, so that a process that
- * hangs delays neither the other ports nor the daemon.
+ * the process if the port has no server and cannot expect to learn of one, as {@link PortOutage}
+ * decides. It has a thread of its own, so that a process that hangs delays neither the other ports
+ * nor the daemon.
  */
 final class PortController implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortController.class);
@@ -52,8 +53,8 @@ final class PortController implements AutoCloseable {
     PortSettings settings();
 
     /**
-     * Tells the node that the port's answer to a request to pause has changed; see {@link
-     * DrainRequests}.
+     * Tells the node that the port has answered a request to pause, or has changed its answer. A
+     * node makes that request before a planned stop of its server; see {@link DrainRequests}.
      */
     void reportChanged();
 
@@ -179,8 +180,9 @@ final class PortController implements AutoCloseable {
     }
     target.watchFormerTarget(pgbouncer, routing);
     Optional<Routes.Drain> drain = routing.drain();
-    // Do not read the pools while paused for a drain request. Paused pools cannot grow, and reading
-    // them would delay this port's answer to the request, which prolongs the clients' pause.
+    // Do not read the pools while the port is paused for a planned stop of a server. Paused pools
+    // cannot grow, and reading them would delay this port's answer to the request to pause, which
+    // prolongs the clients' wait.
     if (drain.isEmpty() || !pgbouncer.isPaused()) {
       pools.checkIfDue(pgbouncer, node.settings());
     }

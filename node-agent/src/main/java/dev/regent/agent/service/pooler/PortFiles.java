@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * configuration names a server whose role may have changed. Regent accesses it only as PgBouncer's
  * own user.
  *
- * @param ownSettings lines for pgbouncer.ini that the supervisor needs
+ * @param ownSettings lines for pgbouncer.ini that depend on how the process is run, by systemd or
+ *     in the background (see {@link PgBouncerSupervisor})
  */
 record PortFiles(
     PoolerPort kind, int port, Path directory, PostgresFiles files, String ownSettings) {
@@ -66,7 +67,10 @@ record PortFiles(
             + CONSTANTS);
   }
 
-  /** Returns the initial pool limits, which apply until {@link PoolWatch} has read the pools. */
+  /**
+   * Returns the initial pool limits. They apply until {@link PoolWatch} has run SHOW POOLS and set
+   * limits that fit the actual load.
+   */
   private String limits(Share share) {
     return PoolLimits.of(kind, List.of(), share.allowance(kind, _ -> 0), share.poolSize())
         .settings()

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * What the PgBouncer processes of a machine have in common.
+ * The settings that the PgBouncer processes of a machine have in common.
  *
- * @param verifiesServers whether all servers have a certificate from the cluster's authority
- * @param authority the certificate of the cluster's authority, in PEM
+ * @param share how many server connections the machine may use
+ * @param verifiesServers whether all servers have a certificate from the cluster's certificate
+ *     authority
+ * @param authority the certificate of that authority, in PEM
  */
 record PortSettings(Share share, boolean verifiesServers, String authority, Logins logins) {
   /** How clients log in to PgBouncer, and how PgBouncer looks up their password verifiers. */
@@ -19,7 +21,7 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
     /** The role that PgBouncer uses for its lookups. */
     String role();
 
-    /** The database in which it makes them. */
+    /** The database to which PgBouncer connects for its lookups. */
     String database();
 
     /** Whether the rules that PgBouncer applies admit any client. */
@@ -77,8 +79,9 @@ record PortSettings(Share share, boolean verifiesServers, String authority, Logi
   }
 
   /**
-   * The logins of an {@link ApplicationPooler}. PgBouncer listens only on localhost, and PostgreSQL
-   * applies the pg_hba.conf rules to the machine's address.
+   * The logins on a machine outside the cluster that runs a pooler for its own applications ({@link
+   * ApplicationPooler}). PgBouncer listens only on localhost, and PostgreSQL applies the
+   * pg_hba.conf rules to the machine's address.
    */
   record OnApplicationMachine(MachineKey key, String database) implements Logins {
     @Override

@@ -41,10 +41,12 @@ final class PortSettingsSource {
   }
 
   /**
-   * Returns the current settings.
+   * Returns the current settings for PgBouncer.
    *
-   * @param told the ledger's settings, if they are known to be committed
-   * @param isCheckDue whether to verify the rules again although their signature has not changed
+   * @param told the PostgreSQL settings and pg_hba.conf rules in the ledger, if they are known to
+   *     be committed
+   * @param isCheckDue whether to check again which rules are in force, even if the signature on
+   *     {@code told} has not changed
    */
   PortSettings settings(
       Share share, ServerSecurity security, Optional<ServerSettings> told, boolean isCheckDue)

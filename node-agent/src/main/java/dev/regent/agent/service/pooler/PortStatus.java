@@ -62,9 +62,16 @@ final class PortStatus {
   }
 
   /**
-   * Stores the port's state. The node is notified at once of a new answer to a request to pause
-   * (see {@link DrainRequests}), and of a new verdict, unless the port takes clients both before
-   * and after. Other changes go out with the next regular report.
+   * Stores the port's state and its verdict, which says whether clients should use the port. The
+   * node is notified at once in two cases:
+   *
+   * <ul>
+   *   <li>The port has a new answer to the request to pause that precedes a planned stop of a
+   *       server (see {@link DrainRequests}).
+   *   <li>The verdict has changed, unless the port takes clients both before and after.
+   * </ul>
+   *
+   * <p>Other changes go out with the next regular report.
    */
   void publish(Optional<PoolerReport.Port> nextReport, PoolerVerdict nextVerdict) {
     boolean hasAnswered = !answer(nextReport).equals(answer(report));

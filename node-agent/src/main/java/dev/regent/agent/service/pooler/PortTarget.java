@@ -101,7 +101,10 @@ final class PortTarget {
     apply(pgbouncer, wanted);
   }
 
-  /** Reloads during the promotion, so that only RESUME remains when the new primary opens. */
+  /**
+   * Points the paused process at the next primary while that server is still being promoted. Only
+   * PgBouncer's RESUME is then left to do when the new primary admits clients.
+   */
   private void prepare(PgBouncerProcess pgbouncer, Routes routing)
       throws IOException, InterruptedException {
     Optional<Peer> next = routing.successor().flatMap(chosen -> server(chosen.name()));
@@ -173,7 +176,8 @@ final class PortTarget {
     files.write(settings, server);
     pgbouncer.reload(server.endpoint());
     if (pgbouncer.isPaused() && target.equals(Optional.of(server))) {
-      // The server may have been upgraded during the pause.
+      // The server may have been upgraded during the pause, so discard the parameters that
+      // PgBouncer has cached from it, such as server_version.
       pgbouncer.forgetServer();
     }
     pools.check(pgbouncer, settings);
@@ -183,8 +187,9 @@ final class PortTarget {
   }
 
   /**
-   * Describes a transaction that is still open on the server that wants to stop. The session port
-   * reports none, because its sessions would not end by themselves.
+   * Describes a transaction that is still open on the server of {@code stopping}, a node that has
+   * asked the poolers to pause before a planned stop. The session port reports none, because its
+   * sessions would not end by themselves.
    */
   Optional<String> blocker(PgBouncerProcess pgbouncer, NodeId stopping) throws IOException {
     boolean isTarget = target.map(Peer::node).equals(Optional.of(stopping));
@@ -196,10 +201,13 @@ final class PortTarget {
   }
 
   /**
-   * Returns whether a server whose daemon has stopped reporting can be this port's target. If the
-   * port's PgBouncer was stopped to send its clients elsewhere, the server must also confirm that
-   * it is the primary, because a former primary accepts connections again when it comes back as a
-   * standby.
+   * Returns whether a server whose daemon has stopped reporting can be this port's target. The
+   * server must accept connections. Except on the read port, it must also not have said that it is
+   * a standby.
+   *
+   * <p>If the port's PgBouncer was stopped to send its clients elsewhere, then on every port the
+   * server must have confirmed that it is the primary. Accepting connections is not enough, because
+   * a former primary does so again when it comes back as a standby.
    */
   private boolean answers(NodeId silent) {
     boolean stopped = isStopped.getAsBoolean();

@@ -17,13 +17,14 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * What a data node tells each {@link ApplicationPooler}: which statements its server takes, and the
- * pooler's settings. The daemon keeps this in a file, which the poolers read through the function
- * {@code regent_pooler.route()}.
+ * What a data node tells the poolers on machines outside the cluster ({@link ApplicationPooler}):
+ * which statements its server takes, and the pooler's settings. The daemon keeps this in a file,
+ * which the poolers read through the function {@code regent_pooler.route()}.
  *
  * @param drain the ID of the node's request that poolers pause, present while the node is about to
  *     stop its server
  * @param port the first of the pooler's ports
+ * @param share how many server connections each machine may use
  */
 record RouteNotice(
     Offer offer,
@@ -75,8 +76,9 @@ record RouteNotice(
   /**
    * Reads a notice, and ignores the keys of later releases.
    *
-   * @param isStandby whether the server is in recovery. An offer of writes is then ignored, because
-   *     it is left over from a demotion while the daemon was down.
+   * @param isStandby whether the server is in recovery. An offer of writes is then ignored as out
+   *     of date: the server has become a standby while its daemon was down and could not update the
+   *     file.
    */
   static RouteNotice parse(String text, boolean isStandby) throws IOException {
     Properties fields = new Properties();

@@ -10,7 +10,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a data node's {@link RouteNotice} current, on a thread of its own. */
+/**
+ * Keeps a data node's {@link RouteNotice} current, on a thread of its own. The notice is a file
+ * that tells poolers outside the cluster whether this node's server takes writes, reads or nothing
+ * (its offer).
+ */
 public final class RoutePublisher {
   private static final Logger LOG = LoggerFactory.getLogger(RoutePublisher.class);
 
@@ -29,7 +33,10 @@ public final class RoutePublisher {
     this.next = next;
   }
 
-  /** Returns the plan that this node's daemon has published, if the pooler is enabled. */
+  /**
+   * Returns the pooler's port and pool size from the notice that this node's daemon has written, if
+   * the pooler is enabled.
+   */
   public static Optional<PoolerPlan> published(Layout layout) throws IOException {
     Optional<String> text = layout.files().read(layout.hba().resolveSibling(RouteNotice.FILE));
     return text.isPresent()

@@ -12,10 +12,12 @@ interface Routes {
   record Drain(NodeId node, long id) {}
 
   /**
-   * Returns the node for a port, or nothing if its clients have to wait.
+   * Returns the node to which a port should send its statements, or nothing if its clients have to
+   * wait.
    *
-   * @param current the port's target so far
-   * @param answers whether a node's PostgreSQL accepts TCP connections
+   * @param current the node to which the port has sent them so far
+   * @param answers whether a node's PostgreSQL still seems usable for this port although its daemon
+   *     has stopped reporting. It must at least accept TCP connections.
    */
   Optional<NodeId> target(PoolerPort kind, Optional<NodeId> current, Predicate<NodeId> answers);
 
@@ -29,7 +31,10 @@ interface Routes {
     return false;
   }
 
-  /** Returns the machine's contact with the cluster, which decides whether a port closes. */
+  /**
+   * Returns whether this machine reaches a majority of the voters and the primary. That decides
+   * whether a port without a server keeps its clients waiting or closes.
+   */
   default Contact contact() {
     return Contact.FULL;
   }

@@ -81,8 +81,9 @@ record Routing(
   }
 
   /**
-   * Keeps the current target if its daemon is silent but its server answers, and no better target
-   * is known. That daemon is probably restarting, which must not disturb clients.
+   * Returns the node to which a port should send its statements, or nothing if its clients have to
+   * wait. The current node is kept if its daemon is silent but its server answers, and no better
+   * one is known. That daemon is probably restarting, which must not disturb clients.
    */
   @Override
   public Optional<NodeId> target(
@@ -92,8 +93,8 @@ record Routing(
       return primary()
           .or(() -> silent.filter(node -> paused || holder.equals(current)).filter(answers));
     }
-    // If no primary has reported, the target's silence may only mean that this daemon has just
-    // started, and has no reports yet, not even its own.
+    // If there is no report from a primary either, the current node may only seem silent because
+    // this daemon has just started. It then has no reports yet, not even its own.
     boolean uninformed = paused || recent.stream().noneMatch(Routing::isPrimary);
     return standby(current)
         .or(() -> silent.filter(_ -> uninformed).filter(answers))
@@ -145,10 +146,11 @@ record Routing(
   }
 
   /**
-   * Returns which statements this node's own server takes from application machines.
+   * Returns which statements this node's own server takes from poolers on machines outside the
+   * cluster.
    *
-   * @param before the previous result, because a standby that already serves readers may lag
-   *     further
+   * @param before the previous result. A standby that already serves readers is allowed a greater
+   *     replication lag.
    */
   RouteNotice.Offer offer(RouteNotice.Offer before) {
     Optional<NodeId> here = Optional.of(self);

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The session of an {@link ApplicationPooler} with one data node. It sends the pooler's state and
- * receives the node's {@link RouteNotice}.
+ * The SQL session that a pooler on a machine outside the cluster ({@link ApplicationPooler}) keeps
+ * with one data node's server. It repeatedly sends the pooler's state and receives the node's
+ * {@link RouteNotice}, which says whether the server offers writes, reads or nothing.
  */
 final class ServerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerWatch.class);
@@ -59,7 +60,10 @@ final class ServerWatch implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("watch-" + server.node()).unstarted(this::run);
   }
 
-  /** Shows this session's state to the server, and returns the server's answer. */
+  /**
+   * Shows the pooler's state to the server, as the session's {@code application_name}, and returns
+   * the server's answer.
+   */
   static Answer ask(NodeId node, SqlSession sql, String state) throws JobFailed, IOException {
     List<String> row =
         sql.row(
@@ -113,7 +117,11 @@ final class ServerWatch implements AutoCloseable {
     }
   }
 
-  /** Returns whether the cluster has switched to another maintenance database. */
+  /**
+   * Returns whether the session must reconnect, because Regent now uses another database than the
+   * session's for its own SQL and the poolers' functions. Only one in {@link
+   * #ROUNDS_PER_DATABASE_CHECK} calls checks this.
+   */
   private static boolean hasMoved(SqlSession sql, long round) throws JobFailed {
     return round % ROUNDS_PER_DATABASE_CHECK == 0
         && MaintenanceDatabase.preferred(sql)

@@ -19,7 +19,10 @@ import org.slf4j.LoggerFactory;
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-  /** How long lists are collected. This must be less than the 2 s that a starting daemon waits. */
+  /**
+   * How long lists are collected. This must be less than the 2 s for which a starting daemon waits
+   * for {@link #run}.
+   */
   private static final Duration COLLECTING = Duration.ofMillis(1_800);
 
   private final TrustStore store;
@@ -48,7 +51,10 @@ final class CatchUp {
     }
   }
 
-  /** Merges the lists whose signer is not revoked in the list of another signer. */
+  /**
+   * Merges the received lists into this node's list. A list is left out if the key that signed it
+   * is revoked in a list from another signer.
+   */
   synchronized void merge() {
     isCollecting = false;
     List<SignedList> distrusted = new ArrayList<>();

@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Keeps the client names and the pooler's address in the certificates of this node's servers (E5).
  * The poolers present the same certificates. Only the thread of the {@link TrustService} calls
- * {@link #step}, so a rotation never issues a certificate at the same time.
+ * {@link #step}. That thread also replaces the certificate authority during a rotation of secrets,
+ * so the two never issue a certificate at the same time.
  */
 public final class CertificateNames {
   private static final int FIRST_LIBPQ_WITH_ADDRESSES = 15;

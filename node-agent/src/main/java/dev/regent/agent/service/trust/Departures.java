@@ -39,9 +39,9 @@ final class Departures {
   }
 
   /**
-   * Returns the path of the file of members, and renames the file if it has its earlier name. The
-   * name contains a dot so that it cannot collide with the directory of a database cluster named
-   * "members".
+   * Returns the path of the file of members. A file with the name that earlier releases used,
+   * "members", is renamed first. The current name contains a dot so that it cannot collide with the
+   * directory of a database cluster named "members".
    */
   static Path fileIn(Path state) throws IOException {
     Path file = state.resolve("members.list");

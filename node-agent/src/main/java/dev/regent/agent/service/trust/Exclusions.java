@@ -47,7 +47,7 @@ public final class Exclusions {
     DISCONNECTED,
     /** The node's PostgreSQL may still have connections with the excluded node. */
     PENDING,
-    /** The node is running, but the trust list has not reached it. */
+    /** The node is running, but has not received the trust list that contains the exclusion. */
     BEHIND,
     UNREACHABLE,
     /**

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path file) {
   private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
 
-  /** Returns whether the node has only one key, which is no older than the last rotation. */
+  /**
+   * Returns whether the node has finished replacing its key: it has only one key, and that key was
+   * created after the latest rotation (the order to replace all keys) had begun.
+   */
   boolean isComplete(NodeId node) {
     return next(node).isEmpty()
         && store.list().keys(node).map(TrustEntry.Keys::rotation).orElse(0L)
@@ -73,7 +76,7 @@ record KeyRotation(TrustStore store, ListExchange exchange, MemberTls tls, Path 
 
   /**
    * Returns the trust list entries that this data node must add to advance its own key change and
-   * those of the witnesses.
+   * those of the witnesses. A witness cannot change the list itself.
    */
   List<TrustEntry> entries() {
     return exchange.nodes().stream()

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges the {@link TrustList} with the other nodes over HTTPS, together with each node's {@link
- * Progress} in a rotation. The class is thread-safe.
+ * Exchanges the {@link TrustList} with the other nodes over HTTPS. Each node also tells how far it
+ * has come in a rotation of the cluster's keys and secrets (its {@link Progress}). The class is
+ * thread-safe.
  */
 final class ListExchange {
   private static final Logger LOG = LoggerFactory.getLogger(ListExchange.class);
@@ -38,7 +39,10 @@ final class ListExchange {
       SignedList.cached(UnaryOperator.identity());
   private volatile Progress progress = Progress.NONE;
 
-  /** What the two sides send each other. The fingerprint is that of the sender's whole list. */
+  /**
+   * What the two sides send each other. The fingerprint is a hash of the sender's whole trust list,
+   * which shows whether the two lists are equal.
+   */
   record Greeting(Optional<SignedList> list, String fingerprint, Progress progress) {}
 
   /** The result of the last exchange with a node. */
@@ -95,8 +99,9 @@ final class ListExchange {
   }
 
   /**
-   * Returns whether the node already has this node's list and progress. A node of an older release
-   * counts as informed, because it calls this node after its upgrade.
+   * Returns whether the given node already has this node's list and progress. A node whose release
+   * has no trust list counts as informed. There is no need to keep calling it, because it calls
+   * this node after its upgrade.
    */
   boolean isInformed(NodeId node) {
     return switch (peer(node)) {
@@ -111,8 +116,9 @@ final class ListExchange {
   }
 
   /**
-   * Calls the selected nodes in parallel, and waits for the results. If no other node answered its
-   * last call, excluded nodes are called too, because a new machine may have replaced such a node.
+   * Calls the selected nodes in parallel, and waits for the results. If no other node answered when
+   * it was last called, excluded nodes are called too. A new machine may have taken the place of an
+   * excluded node without this node's knowledge.
    */
   void exchange(Predicate<NodeId> selected) {
     List<NodeId> trusted = nodes();
@@ -153,7 +159,8 @@ final class ListExchange {
         return new Peer.Down();
       }
       NodeClient.Response response = answer.get();
-      // An older release knows no such path, and allows a witness no POST at all.
+      // A release without a trust list does not know this URL path (404 or 405), and refuses every
+      // POST from a witness (403).
       if (isGenuine.test(response.key()) && List.of(403, 404, 405).contains(response.status())) {
         return new Peer.Outdated();
       }
@@ -170,8 +177,8 @@ final class ListExchange {
   }
 
   /**
-   * Fetches the node keys from another node without authenticating. This is how a node whose key is
-   * refused learns the reason.
+   * Fetches the part of another node's trust list that concerns the nodes' keys, which needs no
+   * authentication. This is how this node learns the reason if the others refuse its key.
    */
   private void readNodeKeys(NodeSettings node) {
     try (LargeAnswerTurn turn = new LargeAnswerTurn()) {

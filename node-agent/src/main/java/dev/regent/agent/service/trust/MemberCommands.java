@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 
 /** Updates the {@code TrustList} for the {@code add-node} and {@code remove-node} commands. */
 public final class MemberCommands {
-  /** The time that a readmitted daemon gets to connect. An HTTP request may take 20 s in all. */
+  /**
+   * The time that the daemon of a removed node gets to connect when the node is added again. The
+   * command's HTTP request may take 20 s in all.
+   */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(12);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
@@ -30,7 +33,10 @@ public final class MemberCommands {
     this.members = members;
   }
 
-  /** Returns whether the command has to go through {@link #give}. */
+  /**
+   * Returns whether the command may require a change of the trust list, and therefore has to go
+   * through {@link #give}.
+   */
   public boolean concerns(Command command) {
     return switch (plain(command)) {
       case Command.AddNode add -> store.list().isRemoved(add.node());

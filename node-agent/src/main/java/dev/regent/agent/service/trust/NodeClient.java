@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Sends one {@link NodeAction} to another daemon. The whole call is limited in time and size. */
+/**
+ * Sends one request (a {@link NodeAction}) to another daemon's HTTPS port. The duration of the
+ * whole call and the size of the response are limited.
+ */
 record NodeClient(NodeSettings node, SSLSocketFactory sockets) {
   private static final int CONNECT_MILLIS = 1_000;
   private static final int CALL_MILLIS = 5_000;
@@ -34,8 +37,9 @@ record NodeClient(NodeSettings node, SSLSocketFactory sockets) {
   static final int SMALL_BYTES = 32 * 1024;
 
   /**
-   * The response size that is accepted from a server with an unknown key, if the call holds the
-   * {@link LargeAnswerTurn}.
+   * The response size that is accepted from a server with an unknown key. To limit the memory in
+   * use, only one call at a time may read that much: the one that holds the {@link
+   * LargeAnswerTurn}.
    */
   static final int STRANGER_BYTES = TrustList.MAX_CHARACTERS;
 
@@ -55,7 +59,9 @@ record NodeClient(NodeSettings node, SSLSocketFactory sockets) {
    * @param body gives the request's body for the key that the server has presented
    * @param isGenuine whether a key belongs to the called node, which may then send a larger
    *     response
-   * @param turn must stay open until the caller has parsed the response
+   * @param turn the permission to read a large response from a server with an unknown key, which
+   *     this call takes if it needs to. The caller must not close it before it has parsed the
+   *     response.
    */
   Optional<Response> post(
       NodeAction action,

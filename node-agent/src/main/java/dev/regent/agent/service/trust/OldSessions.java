@@ -12,14 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Ends the sessions that logged in with the passwords from before a rotation (A5). A standby gets
- * the new passwords by WAL replay, so its sessions may be ended hours later.
+ * Ends the sessions of Regent's roles that logged in with the old passwords, after a rotation of
+ * secrets has replaced them (A5). A standby gets the new passwords by WAL replay, so on a delayed
+ * standby the sessions may be ended hours later.
  */
 final class OldSessions {
   private final RotationFile file;
   private final TrustedNode daemon;
 
-  /** For each server, a time at which its roles had the new passwords. */
+  /**
+   * For each server, a time at which its roles already had the new passwords. The sessions that
+   * began before that time are ended.
+   */
   private final Map<DatabaseName, String> alteredAt = new HashMap<>();
 
   private String secrets = "";
@@ -44,7 +48,10 @@ final class OldSessions {
     }
   }
 
-  /** Returns whether the command that ordered the rotation has to wait for {@link #end}. */
+  /**
+   * Returns whether there are old sessions to end, and no call of {@link #end} has tried yet. The
+   * command that ordered the rotation waits while this is true.
+   */
   boolean isDue() {
     return isPending && !hasTried;
   }

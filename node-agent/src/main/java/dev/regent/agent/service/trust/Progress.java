@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param secrets the identifier of the newest secrets that this data node has applied
  * @param stage the stage up to which it has applied them
  * @param problem why the node's last step failed
- * @param endsSessions whether the node is about to end the sessions that used the old passwords.
- *     Release 0.4.0 never does, and leaves this out.
+ * @param endsSessions whether the node is about to end the sessions that used the old passwords;
+ *     empty from release 0.4.0, which never ends them
  */
 record Progress(
     Optional<KeyDigest> offeredKey,

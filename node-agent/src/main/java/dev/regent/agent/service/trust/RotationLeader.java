@@ -19,11 +19,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Begins each {@link RotationStage} of a rotation of secrets when the nodes are ready for it (A4).
- * Only the node with the primary of the first configured database cluster does this.
+ * Advances a rotation, which replaces the nodes' keys, the passwords of Regent's roles and the
+ * certificate authority in stages. It begins each {@link RotationStage} when the nodes are ready
+ * for it (A4). Only the node with the primary of the first configured database cluster does this.
  */
 final class RotationLeader {
-  /** The time that poolers get to load a stage's certificates. */
+  /**
+   * The time that poolers get to load the certificates of one stage before the next stage begins.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(3);
 
   private final KeyRotation keys;
@@ -86,7 +89,10 @@ final class RotationLeader {
     return found;
   }
 
-  /** Returns whether the running data nodes are done with any change of passwords (A5). */
+  /**
+   * Returns false while the rotation is in the stage that changes the passwords and still waits for
+   * a node. Until then, the sessions that used the old passwords must not be ended (A5).
+   */
   boolean havePasswords(TrustEntry.Rotation rotation) {
     return rotation.stage() != RotationStage.PASSWORDS || obstacles(rotation).isEmpty();
   }

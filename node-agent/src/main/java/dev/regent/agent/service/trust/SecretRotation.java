@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings this data node's passwords and certificate authority to the {@code RotationStage} that the
+ * Carries out this data node's part of a rotation, which replaces the passwords of Regent's roles
+ * and the certificate authority in stages. It brings the node to the {@code RotationStage} that the
  * trust list names (A4).
  */
 final class SecretRotation {
@@ -112,7 +113,7 @@ final class SecretRotation {
     LOG.info("This node has completed the rotation's stage {}", MessageText.name(rotation.stage()));
   }
 
-  /** Returns the nodes that are known to have the rotation's secrets. */
+  /** Returns the running data nodes that are known to have the rotation's new secrets. */
   List<NodeId> holders(TrustEntry.Rotation rotation) {
     return keys.exchange().nodes().stream()
         .filter(store.get()::isDataNode)

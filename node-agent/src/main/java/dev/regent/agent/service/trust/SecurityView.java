@@ -18,7 +18,7 @@ public record SecurityView(
     Optional<Rotation> rotation,
     Optional<List<NodeKeys.View>> nodes) {
   /**
-   * The latest rotation.
+   * The latest rotation, which replaces the cluster's keys and secrets in stages.
    *
    * @param graceEnds the end of the time that clients get to trust the new certificate authority;
    *     present only while the rotation waits for it

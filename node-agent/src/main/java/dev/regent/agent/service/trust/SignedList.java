@@ -29,8 +29,9 @@ record SignedList(String text, String signer, String signature) {
 
   /**
    * The longest chain of endorsements that is followed. An endorsement is a data node's signature
-   * on a new data node key. A node that was down can thus miss this many invitations, each made by
-   * the previously invited node.
+   * on the new key of a data node. It lets a node that was down verify a list that is signed with a
+   * key that it has never seen. A chain forms when an endorsed key endorses the next one, as when
+   * each newly invited node invites another.
    */
   private static final int MAX_ENDORSEMENTS = 32;
 
@@ -59,9 +60,10 @@ record SignedList(String text, String signer, String signature) {
    * Returns the list if a data node has signed it. Any machine can send a list, so the text is
    * parsed only after the signature has been verified.
    *
-   * <p>Only endorsements that are new to the receiver extend its trust. For known endorsements, its
-   * own list already says whether the key is still valid, and a removed node could otherwise cite
-   * its own old endorsement.
+   * <p>The signer's key must be valid in the receiver's own list, or be reached from such a key by
+   * endorsements that the receiver has not seen before. If the receiver knows an endorsement, its
+   * own list already says whether the endorsed key is still valid. Following that endorsement again
+   * would let a removed node regain trust by citing its own old endorsement.
    */
   Optional<TrustList> verified(ClusterSettings cluster, TrustList known) {
     ClusterSecurity security = cluster.security().orElseThrow();

@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies a request's change to the {@code TrustList}, and records who asked for it (C6).
  *
- * @param history takes a sentence for the history, and never blocks
+ * @param history takes a sentence to record in the output of {@code regent history}, and never
+ *     blocks
  */
 record TrustChanges(KeyRotation keys, Consumer<String> history) {
   private static final Logger LOG = LoggerFactory.getLogger(TrustChanges.class);

@@ -168,8 +168,8 @@ public final class TrustRequests {
   }
 
   /**
-   * Excludes a node. Like a revocation, this takes effect even if other nodes are down or run an
-   * older release.
+   * Excludes a node by revoking its keys. Like the revocation of an API token, this takes effect
+   * even if other nodes are down or run an older release.
    */
   private Exclusions.Outcome exclude(NodeRequest request, Exclusions.Order order)
       throws NodeRequest.Refused, IOException {
@@ -245,10 +245,11 @@ public final class TrustRequests {
   }
 
   /**
-   * Returns whether a running rotation can continue instead of starting over. In the stage KEYS it
-   * always can, because there are no new secrets yet. Later it cannot if a machine that may know
-   * the new secrets was removed, replaced or excluded. After the stage SHARING, a running node must
-   * also have those secrets.
+   * Returns whether a running rotation can continue instead of starting over. In the stage KEYS, in
+   * which only the nodes' keys are replaced, it always can, because there are no new secrets yet.
+   * Later it cannot if a machine that may know the new secrets was removed, replaced or excluded.
+   * After the stage SHARING, in which the data nodes fetch the new secrets, it also needs a running
+   * node that has them.
    */
   private boolean canContinue(TrustEntry.Rotation rotation) {
     boolean hasLostMachine =
@@ -268,7 +269,11 @@ public final class TrustRequests {
     };
   }
 
-  /** Returns the running data nodes whose {@link Progress#endsSessions} has this value. */
+  /**
+   * Returns the running data nodes that have given this answer to whether they are about to end the
+   * sessions with old passwords ({@link Progress#endsSessions}). An empty answer comes from a
+   * release that never ends them.
+   */
   private List<String> endingSessions(Optional<Boolean> said) {
     return names(node ->
         store.get().isDataNode(node)

@@ -127,7 +127,7 @@ public final class TrustService implements Service {
         });
   }
 
-  /** Asks for a step soon. It never blocks. */
+  /** Ends the thread's wait, so that it takes its next step soon. It never blocks. */
   private void wake() {
     wanted.release();
   }

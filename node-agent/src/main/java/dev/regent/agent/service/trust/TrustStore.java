@@ -125,7 +125,7 @@ public final class TrustStore implements Supplier<ClusterSettings> {
     store(list.with(change.entries(), Instant.now()));
   }
 
-  /** Merges a list if a data node has signed it. */
+  /** Merges a received list into this node's list, if a data node has signed it. */
   synchronized void accept(SignedList signed) throws IOException {
     Optional<TrustList> verified = signed.verified(settings, list);
     if (verified.isEmpty()) {

@@ -27,7 +27,10 @@ final class AddressHolder {
   /** How long the address may be without a holder before a warning. An ordinary move is faster. */
   private static final Duration PATIENCE = Duration.ofSeconds(8);
 
-  /** The extra time before that warning while a newly enabled pooler has not worked yet. */
+  /**
+   * The extra time before the warning about a missing holder, granted as long as this node's pooler
+   * has not worked yet, as when it was just enabled.
+   */
   private static final Duration FIRST_START = Duration.ofSeconds(30);
 
   private final String text;
@@ -53,7 +56,10 @@ final class AddressHolder {
     void betweenTransactions(Runnable step);
   }
 
-  /** Takes over an address that an earlier daemon has left on the device. */
+  /**
+   * Creates the holder for the address {@code text}. If an earlier daemon has left that address on
+   * the network device, the holder takes it over.
+   */
   AddressHolder(String text, Node node, MonotonicTime now) {
     this.text = text;
     this.node = node;
@@ -77,7 +83,10 @@ final class AddressHolder {
     return obstacle.isEmpty();
   }
 
-  /** Decides and acts once. */
+  /**
+   * Decides once what to do with the address, does it, and returns what this node reports about the
+   * address.
+   */
   AddressReport step(AddressView view) {
     choice = choice.observe(view);
     try {

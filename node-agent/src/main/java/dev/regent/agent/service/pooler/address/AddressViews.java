@@ -26,8 +26,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds an {@link AddressView} from a voter's state. If the node that holds the pooler's address
- * has stopped reporting, it also probes that node's pooler port.
+ * Gathers what this node needs to decide whether it holds the pooler's address (an {@link
+ * AddressView}) from its voter's state. If the node that holds the address has stopped reporting,
+ * it also probes that node's pooler port.
  */
 record AddressViews(
     VoterState voter, PoolerPlan plan, Reachability reachability, MonotonicTime now) {
@@ -37,8 +38,8 @@ record AddressViews(
     Phase phase = state.phase();
     NodeId self = voter.setup().self();
     boolean majority = Quorum.of(voter, now).held();
-    // The pooler of a node that was removed can still reach the primary, but would not follow a
-    // change of primary.
+    // A node that is removed or being removed must give the address up. Its pooler can still reach
+    // the primary, but would not follow a change of primary.
     boolean isMember =
         !state.isLeaving(self) && voter.setup().database().dataNode(self).isPresent();
     PoolerVerdict ofLeavingNode = majority ? PoolerVerdict.STOPPING : PoolerVerdict.CUT_OFF;

@@ -86,7 +86,10 @@ final class LocalAddress {
         : Optional.empty();
   }
 
-  /** Adds the address or renews its lifetime, and returns what went wrong. */
+  /**
+   * Adds the address or renews its lifetime, and returns what went wrong. If {@code announces} is
+   * true, the address is also announced to the other machines on the network.
+   */
   Optional<String> hold(boolean announces) {
     return announces ? address.add(AddressChoice.LIFETIME) : address.renew(AddressChoice.LIFETIME);
   }

@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the pooler's address (E1) on this data node while the node is to hold it. It has a thread
- * of its own, for which no role change waits, and which sleeps while there is no address.
+ * Keeps the pooler's address (E1) on this data node for as long as the node should hold it. The
+ * service has a thread of its own, so no role change waits for it. The thread sleeps while no
+ * address is configured.
  */
 public final class PoolerAddress implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(PoolerAddress.class);
@@ -68,7 +69,7 @@ public final class PoolerAddress implements Service {
     tasks.every("pooler-address", Duration.ofMillis(1), this::stepAndWait);
   }
 
-  /** Returns this node's part for its report. Never blocks. */
+  /** Returns what the node's report says about the pooler's address. Never blocks. */
   public Optional<AddressReport> status() {
     return report;
   }

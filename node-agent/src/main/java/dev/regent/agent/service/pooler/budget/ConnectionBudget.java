@@ -24,10 +24,14 @@ public record ConnectionBudget(Share share, Optional<String> warning) {
     public static final Usage DEFAULT = new Usage(97, 0, 0);
   }
 
-  /** Divides a server's connections equally among this number of machines. */
+  /**
+   * Divides a server's connections equally among {@code poolers} machines. {@code wanted} is the
+   * pool size that the operator has set, if any.
+   */
   public static ConnectionBudget of(Optional<Integer> wanted, int poolers, Usage usage) {
     int connections = Math.max(0, usage.limit() - FOR_DIRECT_CLIENTS) / poolers;
-    // Each process has one more connection, for looking up roles.
+    // Besides its pool, each port's PgBouncer process needs one connection for looking up password
+    // verifiers.
     int fitting = connections / PoolerPort.values().length - 1;
     int size = Math.max(1, Math.min(wanted.orElse(USUAL_POOL_SIZE), fitting));
     Share share = new Share(size, connections);

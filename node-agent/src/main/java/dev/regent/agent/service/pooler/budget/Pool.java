@@ -27,7 +27,10 @@ public record Pool(
     return Math.min(forLookups ? 1 : size, servers + Math.max(0, waiting - loggingIn));
   }
 
-  /** Returns how many connections the pool would have after growing up to this size. */
+  /**
+   * Returns how many connections the pool would have if a burst of clients made it grow to the pool
+   * size {@code size}.
+   */
   int afterBurst(int size) {
     return Math.max(servers, forLookups ? 1 : size);
   }

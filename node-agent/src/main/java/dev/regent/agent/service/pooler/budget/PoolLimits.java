@@ -12,10 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The settings that keep one PgBouncer process within its allowance of server connections (see
- * {@link Share#allowance}). PgBouncer limits a pool, a role and a database, but not their sum, so
- * Regent recomputes these settings each time that it reads SHOW POOLS. None of them ends a
- * transaction or refuses a client.
+ * The settings that keep one PgBouncer process within its allowance, which is the number of server
+ * connections that it may have in total (see {@link Share#allowance}). PgBouncer limits the
+ * connections of a pool, a role and a database, but not their sum. Regent therefore recomputes
+ * these settings after each reading of SHOW POOLS. None of them ends a transaction or refuses a
+ * client.
  *
  * @param poolSize the connections that a pool may keep
  * @param growthLimit the size up to which a pool may open connections before the next reading
@@ -42,7 +43,8 @@ public record PoolLimits(
    * together fit into the allowance.
    */
   public static PoolLimits of(PoolerPort port, List<Pool> pools, int allowance, int fullSize) {
-    // Without pressure, PgBouncer keeps one connection even for a pool whose clients are idle.
+    // Count at least one connection for each pool, because under Pressure.NONE PgBouncer keeps one
+    // even for a pool whose clients are idle.
     if (pools.stream().mapToInt(pool -> Math.max(1, pool.demand(fullSize))).sum() <= allowance) {
       return atSize(pools, allowance, fullSize, Pressure.NONE);
     }
@@ -128,10 +130,14 @@ public record PoolLimits(
   }
 
   /**
-   * Returns PgBouncer's settings, with times in seconds. After a failed login, a pool drops its
-   * clients until a login succeeds; a minimum size of 1 makes it try again by itself. The reserve
-   * pool lets a pool keep its connections above the growth limit, and grow slowly while the daemon
-   * is not running.
+   * Returns PgBouncer's settings, with times in seconds.
+   *
+   * <p>After a failed login, a pool drops its clients until a login succeeds. A {@code
+   * min_pool_size} of 1 makes the pool try again by itself.
+   *
+   * <p>{@code reserve_pool_size} covers the difference between the growth limit and the pool size.
+   * It lets a pool keep the connections that it has above the growth limit. It also lets a pool
+   * grow slowly while no daemon is running to raise that limit.
    */
   public SortedMap<String, String> settings() {
     return new TreeMap<>(
@@ -154,9 +160,12 @@ public record PoolLimits(
 
   /**
    * Returns the settings for the time before a planned stop of the server. They also close idle
-   * connections, whose backends would otherwise all exit while the clients are paused. The minimum
-   * pool size is kept, so that a pool does not lose its last connection, and is not in the middle
-   * of a new login when the pause begins.
+   * connections in advance. Otherwise the backends of those connections would all exit during the
+   * pause, while the clients are waiting.
+   *
+   * <p>The minimum pool size is kept, so that a pool does not lose its last connection and is not
+   * in the middle of a new login when the pause begins. PgBouncer would count an interrupted login
+   * as failed.
    */
   public SortedMap<String, String> settingsBeforeStop() {
     SortedMap<String, String> settings = settings();

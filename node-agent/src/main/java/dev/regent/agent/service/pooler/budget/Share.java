@@ -16,7 +16,10 @@ public record Share(int poolSize, int connections) {
    */
   private static final int FEWEST = 2;
 
-  /** Returns the share in which each port has room for one full pool and for its lookups. */
+  /**
+   * Returns the share in which each port has room for one full pool, and for one connection that
+   * looks up password verifiers.
+   */
   public static Share ofOnePool(int poolSize) {
     return new Share(poolSize, (poolSize + 1) * PoolerPort.values().length);
   }

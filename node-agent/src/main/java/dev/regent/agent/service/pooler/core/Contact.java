@@ -19,18 +19,21 @@ import java.util.function.Predicate;
 public record Contact(
     boolean hasMajority, boolean missesPrimary, Duration electionLimit, Duration revocationLimit) {
   /**
-   * The value for a pooler on a machine outside the cluster, which never closes a port because its
-   * clients have no other pooler to go to.
+   * The value for a pooler on a machine outside the cluster. That pooler never closes a port,
+   * because its clients have no other pooler to go to.
    */
   public static final Contact FULL = new Contact(true, false, Duration.ZERO, Duration.ZERO);
 
   /**
    * Derives the contact and its limits from a voter's state.
    *
-   * <p>The node should count as cut off at about the time when the other voters suspect it. It
-   * needs one election timeout to notice that it has lost its majority, so the election limit is
-   * shorter by that time. The revocation limit allows for voters that have just started, which wait
-   * longer before they revoke a primary (V3).
+   * <p>The node should count as cut off at about the time when the other voters would suspect that
+   * it has failed. The election limit starts only when the node notices that it has lost its
+   * majority, which takes one election timeout. The limit is therefore the voters' waiting time
+   * minus one election timeout, but at least two election timeouts.
+   *
+   * <p>The revocation limit allows for voters that have just started, which wait longer before they
+   * revoke a primary (V3).
    */
   public static Contact of(VoterState voter, boolean hasMajority, Predicate<NodeId> isHeard) {
     LeaseTimings lease = voter.setup().lease();

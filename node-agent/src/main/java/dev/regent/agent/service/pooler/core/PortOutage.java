@@ -6,14 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides whether a port of the pooler serves, holds its clients or closes (E4). It has no side
- * effects.
+ * Decides whether a port of the pooler serves, holds its clients (keeps them waiting) or closes
+ * (E4). It has no side effects.
  *
  * <p>A port closes only if it has no server and cannot expect to learn of one. Each duration counts
- * from the first observation, so a daemon that wakes up from a freeze does not close a port at
- * once.
+ * from the moment at which the condition was first observed, so a daemon that wakes up from a
+ * freeze does not close a port at once.
  *
- * @param unreachableSince since when the port has had no server although the ledger has a primary
+ * @param unreachableSince since when the port has had no server, while the ledger has a primary
+ *     whose daemon this node does not hear
  * @param hadMajority whether this daemon has ever been part of a majority
  * @param isClosed whether the port is closed. It stays closed until it has a server, because
  *     PgBouncer cannot be started in the paused state.
@@ -31,8 +32,8 @@ public record PortOutage(
   public static final Duration HOLD_LIMIT = Duration.ofSeconds(60);
 
   /**
-   * How long a port must be without a server before it can count as cut off. A single failed probe
-   * of the server causes a shorter gap.
+   * How long a port must be without a server before it can count as cut off. This is longer than
+   * the gap that a single failed probe of the server causes, so one such probe closes no port.
    */
   private static final Duration LOST_PROBE = Duration.ofMillis(500);
 
@@ -58,8 +59,8 @@ public record PortOutage(
   }
 
   /**
-   * Returns the port's verdict, assuming that its PgBouncer either works or was stopped because
-   * {@link #isClosed} is true.
+   * Returns whether clients should use the port, and if not, why. The result assumes that the
+   * port's PgBouncer either works or was stopped because {@link #isClosed} is true.
    */
   public PoolerVerdict verdict(MonotonicTime now) {
     if (!isClosed && noServerSince.isEmpty()) {

@@ -1,4 +1,7 @@
-/** Decides when a port of the pooler holds its clients and when it closes (E4). It is pure. */
+/**
+ * Decides when a port of the pooler keeps its clients waiting and when it closes (E4). The code has
+ * no side effects.
+ */
 @NullMarked
 package dev.regent.agent.service.pooler.core;
 

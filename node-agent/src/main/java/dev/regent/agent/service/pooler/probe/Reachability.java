@@ -19,7 +19,10 @@ public final class Reachability {
   private final Set<Endpoint> probing = ConcurrentHashMap.newKeySet();
   private final Map<Endpoint, Long> failedAt = new ConcurrentHashMap<>();
 
-  /** Returns false if the last probe failed recently, and starts another one. Never waits. */
+  /**
+   * Returns whether the server is assumed to accept connections, which it is unless its last probe
+   * failed within the past second. The call also starts another probe, and never waits.
+   */
   public boolean answers(Endpoint server) {
     if (probing.add(server)) {
       Thread.startVirtualThread(() -> probe(server));

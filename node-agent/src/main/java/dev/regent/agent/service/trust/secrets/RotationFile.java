@@ -28,10 +28,15 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The file in which a data node keeps the secrets of a rotation, and how far it has applied them.
+ * The file in which a data node keeps the old and new secrets of a rotation, and how far it has
+ * applied them. A rotation replaces the passwords of Regent's roles and the certificate authority
+ * in stages.
  */
 public record RotationFile(SecretFiles files) {
-  /** How many former passwords are kept. A delayed standby can be several rotations behind. */
+  /**
+   * How many former superuser passwords are kept. The daemon needs them to log in to a delayed
+   * standby, which can be several rotations behind.
+   */
   private static final int FORMER_PASSWORDS = 4;
 
   /**
@@ -84,7 +89,10 @@ public record RotationFile(SecretFiles files) {
     }
   }
 
-  /** Returns the other passwords that the superuser may have on some server. */
+  /**
+   * Returns the superuser passwords to try if a server refuses the current one: the new and the old
+   * one of a running rotation, and the former ones.
+   */
   public List<String> otherPasswords() throws IOException {
     return read().passwords();
   }
@@ -119,8 +127,8 @@ public record RotationFile(SecretFiles files) {
   }
 
   /**
-   * Writes the password files and the authority of this stage. After a crash, the whole step is
-   * repeated.
+   * Writes the passwords and the certificate authority that are in use in this stage to their
+   * files, and then records the stage. After a crash, the whole step is therefore repeated.
    */
   public void advance(RotationStage stage) throws IOException {
     Content content = read();
@@ -156,7 +164,7 @@ public record RotationFile(SecretFiles files) {
 
   /**
    * Replaces a file even if its content is unchanged. A read-only file thus stops the rotation in
-   * its first stage, before any secret changes.
+   * the stage SHARING, which still writes the old secrets, and so before any secret has changed.
    */
   private static void replace(String file, String text) throws IOException {
     AtomicFile.secret(Path.of(file).toRealPath()).write(text, Durability.DURABLE);
@@ -176,7 +184,10 @@ public record RotationFile(SecretFiles files) {
     return Files.readString(Path.of(file)).strip();
   }
 
-  /** Returns new secrets. Two roles whose password is in one file keep sharing it. */
+  /**
+   * Returns new secrets. Two roles that are configured with the same password file get the same new
+   * password.
+   */
   public SharedSecrets generate(boolean hasAuthority) throws IOException {
     Map<String, String> byFile = new HashMap<>();
     UnaryOperator<String> password =

@@ -12,7 +12,10 @@ import java.util.Optional;
  *     authority
  */
 public record SharedSecrets(RolePasswords passwords, Optional<String> authority) {
-  /** The secrets before and after a rotation. */
+  /**
+   * The secrets before and after a rotation, which replaces the passwords first and the certificate
+   * authority later.
+   */
   public record Change(SharedSecrets before, SharedSecrets after) {
     SharedSecrets at(RotationStage stage) {
       return new SharedSecrets(

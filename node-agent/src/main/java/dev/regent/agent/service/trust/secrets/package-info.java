@@ -1,6 +1,6 @@
 /**
- * The passwords and the certificate authority that a rotation replaces, and the files that hold
- * them.
+ * The passwords and the certificate authority that {@code regent security rotate} replaces, and the
+ * files that hold them.
  */
 @NullMarked
 package dev.regent.agent.service.trust.secrets;

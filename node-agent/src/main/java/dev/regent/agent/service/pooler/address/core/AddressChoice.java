@@ -17,9 +17,10 @@ import java.util.stream.Stream;
  * decides from the others' reports, and the kernel removes the address of a daemon that no longer
  * renews it.
  *
- * @param generation present while this node holds the address; see {@link AddressReport}
+ * @param generation a number that is higher for a node that took the address later; present while
+ *     this node holds the address. See {@link AddressReport}.
  * @param steadySince since when the daemon has run without freezing, and has had a majority
- * @param firstWorked when the pooler first worked since this node has known the address
+ * @param firstWorked when this node's pooler first worked after the node had learned of the address
  * @param former the other node that was last heard to hold the address
  */
 public record AddressChoice(
@@ -87,7 +88,7 @@ public record AddressChoice(
     return generation.isPresent();
   }
 
-  /** Takes note of a view. Call this before {@link #action}. */
+  /** Returns this state, updated with what the node knows now. Call this before {@link #action}. */
   public AddressChoice observe(AddressView view) {
     MonotonicTime now = view.now();
     boolean wasAwake = now.since(lastStep).compareTo(LONGEST_STEP) <= 0;
@@ -145,17 +146,17 @@ public record AddressChoice(
 
   /**
    * Keeps the address, and announces it only after this daemon has run for a while with a majority
-   * and without freezing. A node that was frozen or cut off may have a successor, whose clients it
-   * must not attract.
+   * and without freezing. While this node was frozen or cut off, another node may have taken the
+   * address, and an announcement would draw that node's clients away.
    */
   private Action keep(AddressView view) {
     return isSteady(view) ? Action.ANNOUNCE : Action.RENEW;
   }
 
   /**
-   * Returns whether this node must release the address to another node that holds it too. A working
-   * pooler wins. Between equals, the node that took the address later wins, because it has the
-   * clients.
+   * Returns whether this node must release the address to another node that holds it too. If only
+   * one of the two poolers works, its node keeps the address. Otherwise the node that took the
+   * address later keeps it, because the clients are connected to that node.
    */
   private boolean yieldsTo(Peer rival, AddressView view) {
     if (rival.isReady() != works(view)) {
@@ -232,9 +233,9 @@ public record AddressChoice(
   }
 
   /**
-   * Returns whether this node can take the address. A pooler that keeps its clients waiting is not
-   * ready if this node gets no reports from the ledger's primary, because that pooler is likely to
-   * close its ports soon.
+   * Returns whether this node can take the address. While its pooler keeps the clients waiting for
+   * a primary, the node must also be getting reports from the node that the ledger names as the
+   * primary, if there is one. Without those reports, the pooler is likely to close its ports soon.
    */
   private static boolean isReady(AddressView view) {
     boolean hearsPrimary =

@@ -11,7 +11,9 @@ import java.util.Optional;
 /**
  * What a data node knows when it decides about the pooler's address.
  *
- * @param canHold whether the machine has a device in the subnet, and may configure it
+ * @param verdict whether clients should use this node's pooler, and if not, why
+ * @param canHold whether the machine has a network device in the address's subnet, and may
+ *     configure it
  * @param paused whether automatic failover is paused, so that a primary serves without a majority
  * @param primary the node that may be the primary according to the ledger
  * @param others the other data nodes
@@ -54,7 +56,7 @@ public record AddressView(
     }
   }
 
-  /** The timings of the cluster's profile that matter here. */
+  /** The two timings of the cluster from which the waits for other nodes' reports are derived. */
   public record Timings(Duration reportInterval, Duration electionTimeout) {
     /**
      * Returns the time without a report after which another node counts as silent. If this node
