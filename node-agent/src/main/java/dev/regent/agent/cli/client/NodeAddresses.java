@@ -31,7 +31,10 @@ public final class NodeAddresses {
   static final String ENVIRONMENT = "REGENT_URL";
   private static final String DEFAULT = "http://127.0.0.1:7480";
 
-  /** Matches a name such as {@code db.1dc} with its port, in which {@link URI} finds no host. */
+  /**
+   * Matches a host name with its port. It is needed for a name such as {@code db.1dc}, which {@link
+   * URI} does not recognize as a host.
+   */
   private static final String NAME_AND_PORT = "[A-Za-z0-9.-]*[A-Za-z][A-Za-z0-9.-]*:\\d{1,5}";
 
   private NodeAddresses() {}
@@ -95,7 +98,11 @@ public final class NodeAddresses {
     }
   }
 
-  /** Finds a demo that runs in this directory, or else the cluster of this machine's node. */
+  /**
+   * Returns the nodes to contact if the user has named none. These are the nodes of a {@code regent
+   * demo} that runs in this directory, or else those in this machine's configuration, or else the
+   * default address on localhost.
+   */
   private static Found here(Terminal terminal) {
     Path demo = terminal.directory().resolve(DEMO);
     if (isOwnOrRoots(demo)) {
@@ -130,7 +137,10 @@ public final class NodeAddresses {
         nodes.stream().map(node -> URI.create("http://" + node)).toList(), HttpTransport.open());
   }
 
-  /** Loads the whole configuration, which is slower but reports every problem in it. */
+  /**
+   * Finds the nodes by loading the whole configuration. That is slower than reading only their
+   * addresses, but it also works for a secured cluster, and reports every problem in the file.
+   */
   private static Found whole(String source, Path file, Terminal terminal) {
     return switch (ConfigLoader.load(file)) {
       case LoadResult.Invalid invalid ->

@@ -7,7 +7,8 @@ import java.util.Optional;
 public record OperationResource(JsonObject json) {
   /**
    * Reads the operation through the client {@code first}. If that finds no record of it or shows a
-   * failure, all nodes are asked, because a node that was offline lacks part of the history.
+   * failure, all nodes are asked. A node that was offline lacks part of the ledger's history, so it
+   * may not know the operation, or may have missed the event that completed it.
    */
   public static Optional<OperationResource> read(
       ClusterClient first, ClusterClient all, String databasePath, ApiRevision accepted) {
@@ -19,7 +20,10 @@ public record OperationResource(JsonObject json) {
     return verdict(all, databasePath, accepted).or(() -> known);
   }
 
-  /** Asks all nodes, and returns nothing unless one has seen the operation end. */
+  /**
+   * Asks all nodes, and returns nothing unless one reports that the operation is done or has
+   * failed. If the nodes disagree, the answer "done" wins.
+   */
   public static Optional<OperationResource> verdict(
       ClusterClient all, String databasePath, ApiRevision accepted) {
     return all.readAll(path(databasePath, accepted)).stream()

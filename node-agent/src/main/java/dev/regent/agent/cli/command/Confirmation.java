@@ -39,8 +39,9 @@ public record Confirmation(Supplier<Optional<Prompt>> person) {
   }
 
   /**
-   * Returns whether the command was typed at a prompt. A script has a terminal too, but only an
-   * interactive shell runs a single command as a foreground job.
+   * Returns whether the command was typed at a shell prompt. Having a terminal does not prove that,
+   * because a script inherits one. The process must also lead the terminal's foreground process
+   * group, which an interactive shell arranges for each command and a script does not.
    */
   private static boolean isTyped() {
     return ProcessStat.read(ProcessHandle.current().pid())
@@ -50,7 +51,11 @@ public record Confirmation(Supplier<Optional<Prompt>> person) {
         && Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
-  /** Skips sudo processes, because sudo runs every command as a foreground job. */
+  /**
+   * Returns the outermost sudo process through which this process was started, or the process
+   * itself if its parent is not sudo. The child of sudo is a foreground job even in a script, so
+   * only sudo's own state shows whether the command was typed.
+   */
   private static ProcessStat outsideSudo(ProcessStat process) {
     return ProcessStat.read(process.parent())
         .filter(parent -> parent.command().equals("sudo"))

@@ -37,7 +37,10 @@ public abstract class DatabaseCommand extends ParsedCommand {
         request.terminal());
   }
 
-  /** Reads the status and returns the exit code of the work, or reports that no node answers. */
+  /**
+   * Reads the status, passes it to {@code work}, and returns the exit code from {@code work}. If no
+   * node answers, it reports that instead.
+   */
   protected final int withStatus(
       Request request,
       DatabaseSelection.Made.One database,

@@ -27,7 +27,10 @@ public final class TablespaceOption {
                 .formatted(MAP.name(), TablespaceMap.ALLOWED, String.join(" ", texts)));
   }
 
-  /** Returns the mappings of arguments that have no {@link #problem}. */
+  /**
+   * Returns the mappings that the option gives. The caller must first have checked that {@link
+   * #problem} finds nothing wrong with them.
+   */
   public static TablespaceMap mappings(Arguments arguments) {
     return TablespaceMap.parse(arguments.all(MAP.name())).orElseThrow();
   }

@@ -88,14 +88,18 @@ final class BackupWaiter {
                   End.DONE,
                   "the backup %s is complete".formatted(ended.get().shown("label"))));
     }
-    // The status has neither a result nor a running backup. That is normal if the setup has only
-    // changed the credentials of the same repository, because no backup is ordered then.
+    // The status has neither a result nor a running backup. That is normal if regent backup setup
+    // has only changed the credentials of the same repository, because no backup is ordered then.
     return backups.object("running").isPresent()
         ? Optional.empty()
         : Optional.of(waiter.confirm(ordered, "backups go to " + backups.shown("repository")));
   }
 
-  /** Prints a line when the node or the percentage has changed. */
+  /**
+   * Prints the state of the backup if it differs from the one that was printed last. The state is
+   * the primary's warning about backups if there is one, or else which node has copied what
+   * percentage, or else the current phase if no primary is serving.
+   */
   private void tell(JsonObject status) {
     String state = status.shown("phase").equals("primary") ? told : status.shown("phaseText");
     String left = "";

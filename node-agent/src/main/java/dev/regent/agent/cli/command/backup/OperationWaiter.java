@@ -52,9 +52,10 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Reports the outcome of the command that was committed at {@code ordered}, given the newest
-   * result in the status. If that result belongs to a later command, the outcome is read from the
-   * {@link OperationResource} instead.
+   * Reports the outcome of the backup or restore test that was ordered at revision {@code ordered}.
+   * The status shows only the newest {@code result}, which {@code end} and {@code message}
+   * describe. If that result belongs to a later run, this run's outcome is read from the API's
+   * record of the command, the {@link OperationResource}.
    */
   int conclude(ApiRevision ordered, JsonObject result, End end, String message) {
     if (ApiRevision.parse(result.shown("operation")).equals(ordered)) {
@@ -78,8 +79,8 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Reports success for a command that leaves no result in the status, unless its {@link
-   * OperationResource} shows a failure.
+   * Reports success for a command that leaves no result in the status, unless the API's record of
+   * the command, the {@link OperationResource}, shows a failure.
    */
   int confirm(ApiRevision ordered, String success) {
     ClusterClient nodes = outcome.request().nodes();
@@ -90,8 +91,8 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Reads the status. The answer of a node without a majority is ignored, because it may show an
-   * entry that is never committed.
+   * Reads the status. The answer of a node without a majority is ignored, because it may reflect a
+   * ledger entry that will never be committed.
    */
   Optional<JsonObject> status() {
     return outcome
@@ -103,8 +104,10 @@ record OperationWaiter(OutcomeReporter outcome, String path) {
   }
 
   /**
-   * Returns the last result of the backups or the restore tests, unless it belongs to an order from
-   * before {@code ordered}.
+   * Returns the result of the last backup or restore test, unless that run was ordered before the
+   * revision {@code ordered}.
+   *
+   * @param work the part of the status that describes the backups, or the restore tests
    */
   static Optional<JsonObject> result(JsonObject work, ApiRevision ordered) {
     return work.object("last")

@@ -69,8 +69,9 @@ final class RepositoryChecks {
   }
 
   /**
-   * Has the nodes that were asked forget the repository and undo their checks. Failures are
-   * ignored, because a node that cannot reach the repository has left nothing in it.
+   * Tells the nodes that were asked to forget the repository, and to delete the empty test stanza
+   * that the check has written to it. Failures are ignored, because a node that cannot reach the
+   * repository has written nothing to it.
    */
   void cancel() {
     asked.values().forEach(node -> node.command(path + "/backup-repository", body("cancel")));

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The options that set the backup schedule. An option that is not given keeps its present value,
- * except that the interval of full backups is raised to at least that of all backups.
+ * The options that set the backup schedule. An option that is not given keeps its present value.
+ * The exception is {@code --full-every}, which is raised to the value of {@code --every} if it
+ * would otherwise be shorter.
  */
 final class ScheduleOptions {
   static final Option EVERY =

@@ -17,7 +17,10 @@ enum CompletionCondition {
   NEW_PRIMARY,
   /** A primary accepts clients. */
   PRIMARY,
-  /** Every data node that reports has stopped acting on its server. */
+  /**
+   * The pause is stored, and every data node that is sending reports has confirmed that its agent
+   * no longer manages PostgreSQL.
+   */
   PAUSED,
   /** The requested replication mode is in effect. */
   MODE,
@@ -38,7 +41,7 @@ enum CompletionCondition {
   TASK,
   /** The nodes have reloaded their configuration files, and found no error in them. */
   RELOADED,
-  /** The node has got or lost its vote. */
+  /** The node has become a voter, or has ceased to be one, as requested. */
   VOTE,
   /**
    * The node's options are stored. If they exclude it from the synchronous set, commits no longer
@@ -59,8 +62,9 @@ enum CompletionCondition {
     record Reached(String text) implements Progress {}
 
     /**
-     * The status shows nothing left to do, but only the API's {@code operations} resource can tell
-     * whether the change was carried out.
+     * The status shows nothing left to do, but it does not show whether the change was carried out.
+     * The caller must look that up in the API's {@code operations} resource, which reports the
+     * outcome of each accepted command.
      */
     record Unconfirmed(String text) implements Progress {}
 
@@ -73,7 +77,10 @@ enum CompletionCondition {
     /** The change has ended, but not with the requested result. */
     record Missed(String text) implements Progress {}
 
-    /** A switchover was aborted, for a reason that only the history knows. */
+    /**
+     * A switchover was aborted. The status does not show why, so the caller must look the reason up
+     * in the ledger's history.
+     */
     record Aborted(String text) implements Progress {}
   }
 
@@ -130,8 +137,9 @@ enum CompletionCondition {
   }
 
   /**
-   * Determines the progress of a reload. It is incomplete if a node was silent before the command,
-   * because the coordinator does not order a reload on such a node.
+   * Determines the progress of a reload. The reload is reported as incomplete if a node was not
+   * sending reports before the command, even if it is back now, because the coordinator does not
+   * order such a node to reload.
    */
   private static Progress reloaded(DataNodes before, DataNodes now) {
     if (now.all().stream().anyMatch(node -> node.shown("task").equals("reload"))) {
@@ -157,7 +165,8 @@ enum CompletionCondition {
                 ? votes
                 : node.is("reportFresh") && node.is("streaming") && (votes || this != VOTER))
         .map(node -> "%s has joined the cluster as a %s".formatted(name, node.shown("role")))
-        // A new voter is listed before its vote counts, so the operation resource must confirm it.
+        // The status lists a new voter before its vote counts, so the caller must still check in
+        // the API's operations resource that the change is done.
         .<Progress>map(text -> votes ? new Progress.Unconfirmed(text) : new Progress.Reached(text))
         .orElseGet(Progress.Going::new);
   }

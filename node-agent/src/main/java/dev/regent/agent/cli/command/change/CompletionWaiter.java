@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /** Polls the status of a database cluster until a change is complete. */
 final class CompletionWaiter {
   /**
-   * The reason for a phase is printed only once the phase has lasted this long. In an ordinary
-   * change, every phase is shorter.
+   * How long a phase must last before the command also prints what the cluster is waiting for. In
+   * an ordinary change, every phase is shorter.
    */
   private static final Duration LONG = Duration.ofSeconds(2);
 
@@ -40,8 +40,9 @@ final class CompletionWaiter {
   private Duration stepsToldAt = Duration.ZERO;
 
   /**
-   * The first problem in the status while a failover needs the operator to accept a possible data
-   * loss. It is an empty string at other times.
+   * While a failover is blocked until the operator accepts a possible data loss, this holds the
+   * first problem that the status lists, to be shown as the reason for the wait. It is an empty
+   * string at other times.
    */
   private String choice = "";
 
@@ -85,7 +86,8 @@ final class CompletionWaiter {
       now.ifPresent(this::tell);
       now.ifPresent(this::tellSteps);
       now.ifPresent(status -> patience.saw(status, outcome.elapsed()));
-      // A node without a majority may show an entry that is never committed.
+      // The status of a node without a majority is not judged, because it may reflect a ledger
+      // entry that will never be committed.
       Optional<Integer> code =
           now.filter(_ -> read.orElseThrow().quorum())
               .map(judgement)
@@ -113,8 +115,9 @@ final class CompletionWaiter {
   }
 
   /**
-   * Resolves an {@code Unconfirmed} or {@code InDoubt} progress by reading the operation resource.
-   * The node that gave the status is asked first, so that a silent node does not delay the answer.
+   * Asks the API's {@code operations} resource for the command's outcome if the status alone cannot
+   * decide it, that is, if the progress is {@code Unconfirmed} or {@code InDoubt}. The node that
+   * gave the status is asked first, so that an unresponsive node does not delay the answer.
    */
   private CompletionCondition.Progress confirmed(
       CompletionCondition.Progress progress, ApiRevision accepted, URI node) {
@@ -156,7 +159,12 @@ final class CompletionWaiter {
         .orElse("see regent history");
   }
 
-  /** Finds an event of an operation. All nodes are asked if the first answer lacks that event. */
+  /**
+   * Finds the ledger event of the given kind among those that the API lists for a command. All
+   * nodes are asked if the first answer lacks that event.
+   *
+   * @param operation the API path of the command in the {@code operations} resource
+   */
   static Optional<JsonObject> entry(ClusterClient nodes, String operation, String event) {
     Function<Stream<ClusterClient.Read>, Optional<JsonObject>> search =
         reads ->

@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Determines from a status whether drained nodes still have work. It checks the primary role, the
- * readers' address, the pooler and the coordinator. The caller checks the rest of the drain through
- * the API's {@code operations} resource.
+ * Determines from a status whether drained nodes still have work, that is, whether one of them is
+ * the primary or the coordinator, holds the virtual IP address for read-only clients, or is in use
+ * by the pooler. Whether commits still depend on a drained node is left to the caller, which learns
+ * that from the API's {@code operations} resource.
  */
 final class DrainProgress {
   private DrainProgress() {}

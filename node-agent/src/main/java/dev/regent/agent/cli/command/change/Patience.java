@@ -15,8 +15,9 @@ import java.util.Optional;
  */
 public final class Patience {
   /**
-   * A step whose byte count has not exceeded its earlier maximum still counts as advancing if it
-   * has run for longer than any earlier attempt, and has shown progress within this time.
+   * A long step can advance without a rise in its byte count. It then counts as advancing if its
+   * node has reported progress within this time, and the step has run for longer than any earlier
+   * attempt at it.
    */
   private static final long RECENT_MILLIS = 5_000;
 
@@ -50,7 +51,10 @@ public final class Patience {
     return this;
   }
 
-  /** Ignores the steps of standbys other than the one that the command names, if it names one. */
+  /**
+   * If the command names a node, counts only the long steps of that node, of the primary, and of a
+   * node that is about to become the primary.
+   */
   Patience about(Optional<String> node) {
     subject = node;
     return this;

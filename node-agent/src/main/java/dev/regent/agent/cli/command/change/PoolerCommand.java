@@ -177,7 +177,8 @@ public final class PoolerCommand extends DatabaseCommand {
     Optional<String> address = pooler.text("address");
     Optional<String> holder = pooler.text("addressHolder");
     if (address.isPresent() && holder.isEmpty()) {
-      // A node may still be reporting a problem with the previous address.
+      // Only problems that name the current address count, because a node may still be reporting
+      // one with the previous address.
       List<String> problems =
           DataNodes.of(status).warnings(WarningCode.POOLER_ADDRESS).stream()
               .filter(problem -> problem.contains(address.get()))

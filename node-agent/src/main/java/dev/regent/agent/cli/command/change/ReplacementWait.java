@@ -16,8 +16,8 @@ public final class ReplacementWait {
   private static final Duration RETRY = Duration.ofMillis(500);
 
   /**
-   * Matches those reasons for a cluster not being redundant that name no failing node, and that
-   * only another command of the operator can remove.
+   * Matches the reasons for "not redundant" in the status that waiting cannot remove. They blame no
+   * failing node, and last until the operator runs another command.
    */
   private static final String NEEDS_OPERATOR =
       "\\S+ is drained|no other node may become the primary|the cluster has only .*";
@@ -79,9 +79,9 @@ public final class ReplacementWait {
   }
 
   /**
-   * Determines the progress, and repeats the confirmation that the old machine is gone until it is
-   * accepted. The wait can end without that, because a standby without a vote needs the
-   * confirmation only if its address has changed.
+   * Determines the progress, and keeps sending the confirmation that the old machine is gone until
+   * the cluster accepts it. The wait can also end without an accepted confirmation, because the
+   * replacement of a standby without a vote needs one only if its address has changed.
    */
   private CompletionCondition.Progress judge(JsonObject status) {
     if (status.is("redundant")) {

@@ -28,7 +28,10 @@ import java.util.Optional;
 public final class RestartCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** How long the command waits for a cluster that is not ready, as just after a role change. */
+  /**
+   * How long the command waits before its first step for the cluster to become redundant, and for a
+   * standby to be able to take over. Both take a moment after a role change.
+   */
   private static final Duration READY_LIMIT = Duration.ofSeconds(30);
 
   private static final Option LIMIT =
@@ -156,7 +159,11 @@ public final class RestartCommand extends DatabaseCommand {
                       + alternatives(plan, status)));
     }
 
-    /** Names the restarts of single nodes that the coordinator would accept instead (I14). */
+    /**
+     * Returns the advice to add when the restart of all nodes is refused: the commands that restart
+     * a single node. Each is tried as a dry run first, because Regent must not advise a command
+     * that the coordinator would refuse (I14).
+     */
     private String alternatives(RestartPlan plan, JsonObject status) {
       List<String> possible =
           plan.steps().stream()
@@ -219,8 +226,9 @@ public final class RestartCommand extends DatabaseCommand {
     }
 
     /**
-     * Sends a dry run of the step. A switchover without a fit target is tried again until {@code
-     * end}, because a standby that has just restarted can take over only a moment later.
+     * Sends a dry run of the step. If a switchover is refused because no standby can take over, the
+     * dry run is repeated until the command has run for the time {@code end}. A standby that has
+     * just restarted needs a moment before it can take over.
      */
     private NodeReply trial(Step step, Duration end) {
       String body = body(step).flag("dryRun", true).end();

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** {@code regent restore}: restores a copy beside the live database, and discards or accepts it. */
+/**
+ * {@code regent restore}: restores a backup into a copy that runs beside the live database. A later
+ * call either discards the copy or accepts it, which makes it replace the live database.
+ */
 public final class RestoreCommand extends DatabaseCommand {
   private static final Duration TIMEOUT = Duration.ofDays(1);
   private static final Option TO =

@@ -12,8 +12,8 @@ import dev.regent.agent.cli.syntax.Syntax;
 import java.util.Optional;
 
 /**
- * {@code regent start}: ends the pause of {@code regent stop}. The last primary then starts as the
- * primary (H6), and the standbys follow it.
+ * {@code regent start}: ends the pause that {@code regent stop} began. The node that was last the
+ * primary then starts as the primary again (H6), and the standbys follow it.
  */
 public final class StartCommand extends DatabaseCommand {
   private static final Option LIMIT =

@@ -7,13 +7,19 @@ import dev.regent.agent.cli.command.change.OutcomeReporter.End;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What an operator does with an upgrade that is under way: switch, finish or abort. */
+/**
+ * The actions on a major upgrade of PostgreSQL that is under way. The operator can abort it. In an
+ * online upgrade, where both versions run side by side, the operator can also switch clients to the
+ * other version, or finish the upgrade, which deletes the old version's data.
+ */
 record UpgradeActions(UpgradeWatch watch, JsonObject status) {
   private static final String SWITCH = "switch-upgrade";
 
   /**
-   * Switches to the major version in the given field of the upgrade's status, {@code to} or {@code
-   * from}.
+   * Lets one of the two major versions of an online upgrade take over, and returns the exit code.
+   *
+   * @param field the field of the upgrade's status that names the version: {@code to} for the new
+   *     one, or {@code from} for the old one
    */
   int switchTo(String field) {
     if (online().isEmpty()) {

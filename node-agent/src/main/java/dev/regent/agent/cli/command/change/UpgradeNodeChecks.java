@@ -118,7 +118,11 @@ final class UpgradeNodeChecks {
                                 + " or name all nodes with --url or --config")));
   }
 
-  /** Prepares the primary and then the standbys, and returns the new system identifier. */
+  /**
+   * Prepares the primary and then the standbys, and returns the system identifier that the upgraded
+   * database cluster will have. If a node fails, the preparations so far are undone and nothing is
+   * returned.
+   */
   Optional<String> prepare() {
     Optional<String> systemId = Optional.empty();
     for (String node : nodes.keySet()) {

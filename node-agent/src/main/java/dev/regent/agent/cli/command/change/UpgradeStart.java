@@ -77,8 +77,9 @@ final class UpgradeStart {
   }
 
   private JsonBuilder body(String systemId) {
-    // If the primary reported no version, or one that is too high, that is already listed as an
-    // obstacle. The previous major version is then sent as a placeholder.
+    // The request needs a current version that is lower than the target version. If the primary has
+    // reported no such version, the checks have already listed that as an obstacle, and the version
+    // just below the target is sent as a placeholder.
     int from =
         nodes
             .ofPrimary("version")

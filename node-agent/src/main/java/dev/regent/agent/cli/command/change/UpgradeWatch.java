@@ -68,8 +68,12 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
   }
 
   /**
-   * Polls the upgrade that began with {@code operation} until {@code judgement} returns a final
-   * result, and returns the exit code.
+   * Polls the upgrade until {@code judgement} returns a final result, and returns the exit code.
+   * With {@code --no-wait}, it returns at once.
+   *
+   * @param accepted the revision that a status must have reached to be judged
+   * @param operation the ID of the command that started the upgrade, which tells this upgrade from
+   *     a later one
    */
   int follow(ApiRevision accepted, String operation, Function<JsonObject, Progress> judgement) {
     if (has(ChangeDefinition.NO_WAIT)) {
@@ -91,9 +95,10 @@ record UpgradeWatch(OutcomeReporter outcome, String path, Confirmation consent) 
   }
 
   /**
-   * Resumes waiting for the upgrade in this status, which an earlier command has started or
-   * switched. It fails at once if, in an online upgrade, a node warns that its server with the
-   * other major version is not replicating.
+   * Waits for the upgrade in this status without sending a command, because an earlier command has
+   * already started the upgrade or ordered the change of version. In an online upgrade, each node
+   * also runs a server with the other major version, and this method fails at once if a node warns
+   * that this server is not replicating.
    */
   int followAgain(JsonObject status, Function<JsonObject, Progress> judgement) {
     JsonObject upgrade = status.object("upgrade").orElseThrow();

@@ -82,8 +82,8 @@ public final class CheckCommand extends DatabaseCommand {
   }
 
   /**
-   * Prints the one line, without vertical bars, because Nagios would take everything after one for
-   * performance data.
+   * Prints the command's single line. Vertical bars are removed from it, because Nagios treats the
+   * text after a vertical bar as performance data.
    */
   private static int print(State state, String text, Terminal terminal) {
     terminal

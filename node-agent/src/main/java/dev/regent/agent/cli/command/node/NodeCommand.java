@@ -56,7 +56,8 @@ public final class NodeCommand extends ParsedCommand {
           "%s must be text or json, got: %s".formatted(LOG_FORMAT.name(), format), terminal);
     }
     if (format.equals("json")) {
-      // Logback reads this when the first logger is created, which is the daemon's.
+      // Logback reads this property only when the first logger is created. No logger exists until
+      // the daemon starts, so setting it here is early enough.
       System.setProperty("logback.configurationFile", "logback-json.xml");
     }
     return configuration(arguments, terminal)

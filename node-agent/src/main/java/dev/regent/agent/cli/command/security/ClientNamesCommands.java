@@ -121,7 +121,8 @@ public final class ClientNamesCommands {
           request.arguments().all(Syntax.OPERANDS).stream().map(ClientNames::normalize).toList();
       var change = new ClientNameChange(database.name(), names, removes);
       SortedMap<String, ClusterClient> nodes = dataNodes(request, database);
-      // A node of an older release fails this request, before anything has changed.
+      // Read each node's client names first, only as a test. A node of an older release fails this
+      // request, which ends the command before anything has changed.
       for (ClusterClient node : nodes.values()) {
         var _ = view(node, database.name());
       }

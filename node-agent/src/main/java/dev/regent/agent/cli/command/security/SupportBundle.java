@@ -70,8 +70,8 @@ final class SupportBundle {
   }
 
   /**
-   * Adds a node's status and history of one database cluster. They need no redaction, because they
-   * are what the {@code reader} role may see, so the node has already removed the secrets.
+   * Adds a node's status and history of one database cluster. They need no redaction here: the API
+   * also serves them to the {@code reader} role, so the node has already removed the secrets.
    */
   private void addDatabase(String name, ClusterClient node, String database) {
     Map.of("status", "", "history", "/history?limit=500")

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A temporary file that the user edits. It is in a private directory, because settings and rules
- * can contain passwords, and editors write swap and backup files beside the file.
+ * A temporary file that the user edits. It is in a private directory, because settings and {@code
+ * pg_hba.conf} rules can contain passwords, and editors write swap and backup files beside the
+ * file.
  */
 record Draft(Path file) {
   static Draft create(String name, String text) throws IOException {

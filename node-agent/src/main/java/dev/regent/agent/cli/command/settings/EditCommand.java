@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Opens settings or rules in the user's editor. If they are refused, the edited file is kept. */
+/**
+ * Opens the settings or the {@code pg_hba.conf} rules in the user's editor, and sends the result to
+ * the cluster. If the change is refused, the edited file is kept.
+ */
 abstract class EditCommand extends DatabaseCommand {
   private final SettingsPart part;
 
@@ -38,8 +41,9 @@ abstract class EditCommand extends DatabaseCommand {
 
   @Override
   protected final int run(Request request, DatabaseSelection.Made.One database) {
-    // Do not read the text from a witness, which is trusted less. A compromised witness could add
-    // lines to the text, and a data node would sign them together with the user's changes.
+    // Do not read the text from a witness, which is trusted less than a data node. A compromised
+    // witness could add lines to the text. They would be sent back with the user's changes, and a
+    // data node would sign them, so that all nodes would apply them.
     ClusterClient nodes = request.nodes().withoutWitnesses();
     Optional<ClusterClient.Read> settings = nodes.read(database.path() + part.path());
     if (settings.isEmpty()) {

@@ -17,7 +17,10 @@ import dev.regent.config.settings.local.LocalPostgres;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Replaces the cluster's {@code pg_hba.conf} rules, with a check against locking out postgres. */
+/**
+ * Replaces the cluster's {@code pg_hba.conf} rules, and warns first if the new rules may lock out
+ * the superuser {@code postgres}.
+ */
 record HbaChange(
     String command,
     DatabaseCommand.Request request,

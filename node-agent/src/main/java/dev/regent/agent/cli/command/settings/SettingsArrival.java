@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the nodes on which a change of the settings or rules is not in effect. Only a node knows
- * its own files, so this waits briefly for the nodes' reports.
+ * Finds the nodes on which a change of the settings or the {@code pg_hba.conf} rules is not in
+ * effect. That depends on each node's local configuration files, which no other node can see, so
+ * this class waits briefly for the nodes' reports.
  *
  * @param path the API path of the database cluster's status
  */
