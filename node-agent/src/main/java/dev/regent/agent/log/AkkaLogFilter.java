@@ -32,9 +32,9 @@ public final class AkkaLogFilter extends TurboFilter {
       "Cannot connect to Regent on $1. Check that it is running and that its ports are reachable.";
 
   /**
-   * Matches Akka's false warnings about late heartbeats. Akka warns after two thirds of the
-   * acceptable pause, which is less than the 2 s between heartbeats in regent-membership.conf.
-   * Intervals of up to 3 s are normal.
+   * Matches Akka's false warnings about late heartbeats. Akka warns when an interval exceeds two
+   * thirds of its setting acceptable-heartbeat-pause. With the values in regent-membership.conf,
+   * that limit is below the regular interval of 2 s. Intervals of up to 3 s are normal.
    */
   private static final Pattern PUNCTUAL_HEARTBEAT =
       Pattern.compile("heartbeat interval is growing too large for .*: [12]\\d{3} millis");

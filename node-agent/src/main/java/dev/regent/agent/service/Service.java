@@ -7,7 +7,10 @@ import dev.regent.protocol.report.NodeReport;
  * Services} owns.
  */
 public interface Service {
-  /** Starts the work. It should return quickly, because a lease may be waiting for its renewal. */
+  /**
+   * Starts the work. It should return quickly. Some services start before the agent, and the lease
+   * of a primary that is already running may be waiting for the agent to renew it.
+   */
   void start(Tasks tasks);
 
   /**

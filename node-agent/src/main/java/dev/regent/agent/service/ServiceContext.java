@@ -30,7 +30,7 @@ public interface ServiceContext {
   DatabaseName database();
 
   /**
-   * Returns this node's voters, one for each database cluster, and its connections to the other
+   * Returns the part of the daemon that votes for each database cluster and connects to the other
    * nodes.
    */
   ClusterSystem cluster();
@@ -50,21 +50,23 @@ public interface ServiceContext {
   void sendReport();
 
   /**
-   * Returns the given state with its orders (settings that need a signature, such as the webhooks)
-   * replaced by those that this node has accepted (W3).
+   * Returns the given state with its signed orders replaced by those that this node has accepted
+   * (W3). A signed order is a setting, such as the webhooks, that a data node accepts only with the
+   * signature of the cluster's certificate authority, whatever the ledger says.
    */
   DatabaseState inForce(DatabaseState state);
 
   /**
-   * Returns the commands that sign the existing orders again with the current certificate
-   * authority.
+   * Returns the commands that renew the signatures of the existing signed orders with the current
+   * certificate authority. They are needed after a rotation has replaced the authority.
    */
   List<Command> ordersToSignAgain(String by);
 
   /**
-   * Signs a command if it is an order, sends it to the leader, and waits briefly for the result.
+   * Sends a command to the leader, and waits briefly for the result. If the command changes a
+   * setting that needs a signature (a signed order), it is signed first.
    *
-   * @return whether it is known to have been accepted
+   * @return whether the command is known to have been accepted
    */
   boolean ask(Command command);
 
@@ -95,8 +97,9 @@ public interface ServiceContext {
   }
 
   /**
-   * Returns the committed state with this node's accepted orders applied (see {@link #inForce}), or
-   * nothing while the newest entry may be uncommitted (L5).
+   * Returns the ledger's committed state, with the signed orders that this node has accepted in
+   * place of the ledger's (see {@link #inForce}). Returns nothing while the newest entry in this
+   * node's journal may be uncommitted (L5).
    */
   default Optional<DatabaseState> committed() {
     return voter().state().flatMap(VoterState::committedState).map(this::inForce);

@@ -26,7 +26,10 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   private static final byte AF_INET = 2;
   private static final byte AF_INET6 = 10;
 
-  /** IFA_F_NODAD skips the kernel's duplicate check, which takes a second. Regent probes first. */
+  /**
+   * IFA_F_NODAD skips the kernel's duplicate address detection, which takes a second. Regent runs
+   * its own, faster {@link DuplicateAddressProbe} before it adds an address.
+   */
   private static final byte NO_QUESTION = 2;
 
   private static final int ADDRESS = 1;

@@ -34,7 +34,9 @@ interface Neighbours {
   void ask(RawSocket socket) throws IOException;
 
   /**
-   * Returns the hardware address of another machine, if the packet shows that it has the address.
+   * Returns the sender's hardware address, if the received packet shows that another machine has
+   * the probed IP address. If the packet does not state a hardware address, the result is the text
+   * "another machine".
    */
   Optional<String> owner(byte[] heard, int length);
 

@@ -10,11 +10,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * An IP address that moves with a role, as seen on this machine. Before adding it, the caller must
- * check with {@link DuplicateAddressProbe} that it is free.
+ * An IP address that moves between nodes, such as the VIP, as seen on this machine. Before adding
+ * it, the caller must check with {@link DuplicateAddressProbe} that it is free.
  *
- * <p>Each change returns a description of the problem if it fails. If a removal fails, the kernel
- * still removes the address at the end of its lifetime (P1).
+ * <p>Each method that adds or removes the address returns a description of the problem if it fails.
+ * If a removal fails and the address was added with a limited lifetime, the kernel still removes it
+ * at the end of that lifetime (P1).
  */
 public final class VirtualAddress {
   /** Resetting connections only helps clients, so it must not delay the removal for long. */
@@ -138,8 +139,9 @@ public final class VirtualAddress {
   }
 
   /**
-   * Starts a task that refuses connections to the address until a second after the last removal
-   * began. If no removal is that recent, the call only loads the task's classes.
+   * Starts a task that answers attempts to connect to the address with a TCP reset, until a second
+   * after the last removal began. If no removal is that recent, the task ends at once. The guard
+   * makes such a call when it starts, to load the task's classes before a removal needs them.
    */
   public void refuseConnections(Consumer<String> untold, Executor background) {
     BooleanSupplier isWanted = () -> System.nanoTime() - refusesUntil < 0;

@@ -94,8 +94,9 @@ public record Account(int uid, int gid, List<Integer> groups) {
   }
 
   /**
-   * Sends a signal if the process belongs to this user. Process IDs from PostgreSQL's files and
-   * views are not trusted any further than that.
+   * Sends a signal if the process belongs to this user. The owner is checked because PostgreSQL's
+   * user could forge the process IDs in PostgreSQL's files and views, and so make root signal any
+   * process.
    *
    * @return whether the signal was sent
    */

@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.LongAdder;
  * Runs work on threads that have another user's IDs, so that the kernel checks every access as it
  * would for that user. Linux keeps IDs for each thread.
  *
- * <p>Each caller waits for its work, so there are never more threads than callers, and a stalled
- * disk holds up only those who use it. The work must consist of calls to the JDK: a thread or
- * process that it started would inherit the IDs, and Regent's own jars may be closed to that user.
+ * <p>Each caller waits for its work, so there are never more busy threads than callers, and a
+ * stalled disk holds up only the callers that use it. The work must not start a thread or a
+ * process, which would inherit the IDs. It must also consist of calls to the JDK, because that user
+ * may not be permitted to read Regent's own jars, so that loading a class from them could fail.
  */
 final class AccountThreads {
   private static final Map<Account, Executor> POOLS = new ConcurrentHashMap<>();

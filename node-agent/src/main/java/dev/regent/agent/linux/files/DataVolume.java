@@ -93,8 +93,8 @@ public record DataVolume(Path directory, Mounts mounts, Path fstab) {
   }
 
   /**
-   * Parses a mount point. Returns empty for a name that this process cannot encode, which therefore
-   * cannot contain one of its directories.
+   * Parses a mount point. Returns empty for a name that this process cannot encode as a path. The
+   * data directory cannot lie below such a mount point, because its own path could be encoded.
    */
   private static Optional<Path> path(String name) {
     try {

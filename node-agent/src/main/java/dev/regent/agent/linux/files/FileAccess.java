@@ -13,18 +13,20 @@ import java.util.stream.Stream;
  * Decides with whose IDs a file operation runs. That is normally PostgreSQL's user.
  *
  * <p>The data directory often lies in a directory that root owns, and Regent keeps other
- * directories and small files beside it. Root therefore creates, renames and removes a directory
+ * directories and small files beside it. These <em>siblings</em> are named after it, such as {@code
+ * data.regent_restore} beside {@code data}. Root therefore creates, renames and removes a directory
  * <em>entry</em> when both of these hold:
  *
  * <ol>
  *   <li>PostgreSQL's user was refused, and cannot change the containing directory. That directory
  *       is held open, so it cannot be swapped after the check.
  *   <li>The entry is a path from Regent's configuration, a directory that the user owns already, or
- *       a sibling that Regent names after one of these.
+ *       a sibling of one of these.
  * </ol>
  *
- * <p>Root never follows such an entry, and never reads or writes its content. Root may also open a
- * path for the user if the directories above it are closed to that user; see {@link #entrance}.
+ * <p>Root never follows such an entry if it is a link, and never reads or writes its content. Root
+ * may also open a path for the user if that user may not traverse the directories above it; see
+ * {@link #entrance}.
  *
  * @param configured the paths from Regent's configuration
  */
@@ -58,11 +60,14 @@ record FileAccess(Account account, List<Path> configured) {
   }
 
   /**
-   * Returns the file or directory that root may open for the user if the directories above it are
-   * closed to that user. It is either the configured log file, or the parent of a configured path.
+   * Returns the file or directory that root may open for the user if that user may not traverse the
+   * directories above it. It is either the configured log file, or the parent of a configured path.
    * (If PostgreSQL runs in a container, that parent is mounted into the container, so the user need
-   * not be able to reach it on the host.) The user must be unable to redirect the path to it, and
-   * the kernel checks the user's permissions from there on.
+   * not be able to reach it on the host.)
+   *
+   * <p>A file or directory qualifies only if the user cannot make its path lead elsewhere. The
+   * operation then continues from the open descriptor with the user's IDs, so the kernel checks the
+   * user's permissions on the rest of the path.
    */
   private Optional<Path> entrance(Path path, boolean onContent) throws IOException {
     for (Path place : account.isSelf() ? List.<Path>of() : configured) {
@@ -79,7 +84,8 @@ record FileAccess(Account account, List<Path> configured) {
   }
 
   /**
-   * Runs an operation on a directory entry: as the user, or as root where the rule above allows.
+   * Runs an operation on a directory entry as PostgreSQL's user. If that is refused, root runs it
+   * under the two conditions in the class comment.
    */
   <T> T onEntry(Path entry, Operation<T> asUser, Operation<T> asRoot) throws IOException {
     try {
@@ -137,8 +143,9 @@ record FileAccess(Account account, List<Path> configured) {
   }
 
   /**
-   * Returns the name of the path after which Regent named this sibling, or the entry's own name if
-   * it is no such sibling.
+   * Returns the name from which a sibling's name is derived, such as {@code data} for {@code
+   * data.regent_restore}. For an entry that is not one of Regent's siblings, returns the entry's
+   * own name.
    */
   static String baseName(Path entry) {
     return name(entry)

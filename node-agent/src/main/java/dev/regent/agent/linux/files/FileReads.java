@@ -233,7 +233,10 @@ public abstract sealed class FileReads permits PostgresFiles {
         "%s has more than %d entries, which is more than Regent lists".formatted(directory, limit));
   }
 
-  /** Whether there is no such directory, or it holds nothing but entries with these names. */
+  /**
+   * Returns whether nothing exists at the path, or it is a directory that holds only entries with
+   * these names.
+   */
   public boolean holdsOnly(Path directory, String... names) throws IOException {
     return stat(directory).filter(BasicFileAttributes::isDirectory).isPresent()
         ? list(directory).stream().map(FileAccess::name).allMatch(List.of(names)::contains)
@@ -250,7 +253,10 @@ public abstract sealed class FileReads permits PostgresFiles {
     return size.bytes();
   }
 
-  /** A whole file as {@link RawText}; empty if there is no regular file of that name. */
+  /**
+   * Returns a whole file as text, or empty if there is no regular file of that name. {@link
+   * RawText} decodes it, so bytes that are not valid UTF-8 are preserved.
+   */
   public Optional<String> read(Path path) throws IOException {
     try {
       return asUser(

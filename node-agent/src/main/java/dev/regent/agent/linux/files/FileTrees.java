@@ -66,7 +66,10 @@ public record FileTrees(PostgresFiles files) {
     forEach(to, names, (path, name) -> Files.copy(from.resolve(name), path));
   }
 
-  /** Creates hard links below {@code to}. The map gives the name below {@code from} for each. */
+  /**
+   * Creates hard links below {@code to} for files below {@code from}. Each key of the map is the
+   * name of a new link, and its value is the name of the existing file.
+   */
   public void hardLink(Path from, Path to, Map<String, String> names) throws IOException {
     forEach(
         to,
@@ -139,7 +142,11 @@ public record FileTrees(PostgresFiles files) {
    */
   public record Limits(int files, long bytes, long reserve) {}
 
-  /** Extracts the files of an archive into existing directories, and returns their number. */
+  /**
+   * Extracts the files of an archive into existing directories, and returns their number. The
+   * archive is a ZIP stream from {@link ArchiveWriter}. Its first entry is a header that describes
+   * the archive, and is not extracted.
+   */
   public int unpack(Path archive, Path root, Limits limits) throws IOException {
     return files.asUser(
         archive,

@@ -43,7 +43,7 @@ public final class PostgresFiles extends FileReads {
   private final User user;
   private final List<Path> configured;
 
-  /** Finds PostgreSQL's user. Until there is one, every operation fails. */
+  /** Looks up PostgreSQL's user. While that user does not exist, every file operation fails. */
   public interface User {
     Account account() throws IOException;
   }
@@ -73,7 +73,7 @@ public final class PostgresFiles extends FileReads {
     return new FileAccess(account(), configured);
   }
 
-  /** Replaces a file atomically with {@link RawText}. */
+  /** Replaces a file atomically with the text, which {@link RawText} converts to bytes. */
   public void write(Path path, String text) throws IOException {
     write(path, RawText.encode(text));
   }
@@ -108,7 +108,7 @@ public final class PostgresFiles extends FileReads {
     return differs;
   }
 
-  /** Replaces a file in one switch of user IDs, because role changes wait for this write. */
+  /** Does all steps in one switch to the user's IDs, because a role change waits for them. */
   private static Path replace(Path file, byte[] content) throws IOException {
     Path draft = file.resolveSibling(FileAccess.name(file) + ".tmp");
     Files.deleteIfExists(draft);
@@ -347,8 +347,8 @@ public final class PostgresFiles extends FileReads {
   }
 
   /**
-   * Makes PostgreSQL's user the owner of an entry. Call this only for an entry in a directory that
-   * {@link FileAccess} opened as root.
+   * Makes PostgreSQL's user the owner of an entry. Call this only in the operation that {@link
+   * FileAccess#onEntry} runs as root, where that user cannot swap the entry for another file.
    */
   private Path give(Path entry) throws IOException {
     Files.setAttribute(entry, "unix:uid", account().uid(), LinkOption.NOFOLLOW_LINKS);

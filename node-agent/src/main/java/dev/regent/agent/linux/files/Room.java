@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks the free space before a step stores additional data on a volume that holds a server's
- * files (F9). The threshold is the free space below which Regent stops writes.
+ * Checks the free space before Regent stores additional data, such as a restored backup, on a
+ * volume that holds a server's files (F9). Such data must not fill the volume so far that Regent
+ * has to make the server read-only. The free space below which Regent does that is called the
+ * threshold here.
  */
 public final class Room {
   private Room() {}

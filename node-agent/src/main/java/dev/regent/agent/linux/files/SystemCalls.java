@@ -70,8 +70,8 @@ final class SystemCalls {
   }
 
   /**
-   * Gives the calling thread, and no other, the effective IDs of an account, which also takes its
-   * capabilities away. The C library's functions would change every thread.
+   * Gives the calling thread, and no other, the effective IDs of an account. The thread thereby
+   * also loses root's capabilities. The C library's functions would change every thread.
    *
    * <p>The real and saved IDs stay root's, so the account cannot signal or trace the thread.
    * Changing only the file-system ID would not do: {@code /proc/sys} checks the effective one.

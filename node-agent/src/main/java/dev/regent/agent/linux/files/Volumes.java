@@ -39,7 +39,8 @@ public final class Volumes {
 
   /**
    * Returns the first volume with less free space than the directories on it need together. Use
-   * this for a server's own files; check any additional data with {@link Room#lacking}.
+   * this for a server's own files. For additional data, such as a restored backup beside the
+   * server, use {@link Room#lacking}, which also requires a margin of free space.
    */
   public static Optional<Need> tooSmall(Map<Path, Long> bytesByDirectory) throws IOException {
     return needs(bytesByDirectory).stream().filter(Need::isUnmet).findFirst();

@@ -204,15 +204,16 @@ public final class Libc {
   }
 
   /**
-   * Makes the kernel give all connections to the newer of two sockets that listen on one port. Java
-   * hides a socket's descriptor, so this tries each descriptor in turn; only a listener with
-   * SO_REUSEPORT accepts the option.
+   * Makes the kernel give all connections to the newer of two sockets that listen on one port, by
+   * setting the socket option SO_ATTACH_REUSEPORT_CBPF. Java hides a socket's descriptor, so this
+   * tries each descriptor in turn; only a listener with SO_REUSEPORT accepts that option.
    *
    * @return false if this process has no listener with SO_REUSEPORT, or the kernel has refused
    */
   public static boolean preferNewerListener() {
     try (Arena arena = Arena.ofConfined()) {
-      // A classic BPF program of one instruction, which returns the index 1.
+      // A classic BPF program of one instruction. It returns the index 1, which selects the second
+      // of the port's listeners.
       MemorySegment instruction = arena.allocate(JAVA_LONG);
       instruction.set(JAVA_SHORT, 0, BPF_RETURN);
       instruction.set(JAVA_INT, Integer.BYTES, 1);

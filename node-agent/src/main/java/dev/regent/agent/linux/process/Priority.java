@@ -36,8 +36,9 @@ public final class Priority {
           Libc.setNiceness(Integer.parseInt(String.valueOf(thread.getFileName())), NICENESS));
     }
 
-    // With autogroups, the kernel divides the CPU among sessions first, and each backend has its
-    // own session. The priority of this process's session must therefore be raised too.
+    // With autogroups, the kernel first divides the CPU among sessions in the sense of setsid(2),
+    // and each PostgreSQL backend has such a session of its own. The priority of this process's
+    // session must therefore be raised too.
     long pid = ProcessHandle.current().pid();
     Path group = SELF.resolve("autogroup");
     if (Libc.sessionOf(pid) == pid && Files.isWritable(group)) {

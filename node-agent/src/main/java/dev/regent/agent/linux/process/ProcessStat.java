@@ -62,7 +62,8 @@ public record ProcessStat(
   /** The real user ID of a process; empty when there is no such process (any more). */
   public static Optional<Integer> realUid(long pid) {
     try (FileInputStream file = new FileInputStream("/proc/" + pid + "/status")) {
-      // The kernel escapes line breaks in the name, which is the only text before this line.
+      // A process cannot forge the Uid line. Its name is the only earlier text in this file that it
+      // controls, and the kernel escapes line breaks in the name.
       String status = new String(file.readNBytes(STATUS_BYTES), StandardCharsets.ISO_8859_1);
       int start = status.indexOf(UID_LINE) + UID_LINE.length();
       return start < UID_LINE.length()

@@ -39,7 +39,7 @@ public final class Processes {
     return wanted.map(Processes::workingIn).orElse(List.of());
   }
 
-  /** Whether that directory is the working directory of a process. */
+  /** Returns whether the directory is the working directory of the process. */
   public static boolean worksIn(long pid, Path directory) throws IOException {
     return Files.isSameFile(PROC.resolve(pid + "/cwd"), directory);
   }

@@ -19,7 +19,8 @@ public record Supervisor(String address, Optional<Duration> patience) {
 
   /**
    * The environment variables that describe the service manager. They must not be passed to child
-   * processes that outlive this one, because PostgreSQL notifies systemd too.
+   * processes that outlive this one. PostgreSQL also uses sd_notify(3), and would send its own
+   * notifications to the daemon's service manager.
    */
   public static final Set<String> VARIABLES = Set.of(SOCKET, WATCHDOG, "WATCHDOG_PID");
 

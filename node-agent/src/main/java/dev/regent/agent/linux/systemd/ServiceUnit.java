@@ -53,7 +53,8 @@ public record ServiceUnit(String name, String systemdRun) {
   }
 
   /**
-   * Has systemd mount the volumes of these directories, and waits for them.
+   * Has systemd mount the volumes of these directories, and waits for them. If systemd-run does not
+   * work at all, this only logs a warning.
    *
    * @throws IOException when a volume cannot be mounted
    */

@@ -168,7 +168,8 @@ final class BackupRun {
     if (second.isPresent()) {
       backUpSecond(second.get(), retention, standby);
     }
-    // This backup may have expired the backups of an earlier major version.
+    // Read the repository again, because pgBackRest may just have expired the backups of an earlier
+    // major version, which are listed separately.
     catalogs.request();
     // The backup's end time is rounded up to a whole second. Wait until that time has passed, so
     // that a restore to "now" finds this backup.
@@ -226,9 +227,9 @@ final class BackupRun {
       if (!has.contains(true) && server.files().exists(file)) {
         task.tool().archivePush(file);
       } else if (has.contains(true) && has.contains(false)) {
-        // The local file may be an empty placeholder for a timeline number that a promotion
-        // skipped. It must not stand in for the real history, so the file is copied from the
-        // repository that has it.
+        // The local file may be one of the empty history files with which Regent makes a promotion
+        // skip a timeline number. It must not be archived in place of a real history file, so the
+        // file is copied from the repository that has it.
         Path fetched = server.layout().run().resolve(file.getFileName());
         if (task.tool()
             .each()

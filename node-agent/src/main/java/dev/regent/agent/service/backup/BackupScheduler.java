@@ -32,8 +32,8 @@ final class BackupScheduler {
     if (recent.isPresent()) {
       return Optional.empty();
     }
-    // Take a full backup if no backup is followed by gapless WAL up to the end of the archive,
-    // because nothing that is written now could otherwise be restored.
+    // The present state can be restored only from a backup that is followed by WAL without a gap,
+    // up to the end of the archive. If there is no such backup, a full one is due at once.
     Optional<BackupSummary> unbroken =
         backups.summary().filter(summary -> summary.openPeriod().isPresent());
     return unbroken.isPresent() ? schedule.due(unbroken.get(), now) : Optional.of(BackupType.FULL);

@@ -58,7 +58,8 @@ public final class BackupService implements Service, BackupAccess {
   private Optional<Tenure> tenure = Optional.empty();
 
   /**
-   * Configures the repository that this node last used, so that PostgreSQL can be started.
+   * Writes pgBackRest's configuration for the repository that this node last used, because
+   * PostgreSQL needs its WAL archive as soon as it starts.
    *
    * @param isShortOfSpace whether low disk space requires this node to abandon a restore test and
    *     delete the test's data directory (F4)
@@ -189,9 +190,12 @@ public final class BackupService implements Service, BackupAccess {
   }
 
   /**
-   * Returns the next command for the ledger: a changed repository summary, a backup's result, or a
-   * backup that is due. The result is read before the summary, so that the summary which includes
-   * the backup is recorded first.
+   * Returns the next command for the ledger. In order of precedence, it records a changed summary
+   * of the repository's backups, records a backup's result, or starts a backup that is due.
+   *
+   * <p>The ledger must list a new backup before it records that backup's result. The backup's
+   * thread reads the repository before it publishes the result, so this method fetches the result
+   * first: the summary that it fetches afterward then includes the backup.
    */
   private Optional<Command> nextCommand(Backups backups, Tenure primary) {
     Optional<BackupResult> result =
@@ -207,8 +211,10 @@ public final class BackupService implements Service, BackupAccess {
   }
 
   /**
-   * Returns the repository's summary if it differs from the ledger's. A new primary does not report
-   * a new gap in the archive at once, because the missing WAL may be about to be archived.
+   * Returns the summary of the repository's backups and archived WAL, if it differs from the one in
+   * the ledger. A new primary at first withholds a summary that shows a new gap in the archive, or
+   * no backup from which the end of the archive can be reached, because the missing WAL may be
+   * about to be archived.
    */
   private Optional<BackupSummary> news(Backups backups, Tenure primary) {
     List<String> knownGaps = backups.summary().map(BackupSummary::gaps).orElse(List.of());

@@ -14,8 +14,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * Keeps the {@link KnownClients} of an address in the run directory, for the next daemon. For each
- * generation of the list, the file has a length followed by one {@link ListMessage}.
+ * Saves the list of an address's client connections ({@link KnownClients}) in the run directory, so
+ * that it survives a restart of the daemon.
+ *
+ * <p>The node that has the address regularly sends the whole list again, and each such edition is
+ * called a generation. For each generation that this node has kept, the file has a length followed
+ * by one {@link ListMessage}.
  */
 record ClientListFile(Path directory, InetAddress address) {
   private static final int MOST_BYTES = 2 << 20;

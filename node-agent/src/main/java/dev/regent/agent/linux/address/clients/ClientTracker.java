@@ -55,14 +55,17 @@ public final class ClientTracker implements AutoCloseable {
   }
 
   /**
-   * Tells the tracker that an address was added or refreshed. Without this call, it takes up to a
-   * second to notice a new address.
+   * Tells the tracker that an address was added to this machine, or that its lifetime was renewed.
+   * Without this call, the tracker takes up to a second to notice that an address has moved here.
    */
   public void added() {
     tracked.values().forEach(TrackedAddress::wake);
   }
 
-  /** Takes a message from another data node. */
+  /**
+   * Takes a message in which another data node lists client connections of an address that it
+   * holds.
+   */
   public void receive(byte[] message) {
     tracked.values().forEach(address -> address.receive(message));
   }

@@ -15,8 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Tells the other data nodes about the clients of an address, for as long as this node holds it.
  *
- * <p>Reading the kernel's table is too expensive to do often, and would miss most connections of a
- * client that connects for each request. A thread therefore reports each connection when its SYN
+ * <p>Reading the kernel's table of TCP connections is too expensive to do often, and would miss
+ * most of the short connections of a client that reconnects for each request. In addition to the
+ * occasional full list from that table, a thread therefore reports each connection when its SYN
  * arrives.
  */
 final class ListPublisher implements AutoCloseable {
@@ -46,8 +47,9 @@ final class ListPublisher implements AutoCloseable {
   }
 
   /**
-   * Sends all open connections as a new generation of the list (see {@code KnownClients}), and
-   * returns how many were left out because of {@link Connections#MOST}.
+   * Sends all open connections under a new generation number, which tells the receivers that a new
+   * edition of the list begins (see {@code KnownClients}). Returns how many connections were left
+   * out because of the limit {@link Connections#MOST}.
    */
   int publishAll() throws IOException {
     long next = ThreadLocalRandom.current().nextLong();

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the clients of one virtual address, on a thread of its own (E2). While another node holds
- * the address, this class remembers that node's clients. When the address appears here, it ends
- * their connections, and sends this node's clients to the other data nodes. It never adds or
- * removes the address.
+ * the address, this class remembers that node's client connections. When the address appears here,
+ * this class ends those connections, and regularly sends the list of this node's own client
+ * connections to the other data nodes. It never adds or removes the address.
  */
 final class TrackedAddress implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TrackedAddress.class);

@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
  * heap, so each is only a row of bytes: the client's address, its port, and the server's port.
  */
 public final class Connections {
-  /** The most connections of one address that its holder reports from the kernel's table. */
+  /**
+   * The most connections that the node which has an address reports from its kernel's table of TCP
+   * connections.
+   */
   public static final int MOST = 30_000;
 
   private static final int PORT_BYTES = 2;

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  */
 public record KnownClients(int addressBytes, List<Generation> generations) {
   /**
-   * The most connections in one generation. It leaves room for new connections on top of the
-   * largest list from the kernel's table.
+   * The most connections in one generation. A generation begins with at most {@link
+   * Connections#MOST} open connections, and this limit leaves room for those that are opened
+   * afterward.
    */
   public static final int MOST_IN_GENERATION = Connections.MOST + 10_000;
 
