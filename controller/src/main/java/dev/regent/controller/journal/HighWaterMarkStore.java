@@ -5,8 +5,9 @@ import java.util.Optional;
 
 /**
  * Stores a voter's high-water mark outside its journal. The mark consists of the highest term that
- * the voter has promised, and the highest revisions that it has accepted and knows to be committed.
- * It reveals a journal that has been rolled back (L6).
+ * the voter has promised, the highest revision that it has accepted, and the highest that it knows
+ * to be committed. A journal that is behind the mark has been replaced by an older copy, or has
+ * lost its end (L6).
  */
 public interface HighWaterMarkStore {
   /** Returns the last stored mark, if there is one. */

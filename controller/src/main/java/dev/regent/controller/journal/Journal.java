@@ -9,7 +9,8 @@ import dev.regent.protocol.NodeId;
  * A node's open journal. Opening it has checked that it is usable and has this release's tables. A
  * SQLite journal is locked for this process, whereas several nodes may share a PostgreSQL server.
  *
- * <p>The journal outlives the actor system that writes to it, and also serves the next one.
+ * <p>If the Akka actor system that writes to the journal terminates, the daemon starts a new one.
+ * The journal stays open meanwhile, and the new actor system uses it.
  *
  * <p>{@link #open} throws {@link JournalRefused} for an unusable journal. If a later write fails,
  * the voter cannot persist its events, and {@link #diagnosis} helps to explain why.

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the high-water mark (see {@link HighWaterMarkStore}) in a file, as one line of fixed
- * length that is overwritten in place.
+ * Stores a voter's high-water mark in a file, as one line of fixed length that is overwritten in
+ * place. The mark records the highest term and revisions that the voter has reached, and so reveals
+ * a journal that has gone back to an older state (see {@link HighWaterMarkStore}).
  *
- * <p>The file is never synced, because that would cost a failover another fsync for each entry. A
- * power failure loses what the kernel has not written yet, about half a minute at most. The mark is
- * then older, and detects fewer rollbacks of the journal.
+ * <p>The file is never synced, because that would add an fsync for each ledger entry to a failover.
+ * A power failure loses what the kernel has not written yet, about half a minute at most. The mark
+ * is then older, and cannot reveal the loss of the journal's newest entries.
  *
  * <p>A failure to write or read the file is logged, and an unreadable mark counts as absent.
  */

@@ -22,9 +22,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs a voter's steps in coordination with its keeper. A {@link Permit} lets the primary's guard
- * renew the voter's lease grant through the keeper, so the grant may be extended at any time while
- * a permit is open (G2).
+ * Runs a voter's steps in coordination with its keeper. A step is the voter's decision about one
+ * input, such as a message. A {@link Permit} lets the primary's guard renew the voter's lease grant
+ * through the keeper, so the grant may be extended at any time while a permit is open (G2).
  */
 public sealed interface KeeperLink {
   /** The link of a voter that has no keeper, and so issues no permit. */
@@ -47,12 +47,14 @@ public sealed interface KeeperLink {
   }
 
   /**
-   * The link to a keeper that shares {@code store}, which holds the open permit, with the voter.
+   * The link to a keeper. The voter and the keeper share {@code store}, which holds the open
+   * permit.
    *
    * @param random generates the permits' keys, so it must be cryptographically strong outside the
    *     simulator
-   * @param isExcluded whether a node has been excluded. Its permit is then closed, because its
-   *     guard still has the permit's key, and would go on renewing the lease (K6).
+   * @param isExcluded whether an operator has locked a node out with {@code regent security
+   *     exclude}. The permit for that node's lease is then closed, because its guard still has the
+   *     permit's key, and would go on renewing the lease (K6).
    */
   record Shared(
       PermitStore store, Endpoint keeper, RandomGenerator random, Predicate<NodeId> isExcluded)
@@ -62,9 +64,11 @@ public sealed interface KeeperLink {
     }
 
     /**
-     * Takes one step. The keeper may extend the grant while the voter decides. If a step ends the
-     * permit, the permit is therefore closed first, and the step is decided again if the keeper has
-     * extended the grant meanwhile (trace T34).
+     * Takes one step. The keeper may extend the lease grant while the voter decides, and a voter
+     * that missed this extension could grant the lease to the next primary too early (trace T34 in
+     * docs/internals/safety.md). If a step ends or replaces the permit, the permit is therefore
+     * closed before the step takes effect, and the step is decided again if the keeper has extended
+     * the grant meanwhile.
      */
     @Override
     public VoterStep decide(

@@ -21,11 +21,13 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
  *       or {@code getX()}.
  *   <li>The cases of a sealed type are written under their names in {@code @JsonSubTypes}, and
  *       never under class names, so that a class can be renamed.
- *   <li>A missing or null component is refused on reading, unless it is an {@code Optional}. Such a
- *       component can be added later, and is then empty in older records.
+ *   <li>A missing or null component is refused on reading, unless it is an {@code Optional}. A
+ *       later release can therefore add an {@code Optional} component, which is empty in older
+ *       records.
  *   <li>An unknown component is ignored, so that an older node can read what a newer one sends.
- *   <li>No text makes writing fail or a message too large. It is shortened to its {@link
- *       dev.regent.protocol.text.Limit}, and an unpaired surrogate becomes U+FFFD.
+ *   <li>No text makes writing fail or a message too large. A text is shortened to the size that its
+ *       component's {@link dev.regent.protocol.text.Limit} annotation allows, and an unpaired
+ *       surrogate becomes U+FFFD.
  * </ol>
  */
 public final class CborMapper {

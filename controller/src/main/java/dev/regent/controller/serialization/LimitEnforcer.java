@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Applies the {@link Limit} of every component of every record while it is written. */
+/**
+ * Shortens the texts and lists in a record while it is written, so that no message becomes too
+ * large. A component's {@link Limit} annotation gives its maximum size, and a text without one is
+ * limited to {@link Limit#NAME_BYTES}.
+ */
 final class LimitEnforcer extends BeanSerializerModifier {
   @Override
   public List<BeanPropertyWriter> changeProperties(

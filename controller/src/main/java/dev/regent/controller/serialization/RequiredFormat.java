@@ -17,7 +17,10 @@ import dev.regent.protocol.message.Instruction;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.upgrade.Upgrade;
 
-/** Finds the lowest {@link Format} whose releases can read all of a value (M17). */
+/**
+ * Finds the lowest format version ({@link Format}) that supports every feature that a value uses. A
+ * release that knows only lower versions must refuse the value (M17).
+ */
 final class RequiredFormat {
   private RequiredFormat() {}
 

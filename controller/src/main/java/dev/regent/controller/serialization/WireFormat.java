@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts the values of each {@link Shape} to bytes and back.
+ * Converts messages, journal events and snapshots to bytes and back. {@link Shape} lists their
+ * types.
  *
  * <p>Bytes that cannot be read cause an {@link Unreadable} exception. Its message distinguishes a
  * newer version from damaged bytes.
@@ -26,7 +27,10 @@ public final class WireFormat {
 
   private WireFormat() {}
 
-  /** Returns the manifest to store or send with the bytes of {@code value}. */
+  /**
+   * Returns the manifest to store or send with the bytes of {@code value}. It names the value's
+   * type and format version, as in {@code journal-event/1}.
+   */
   public static String manifest(Object value) {
     return shape(value).manifest(RequiredFormat.format(value));
   }

@@ -64,14 +64,21 @@ public record Authority(MemberKey key) {
     return Pem.text(key.certificate());
   }
 
-  /** Ensures that {@code file} has its own key and a non-expiring certificate for these names. */
+  /**
+   * Ensures that {@code file} contains a private key and a non-expiring server certificate from
+   * this authority for these host names or addresses. Each new certificate gets a newly generated
+   * key.
+   */
   public void issueForEver(Path file, List<String> names) throws IOException {
     if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {
       issueAgain(file, names);
     }
   }
 
-  /** Ensures that {@code file} has a key and a non-expiring client certificate for this role. */
+  /**
+   * Ensures that {@code file} has a key and a non-expiring client certificate for this PostgreSQL
+   * role.
+   */
   public void issueToClient(Path file, String role) throws IOException {
     List<String> names = List.of(role);
     if (!Files.exists(file) || !isIssued(Files.readString(file), names)) {

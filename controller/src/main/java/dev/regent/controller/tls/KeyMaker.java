@@ -27,10 +27,10 @@ public final class KeyMaker {
   }
 
   /**
-   * Signs the certificate in the file again if it starts before 1970. The key stays, so the other
-   * nodes notice nothing.
+   * Signs the certificate in the file again if its validity starts before 1970, which some clients
+   * reject. The key stays, so the other nodes notice nothing.
    *
-   * @return whether it was replaced
+   * @return whether the certificate was replaced
    */
   public static boolean correct(Path file) throws IOException {
     return correct(file, List.of());

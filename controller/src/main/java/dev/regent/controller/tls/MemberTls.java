@@ -222,7 +222,10 @@ public final class MemberTls {
     return versioned(engine);
   }
 
-  /** Secures a connection that this node has accepted. The caller must present a node's key. */
+  /**
+   * Secures a connection that this node has accepted. The peer must present the key of a node of
+   * the cluster.
+   */
   public SSLSocket calledOn(Socket plain) throws IOException {
     SSLSocket socket =
         (SSLSocket) identity.called().getSocketFactory().createSocket(plain, null, true);

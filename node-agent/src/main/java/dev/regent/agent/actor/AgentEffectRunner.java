@@ -157,9 +157,9 @@ final class AgentEffectRunner {
   }
 
   /**
-   * Interrupts the running jobs and starts no more. To the agent, the next job then never ends, as
-   * if PostgreSQL's tools hung. That is safe, because fencing needs no job (H2), and the guard
-   * still enforces its deadline (H3).
+   * Interrupts the running jobs and starts no more. The agent is not told, so it waits forever for
+   * the next job that it requests, as if PostgreSQL's tools hung. That is safe, because fencing
+   * needs no job (H2), and the guard still enforces its deadline (H3).
    */
   void suspendJobs() {
     suspended = true;

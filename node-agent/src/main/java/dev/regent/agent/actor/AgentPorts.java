@@ -27,11 +27,13 @@ import java.util.function.Supplier;
  * @param lastOrder stores the last Instruction across restarts of the daemon
  * @param workers runs blocking work
  * @param clock reads CLOCK_BOOTTIME
- * @param network sends an envelope, which may be lost
+ * @param network sends an envelope (a message with its sender and receiver), which may be lost
  * @param voter supplies what this node's voter knows
  * @param reports receives every report of the agent
- * @param milestones receives the milestones that this node reaches during a change of primary
- * @param lost called when the guard has exited or serves another daemon; the daemon then exits
+ * @param milestones is told of each step that this node completes during a change of primary, such
+ *     as leaving recovery or adding the VIP
+ * @param lost called when the guard has exited or serves another daemon, or when the actor has
+ *     stopped; the daemon then exits
  * @param gate returns the reason why a promotion must not begin, if any; may block
  * @param silences records the gaps in the renewals of the lease while this node is the primary
  * @param pooler supplies the managed pooler's part of a report; never blocks

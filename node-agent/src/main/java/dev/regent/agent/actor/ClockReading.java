@@ -7,9 +7,9 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * The boot clock and the wall clock at one moment. If the difference between the two changes, the
- * agent assumes that the wall clock has jumped (V5). A thread that is preempted between the two
- * reads must therefore read again.
+ * The boot clock (CLOCK_BOOTTIME) and the wall clock at one moment. If the difference between the
+ * two changes, the agent assumes that the wall clock has jumped (V5). A delay between the two
+ * reads, as in a preempted thread, would look like such a jump, so the clocks are then read again.
  */
 record ClockReading(MonotonicTime boot, Instant wall) {
   private static final Duration TOLERANCE = Duration.ofMillis(2);

@@ -11,8 +11,8 @@ import java.util.Optional;
  * What the voter on an agent's own node knows.
  *
  * @param formation the ID of the voter's ledger, once that has been formed (L6)
- * @param nodes all nodes that hold the ledger, including those that this node's configuration file
- *     does not name, because one of them may have become the leader (M8)
+ * @param nodes all nodes that hold the ledger. The agent also reports to those that this node's
+ *     configuration file does not name, because one of them may have become the leader (M8).
  */
 public record LocalVoter(Optional<FormationId> formation, List<NodeId> nodes) {
   /** Extracts the values from a voter's state. They are empty if the voter is not running. */

@@ -22,8 +22,10 @@ public interface Workers {
   }
 
   /**
-   * Uses a virtual thread for each task, but a platform thread for ordered work. A stalled disk may
-   * pin all carrier threads, and the VIP's lifetime must still be refreshed.
+   * Uses a virtual thread for each task, but a platform thread for ordered work. Virtual threads
+   * that wait for a stalled disk may block all carrier threads. Ordered work must go on even then,
+   * because it includes refreshing the VIP, which the kernel removes when the address's lifetime
+   * ends.
    */
   static Workers virtualThreads() {
     return new Workers() {

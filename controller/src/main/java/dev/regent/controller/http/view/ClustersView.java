@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The body of {@code GET /api/v1/cells}. It is built from the nodes' metrics, which even a secured
- * cluster serves without credentials.
+ * The body of {@code GET /api/v1/cells}, which summarizes the state of several clusters. It is
+ * built from their nodes' metrics, which even a secured cluster serves without credentials.
  */
 public record ClustersView(List<Row> cells) {
   private static final Pattern FLAG =
@@ -22,8 +22,8 @@ public record ClustersView(List<Row> cells) {
               + "\\{database=\"([^\"]+)\",node=\"([^\"]+)\"} ([01])$");
 
   /**
-   * Matches the warnings in a node's metrics that concern that node itself. Unlike what it has
-   * heard from other nodes, they are never out of date.
+   * Matches the warnings in a node's metrics that concern that node itself. They are always
+   * current, whereas its warnings about other nodes come from reports that may be old.
    */
   private static final Pattern OWN_WARNING =
       Pattern.compile(
@@ -37,7 +37,7 @@ public record ClustersView(List<Row> cells) {
    *     The state hindered means that the primary is running, but its commits wait, its new
    *     sessions fail or its writes are stopped.
    * @param primary the node that reports itself as the writable primary
-   * @param page the address of the live page on a node that answered
+   * @param page the URL of the status page for browsers on a node that answered
    * @param silent the addresses that did not answer
    */
   public record Row(

@@ -5,7 +5,15 @@ import dev.regent.controller.http.view.text.Words;
 import dev.regent.protocol.NodeId;
 import java.util.Optional;
 
-/** The description of a ledger event. Its components are those of a {@link HistoryView} entry. */
+/**
+ * The description of a ledger event, as the history ({@link HistoryView}) shows it.
+ *
+ * @param event the name of the event, such as {@code primary-revoked}
+ * @param node the node that the event concerns
+ * @param reason the name of the reason, for an event that can have several
+ * @param why the cause, in one sentence
+ * @param details what changed, in plain words
+ */
 public record EventText(
     String event, Optional<NodeId> node, Optional<String> reason, String why, String details) {
 

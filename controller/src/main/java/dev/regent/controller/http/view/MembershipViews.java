@@ -7,7 +7,10 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.MonotonicTime;
 import java.util.List;
 
-/** Shows what Akka Cluster reports about the voters' daemons, and what waits because of it. */
+/**
+ * Shows what Akka Cluster reports about the voters' daemons, and which of those reports delay a
+ * switchover, a restart or a change of the voters (R8).
+ */
 final class MembershipViews {
 
   private MembershipViews() {}
@@ -36,8 +39,8 @@ final class MembershipViews {
   }
 
   /**
-   * Returns the reasons why planned changes wait. Only the leader hears from every voter, so
-   * another node may know fewer of them.
+   * Returns the reasons why planned changes, such as a switchover or a restart, have to wait. Only
+   * the leader hears from every voter, so another node may know fewer of these reasons.
    */
   static List<String> obstacles(VoterState voter, MonotonicTime now) {
     return voter

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the settings in a node's file that differ from those that the ledger has in force. */
+/**
+ * Finds the settings in a node's configuration file that differ from those that the ledger has in
+ * force.
+ */
 final class OtherSettings {
   private OtherSettings() {}
 

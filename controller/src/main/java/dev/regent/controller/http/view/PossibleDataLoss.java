@@ -19,8 +19,9 @@ final class PossibleDataLoss {
   private PossibleDataLoss() {}
 
   /**
-   * Returns the running standbys that may lack acknowledged writes. Any voter can find them,
-   * because agents report to all voters.
+   * Returns the running standbys that a waiting failover cannot promote, because they may lack
+   * acknowledged writes. Any voter can find them, because agents report to all voters. The list is
+   * empty if this voter is not part of a majority.
    */
   static List<NodeId> survivors(VoterState voter, MonotonicTime now) {
     return voter

@@ -13,8 +13,9 @@ import java.util.List;
 /**
  * Whether a voter is part of a majority, as far as it can tell by itself.
  *
- * <p>A leader that has lost its majority stops sending heartbeats after one election timeout, so a
- * follower's positive answer is at most two election timeouts out of date.
+ * <p>A follower answers yes for one election timeout after the leader's last heartbeat. A leader
+ * that has lost its majority keeps sending heartbeats for one election timeout. A follower's yes is
+ * therefore at most two election timeouts out of date.
  *
  * @param reason one sentence that explains the answer, whether it is yes or no
  */

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Chooses the node that holds the addresses for readers: the first standby, by name, that serves
- * readers, or the primary if there is none.
+ * Chooses the node that holds the virtual IP addresses for read-only clients: the first standby, by
+ * name, that serves such clients, or the primary if there is none.
  *
  * <p>Each node derives the choice from the reports that all nodes receive, so two nodes may
  * disagree for a moment. A node without a majority gives the addresses up, because its data would

@@ -34,8 +34,9 @@ final class Redundancy {
   static List<String> missing(
       VoterState voter, Quorum quorum, List<NodeView> nodes, List<VoterHealth> voters) {
     List<String> known = missing(voter, nodes, voters);
-    // Only the coordinator knows the voters' health. Without a quorum, an empty list may therefore
-    // be out of date.
+    // A follower learns the voters' health from the coordinator's heartbeats. Without a quorum,
+    // that knowledge may be out of date, so an empty list does not prove that the cluster is
+    // redundant.
     return known.isEmpty() && !quorum.held() ? List.of(quorum.reason()) : known;
   }
 
@@ -78,8 +79,8 @@ final class Redundancy {
    * again after a recovery from the loss of a majority (L9).
    */
   private static Optional<String> tooFewVoters(DatabaseState state) {
-    // While a voter is being added, count the former voters, because the new one cannot grant
-    // leases yet.
+    // While a voter is being added, count the voters from before the addition, because the new one
+    // cannot grant leases yet.
     int count = state.voters().former().orElse(state.voters().voters()).size();
     return count < 3
         ? Optional.of("the cluster has only %d of the 3 voters that it needs".formatted(count))
@@ -200,9 +201,9 @@ final class Redundancy {
   }
 
   /**
-   * Returns whether a standby streams from the primary or from its configured upstream. A delayed
-   * standby always passes: it asks for more WAL only after applying what it has, and no commit
-   * depends on it.
+   * Returns whether a standby streams from the primary or from its configured upstream. The answer
+   * is always true for a standby with an apply delay. Such a standby need not be streaming, because
+   * it asks for more WAL only after applying what it has, and no commit depends on it.
    */
   private static boolean isFollowing(NodeView node, String primary) {
     boolean streams =

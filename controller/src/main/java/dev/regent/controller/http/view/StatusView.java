@@ -99,7 +99,7 @@ public record StatusView(
   /**
    * A voter's daemon as a member of Akka Cluster, as the answering node sees it.
    *
-   * @param state up, unreachable, downed or absent
+   * @param state up, unreachable, downed (Akka has removed it from its members) or absent
    * @param downings how often it has been downed since the answering node started
    */
   public record MemberView(String node, String state, int downings, Optional<Long> downedAgoMs) {}
@@ -107,7 +107,7 @@ public record StatusView(
   /** What the coordinator waits for, as a code and as a sentence; null on other nodes. */
   public record Waiting(Optional<String> waitingFor, Optional<String> waitingForText) {}
 
-  /** The address for readers, and the node that should hold it. */
+  /** The virtual IP addresses for read-only clients, and the node that should hold them. */
   public record Readers(Optional<String> readersVip, Optional<String> readersAt) {}
 
   /** A scheduled command. The {@code node} is the one that the command names. */
@@ -115,13 +115,14 @@ public record StatusView(
       String operation, String at, String command, Optional<String> node, String by) {}
 
   /**
-   * The synchronous set, the number of its members that must confirm each commit, and the rule that
-   * PostgreSQL uses (S1).
+   * The synchronous set, and the number of its members that must confirm each commit (S1).
    *
    * @param wantedConfirmations the number in the configuration, or the one that an operator has
    *     ordered since
-   * @param planned the stricter set that is being introduced
-   * @param orderedMode the mode that was ordered, until it is in force
+   * @param rule the value of {@code synchronous_standby_names} that the ledger prescribes
+   * @param planned the stricter set that is being introduced, such as one with fewer members or
+   *     more confirmations
+   * @param orderedMode the replication mode that an operator has ordered, until it is in force
    */
   public record SyncView(
       List<String> members,
@@ -244,7 +245,8 @@ public record StatusView(
    * @param remainingMs the time until the grant expires; 0 if it is free
    * @param silentMs the time since the primary last renewed its lease with this voter, under the
    *     fencing token {@code watchedToken}
-   * @param opinion whether the voter may say that the primary is silent (V3)
+   * @param opinion whether the voter has been running long enough to judge that the primary is
+   *     silent (V3)
    */
   public record SlotView(
       Optional<String> token,

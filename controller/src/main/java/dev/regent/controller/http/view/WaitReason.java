@@ -13,7 +13,10 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.report.NodeReport;
 import java.util.Optional;
 
-/** Explains why the leader is taking no action, by running its decision again for the status. */
+/**
+ * Explains why the leader is taking no action. It runs the leader's failover decision again, only
+ * to show the reason in the status.
+ */
 final class WaitReason {
   private WaitReason() {}
 
@@ -51,9 +54,10 @@ final class WaitReason {
   }
 
   /**
-   * Describes a standby that is fetching the witness's WAL, if there is one. The standby fetches
-   * and replays that WAL in batches. It is not a candidate while it replays a batch, but the
-   * failover is waiting for it.
+   * Describes a standby that is fetching the WAL that the witness keeps, if there is one. The
+   * standby fetches and replays that WAL in batches, and is not a candidate for promotion while it
+   * replays a batch. A failover that waits for candidates may therefore be waiting for this fetch
+   * too.
    */
   private static Optional<String> fetching(Reason reason, VoterState voter) {
     if (reason != Reason.WAITING_FOR_WITNESS_WAL && reason != Reason.WAITING_FOR_CANDIDATES) {

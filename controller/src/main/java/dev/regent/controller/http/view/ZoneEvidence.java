@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
 
 /**
  * Collects what one voter knows about the nodes, and derives from it which zones may fail. A zone
- * may fail if the cluster would accept commits again by itself after its loss, and would lose none
- * (Z4).
+ * may fail if, after the loss of that zone, the cluster would accept commits again without an
+ * operator, and would lose no acknowledged commit (Z4).
  */
 record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, MonotonicTime now) {
 
@@ -84,8 +84,9 @@ record ZoneEvidence(VoterState voter, Quorum quorum, List<NodeView> nodes, Monot
   }
 
   /**
-   * Returns whether the event can affect which zones may fail. Until its entry is known to be
-   * committed, it may be lost together with a zone.
+   * Returns whether the event can affect which zones may fail. While such an event is not known to
+   * be committed, no zone may fail, because the event could be lost together with the voters of
+   * that zone.
    */
   private static boolean mayMatter(LedgerEvent event) {
     return !(event instanceof BackupEvent

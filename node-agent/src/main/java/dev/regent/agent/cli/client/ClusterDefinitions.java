@@ -26,7 +26,13 @@ public final class ClusterDefinitions {
 
   private ClusterDefinitions() {}
 
-  /** How one cluster is reached: by {@code url} or by {@code config}. */
+  /**
+   * How one cluster is reached. Exactly one of {@code url} and {@code config} is present.
+   *
+   * @param url the HTTP addresses of its nodes, separated by commas
+   * @param config a Regent configuration file that lists its nodes
+   * @param tokenFile the file with the API token, which is used only with {@code config}
+   */
   public record Context(Optional<String> url, Optional<Path> config, Optional<Path> tokenFile) {}
 
   /**

@@ -61,9 +61,9 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /**
-   * Returns a transport that reuses the connections of its reads, and that must be closed. A
-   * command polls during a role change. A TLS handshake for each read would take CPU time from that
-   * change, and so prolong the outage.
+   * Returns a transport that reuses the connections of its reads, and that must be closed. The
+   * command line polls the nodes while it waits for a switchover or a failover. A TLS handshake for
+   * each read would take CPU time from that role change, and so prolong the outage.
    */
   public HttpTransport keepingConnections() {
     return new HttpTransport(ways, token, true);

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /**
  * A JSON object that a node sent. A field that is null, missing or of another type reads as empty,
- * because whatever an older node does not report is unknown.
+ * because whatever an older node does not report is unknown. As an exception, a number or a boolean
+ * can also be read as text.
  *
  * <p>Only Jackson's streaming parser is used, because data binding would double the startup time.
  */

@@ -8,7 +8,10 @@ import dev.regent.controller.http.security.NodeJson;
 import java.io.IOException;
 import java.util.List;
 
-/** Sends a {@link NodeAction} to the first of these nodes that answers. */
+/**
+ * Sends a request for a path below {@code /api/v1/node} ({@link NodeAction}), such as one that adds
+ * an API token, to the first of these nodes that can take it.
+ */
 public record NodeActions(ClusterClient nodes) {
   /** No node has answered, so the request may or may not have been carried out. */
   public static final class NoAnswer extends IOException {

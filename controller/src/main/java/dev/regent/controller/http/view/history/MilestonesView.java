@@ -16,7 +16,8 @@ public record MilestonesView(String name, String answeredBy, List<Line> mileston
    * One milestone.
    *
    * @param milestone its name, such as {@code left-recovery}
-   * @param about the revision of the entry, or of the grant, that it belongs to
+   * @param about the revision of the ledger entry that the step belongs to. For a step of the old
+   *     or the new primary, it is that primary's fencing token.
    * @param at the time in ISO 8601 and UTC, on the answering node's wall clock
    */
   public record Line(String milestone, String about, String at) {}
