@@ -24,8 +24,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Checks an operator's command for one database cluster, signs it if the cluster has a certificate
- * authority, and passes it to this node's voter.
+ * Checks an operator's command for one database cluster, and passes it to this node's voter. If the
+ * cluster has a certificate authority, it first signs the commands that need a signature, such as a
+ * change of PostgreSQL's settings.
  */
 final class CommandGateway {
   private static final Executor BLOCKING = Thread::startVirtualThread;

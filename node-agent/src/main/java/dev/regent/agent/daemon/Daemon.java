@@ -64,8 +64,9 @@ public final class Daemon implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
 
   /**
-   * The longest time for which the startup delays HTTP until a running primary's lease is renewed,
-   * so that the renewal gets the CPU first. It applies to each database cluster.
+   * After taking over a running primary, the daemon waits until the lease has been renewed before
+   * it starts HTTP, so that the renewal gets the CPU first. This is the longest such wait for each
+   * database cluster.
    */
   private static final Duration LEASE_FIRST = Duration.ofMillis(1500);
 

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One PostgreSQL server of this node, with its guard and agent.
  *
- * <p>It outlives the ActorSystems of Akka Cluster, so a node that Akka has marked as down rejoins
- * without stopping its server.
+ * <p>When Akka Cluster marks this node as down, the daemon restarts an ActorSystem in order to
+ * rejoin. This object does not belong to that ActorSystem, so the server keeps running meanwhile.
  */
 final class DataNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataNode.class);
@@ -71,8 +71,9 @@ final class DataNode implements AutoCloseable {
   /**
    * The services that the agent uses.
    *
-   * @param pooler supplies the pooler's part of a report, without blocking
-   * @param health supplies the health service's part of a report, without blocking
+   * @param pooler supplies the pooler's state for the agent's report, without blocking
+   * @param health supplies the results of health monitoring, such as the free disk space, for the
+   *     agent's report, without blocking
    */
   record AgentServices(
       OrderGuard orders,
@@ -149,14 +150,18 @@ final class DataNode implements AutoCloseable {
   }
 
   /**
-   * Returns the engine if it is PostgreSQL. Only that engine supports PgBouncer, a second site and
-   * settings in the ledger.
+   * Returns the engine that drives the server if the server is PostgreSQL, or nothing if it is
+   * openGauss. Only the engine for PostgreSQL supports PgBouncer, a second site and settings in the
+   * ledger.
    */
   Optional<PostgresEngine> postgres() {
     return engine instanceof PostgresEngine postgres ? Optional.of(postgres) : Optional.empty();
   }
 
-  /** Deletes the old data directories that have expired (D1), which may take long. */
+  /**
+   * Deletes the data directories that were set aside when they were replaced, once their retention
+   * period has ended (D1). This may take long.
+   */
   void deleteExpired() {
     try {
       engine.expireKept(node.settings().local().asideRetention(), Instant.now());
@@ -222,7 +227,7 @@ final class DataNode implements AutoCloseable {
     return engine.warnings();
   }
 
-  /** Returns the directory of this database cluster's own files. */
+  /** Returns the directory in which Regent keeps its state files for this database cluster. */
   Path stateDirectory() {
     return Path.of(node.settings().local().stateDirectory(), database.name().name());
   }

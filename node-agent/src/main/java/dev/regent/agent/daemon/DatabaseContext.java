@@ -20,7 +20,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The context of the services of one database cluster, on a data node or a witness. */
+/**
+ * Gives the background services of one database cluster access to the rest of the daemon, on a data
+ * node or a witness.
+ */
 final class DatabaseContext implements ServiceContext {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseContext.class);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);

@@ -33,7 +33,10 @@ record DatabaseOpener(NodeParts node, Keepers keepers) {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseOpener.class);
 
   /**
-   * Returns the services of each database cluster. A failure has a {@link Refused} as its cause.
+   * Returns the services of each database cluster.
+   *
+   * @throws CompletionException with a {@link Refused} as its cause, if a database cluster cannot
+   *     be opened
    */
   List<DatabaseServices> openAll() {
     List<DatabaseServices> opened = new ArrayList<>();

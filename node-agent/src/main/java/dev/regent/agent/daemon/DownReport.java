@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the standby as down while its guard is being replaced, in a last report of the old
- * guard's session. Without this report, commits would keep waiting for the stopped standby, because
- * this daemon's agent can report only after the new guard has started.
+ * Reports this node's standby as down while its guard is being replaced, which stops the standby.
+ * The report is sent as the last one of the old guard's session. Without it, the primary's commits
+ * would keep waiting for the stopped standby, because this daemon's agent can report only after the
+ * new guard has started.
  */
 final class DownReport implements GuardLauncher.Replacement {
   private static final Logger LOG = LoggerFactory.getLogger(DownReport.class);

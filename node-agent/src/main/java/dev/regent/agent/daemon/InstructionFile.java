@@ -20,14 +20,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last {@link Instruction}, the state that the leader wants this node to have, in a file
- * of the state directory. The file is replaced atomically and never forced to disk, because a
- * session and its Instruction do not survive a reboot.
+ * of the state directory. The file is replaced atomically and never forced to disk, because an
+ * Instruction applies to one session of the guard, and a reboot ends that session.
  *
- * <p>Large settings go to a second file, and only when they change (M18). Writing them with every
- * Instruction would compete with the journal for the disk during a failover.
+ * <p>If the PostgreSQL settings in an Instruction are large, they go to a second file, and only
+ * when they change (M18). Writing them with every Instruction would compete with the journal for
+ * the disk during a failover.
  *
- * <p><b>Failure modes.</b> A file that cannot be written or read is logged and treated as missing.
- * The agent then waits for its leader.
+ * <p><b>Failure modes.</b> A failure to write or read a file is logged. An unreadable file is
+ * treated as missing, and the agent then waits for the leader's next Instruction.
  */
 final class InstructionFile implements InstructionStore {
   private static final Logger LOG = LoggerFactory.getLogger(InstructionFile.class);

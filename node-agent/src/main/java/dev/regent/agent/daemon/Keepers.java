@@ -46,9 +46,10 @@ final class Keepers {
   private record Place(Endpoint endpoint, Path file, PermitStore store) {}
 
   /**
-   * Opens the shared memory in which each voter permits its keeper to extend a lease grant (see
-   * {@link PermitStore}). If that fails, the node must not start: its guard may still be using the
-   * file, and the voter would overlook the lease extensions in it.
+   * Opens the memory-mapped file through which each voter permits its keeper to extend a lease
+   * grant (see {@link PermitStore}). If that fails, the node must not start. The keeper in a guard
+   * that is still running may be recording extensions in that file, and a voter that cannot read
+   * them would take its grant for expired too early.
    */
   Keepers(LoadResult.Loaded settings, Supplier<ClusterSettings> latest) throws Refused {
     this.latest = latest;

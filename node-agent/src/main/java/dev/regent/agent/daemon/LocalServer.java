@@ -144,7 +144,8 @@ public record LocalServer(
 
   /**
    * Returns the server's container, if it has one. The container mounts the parent of the data
-   * directory, because copies are made beside the data directory.
+   * directory, because new base backups and restored backups are written to directories beside the
+   * data directory.
    */
   public Optional<Container> container() {
     List<Path> shared =
@@ -231,9 +232,9 @@ public record LocalServer(
   }
 
   /**
-   * Refuses a running server that Regent did not start, unless the node is paused. The guard would
-   * kill it (H3), which must not happen merely because an operator configured the directory of a
-   * server that is in use.
+   * Refuses to start the daemon if the data directory has a running server that Regent did not
+   * start, unless the node is paused. The guard would kill that server (H3), which must not happen
+   * merely because an operator configured the directory of a server that is in use.
    */
   void requireNoStranger() throws Refused, IOException {
     Optional<Long> stranger = DataLocation.stranger(postgres);

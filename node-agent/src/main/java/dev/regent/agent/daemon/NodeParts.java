@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The parts of a daemon that exist before its data nodes and services do.
+ * The parts of a daemon that exist before its {@link DataNode} objects and its services are
+ * created.
  *
  * @param cluster completes when this node's voters have started
- * @param latest supplies the nodes, keys and tokens in force
+ * @param latest supplies the cluster's settings with the current nodes, keys and API tokens, which
+ *     can change while the daemon runs
  * @param exit ends the daemon for the given reason, so that its supervisor starts another
  */
 record NodeParts(

@@ -40,15 +40,18 @@ final class NodeSecurity {
     }
   }
 
-  /** Supplies the nodes, keys and tokens in force, without blocking. */
+  /**
+   * Supplies the cluster's settings with the current nodes, keys and API tokens, without blocking.
+   */
   Supplier<ClusterSettings> latest() {
     return store;
   }
 
   /**
-   * Sets up TLS and runs a trial handshake, while there is no lease yet whose renewal this could
-   * delay. It also starts to fetch the other nodes' changes to the keys and tokens in the
-   * background.
+   * Sets up TLS, and warms it up with a trial handshake. This is done early in the startup, before
+   * the daemon renews a lease, so that the work cannot delay a renewal. It also starts to fetch the
+   * other nodes' changes to the keys and tokens in the background. Returns nothing in an unsecured
+   * cluster.
    */
   Optional<MemberTls> readyTls() {
     try {

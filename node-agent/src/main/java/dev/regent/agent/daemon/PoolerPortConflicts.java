@@ -23,15 +23,21 @@ import java.util.stream.Stream;
 
 /**
  * Finds conflicts between the ports and address that a pooler is to use and those that the cluster
- * needs for other purposes. A test of the network alone would miss a server that is stopped, and
- * the ports that are open only during an operation.
+ * needs for other purposes. Testing which ports are in use would not suffice. It would miss the
+ * port of a stopped server, and the ports that are open only during an operation such as a restore
+ * or an upgrade.
  *
- * @param poolers the plan of each database cluster whose pooler is enabled
+ * @param poolers supplies the pooler's settings, such as its ports and address, for each database
+ *     cluster whose pooler is enabled
  */
 record PoolerPortConflicts(
     ClusterSettings cluster, Function<DatabaseName, Optional<PoolerPlan>> poolers) {
 
-  /** Describes the first conflict of a pooler that is not enabled yet. */
+  /**
+   * Describes the first port that the pooler needs and that the cluster already uses on the host of
+   * a data node. Call this only before the pooler is enabled, because its own ports count as used
+   * afterward.
+   */
   Optional<String> of(DatabaseName database, PoolerPlan plan) {
     Set<String> hosts =
         cluster.database(database).stream()

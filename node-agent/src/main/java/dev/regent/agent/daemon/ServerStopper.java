@@ -82,8 +82,9 @@ final class ServerStopper implements StoppableServer {
 
   /**
    * Returns whether the guard would keep the lease while the daemon restarts (G4). It returns false
-   * for an outdated guard, so that the primary switches over before the restart. A guard can be
-   * replaced only while its node is a standby.
+   * if the guard needs to be replaced, because it is of another release or has old settings. A
+   * guard can be replaced only while its node is a standby, and the result false makes the primary
+   * switch over before the restart.
    */
   @Override
   public boolean outlastsDaemon() {
@@ -129,7 +130,8 @@ final class ServerStopper implements StoppableServer {
 
   private boolean shutDown() {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      // This job only stops the server. Starting it again would be the agent's next job.
+      // Despite its name, this job only stops the server. In a real restart, the agent starts the
+      // server with a separate job.
       if (succeeds(new Job.Restart(Revision.NONE), "PostgreSQL has not stopped")) {
         return true;
       }

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Connects the {@link TrustService} to the parts of a running daemon. */
+/**
+ * Gives the {@link TrustService}, which applies changes of the trust list to this node, access to
+ * the daemon's servers, HTTPS certificates and warnings.
+ */
 final class TrustLink implements TrustedNode {
   private final NodeAccess access;
   private final CertificateWatch certificates;

@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The daemon's work for the virtual addresses of one data node. The guard holds the VIP, and the
- * daemon holds the addresses for readers and the pooler's address. The daemon also tracks the
- * clients of all three, so that the next holder of an address can reset their connections (E2).
+ * The daemon's work for the virtual IP addresses of one data node. The guard holds the VIP, and the
+ * daemon holds the addresses for read-only clients and the pooler's address. The daemon also keeps
+ * a list of the client connections to all these addresses, so that the next holder of an address
+ * can reset those connections (E2).
  */
 final class VirtualAddresses implements Service {
   private final ServiceContext context;
@@ -67,8 +68,9 @@ final class VirtualAddresses implements Service {
   }
 
   /**
-   * Sends the list of clients to the other data nodes that report. A silent node is left out, so
-   * that the lists do not fill the queue of messages for it.
+   * Sends the list of client connections to the other data nodes from which this node receives
+   * reports. A silent node is left out, so that the lists do not pile up in the queue of messages
+   * for that node.
    */
   private void sendClientList(byte[] message) {
     context

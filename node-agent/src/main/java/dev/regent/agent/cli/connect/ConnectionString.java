@@ -84,7 +84,9 @@ public record ConnectionString(Driver driver, Driver.Form form, Destination to, 
   private String uri() {
     String database = encoded(login.database());
     return switch (driver) {
-      // SQLAlchemy takes a list of hosts only in the query, and 2.0 does not decode the path.
+      // SQLAlchemy accepts a list of hosts only in the URI's query string, and SQLAlchemy 2.0 does
+      // not percent-decode a database name in the path. All parameters therefore go into the query
+      // string.
       case SQLALCHEMY -> "postgresql+psycopg:///" + query(parameters());
       // node-postgres leaves these characters of the path encoded.
       case NODE_POSTGRES -> uriWithUserInfo(unescaped(database, ";/:@&=+$,"));

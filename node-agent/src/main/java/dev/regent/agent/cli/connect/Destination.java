@@ -17,7 +17,11 @@ public record Destination(Route route, List<Endpoint> servers, boolean isPooled,
     return servers.size() > 1;
   }
 
-  /** Returns whether the driver may meet a server with another role, and must then try the next. */
+  /**
+   * Returns whether the driver must check that a server has the wanted role, primary or standby,
+   * and try the next server if it does not. A pooler or a virtual IP address already leads to the
+   * right server.
+   */
   boolean needsRoleCheck() {
     return !isPooled && route != Route.VIP;
   }

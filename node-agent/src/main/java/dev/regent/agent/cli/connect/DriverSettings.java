@@ -59,8 +59,8 @@ final class DriverSettings {
 
   private static Map<String, String> libpq(Destination to) {
     Map<String, String> settings = roleAndTimeout(to);
-    // This timeout also ends a COPY while the server is too busy to read, so it is not set for long
-    // sessions.
+    // tcp_user_timeout would also abort a COPY while the server is too busy to read its data, so it
+    // is not set for sessions with long statements, such as migrations.
     if (to.purpose() != Purpose.SESSION) {
       settings.put("tcp_user_timeout", "10000");
     }
@@ -73,7 +73,8 @@ final class DriverSettings {
   private static Map<String, String> postgresJs(Destination to) {
     Map<String, String> settings = roleAndTimeout(to);
     settings.put("keep_alive", "2");
-    // By default, the pause between two attempts grows to 20 s during a failover.
+    // By default, postgres.js lets the pause between two connection attempts grow to 20 s during a
+    // failover.
     settings.put("backoff", "0.25");
     return settings;
   }
@@ -94,9 +95,10 @@ final class DriverSettings {
     }
     settings.put("connectTimeout", connectTimeout(to));
     settings.put("tcpKeepAlive", "true");
-    // socketTimeout also ends slow statements, so it is set only where nothing else ends the wait
-    // for a lost machine. With TLS, the client waits twice this long, because closing the socket
-    // takes another timeout.
+    // socketTimeout keeps a client from waiting forever for a lost machine, but it also aborts slow
+    // statements. It is therefore omitted for sessions with long statements, and where something
+    // else ends that wait: the node that takes a virtual IP address over, or a local pooler. With
+    // TLS, the client waits twice this long, because closing the socket takes another timeout.
     boolean endsOtherwise = to.route().resetsConnections() || to.route() == Route.LOCAL_POOLER;
     if (to.purpose() != Purpose.SESSION && !endsOtherwise) {
       settings.put("socketTimeout", "30");

@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /** A way for clients to reach the right server. The best one is declared first. */
 public enum Route {
-  /** The address that a data node with a working pooler holds. */
+  /** The virtual IP address that Regent keeps on a data node whose pooler works. */
   POOLER_ADDRESS,
   /** The first client name, which stands for a DNS record or a load balancer. */
   NAME,
-  /** The primary's VIP, or the readers' VIP. */
+  /** The primary's VIP or, for read-only clients, the virtual IP address {@code vip.readers}. */
   VIP,
   /** A list of the data nodes' poolers. */
   POOLER_HOSTS,
@@ -34,8 +34,8 @@ public enum Route {
   }
 
   /**
-   * Returns whether the route is an address that moves. When its machine is lost, the node that
-   * takes it over resets the clients' old connections.
+   * Returns whether the route is a virtual IP address. When the machine that holds such an address
+   * is lost, the node that takes the address over resets the clients' old connections.
    */
   boolean resetsConnections() {
     return this == POOLER_ADDRESS || this == VIP;

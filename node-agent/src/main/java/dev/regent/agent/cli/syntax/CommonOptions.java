@@ -50,7 +50,10 @@ public final class CommonOptions {
     return Optional.of(terminal.directory().resolve(file)).filter(Files::exists);
   }
 
-  /** Returns whether an option means the same for all commands that have it. */
+  /**
+   * Returns whether an option is one of the common ones, which {@link #with} adds to a command's
+   * own options.
+   */
   static boolean isCommon(Option option) {
     return with().contains(option);
   }

@@ -39,7 +39,10 @@ public final class HelpText {
         .stripTrailing();
   }
 
-  /** Returns the same help with only the names of the common options. */
+  /**
+   * Returns a command's help like {@link #usage(List)}, but lists the common options by name only,
+   * without their descriptions.
+   */
   public static String briefUsage(List<Syntax> forms) {
     return usage(
         forms,

@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of Regent's own commands. Everything written here is made {@link Printable}.
+ * The output stream of Regent's own commands. It escapes the characters that a terminal would
+ * interpret, such as control characters (see {@link Printable}).
  *
- * <p>{@code print} is for text whose line breaks the command has written itself, and keeps them.
- * The argument of {@code println} and each string argument of {@code printf} is treated as one
- * message. Its second and later lines are marked as continuations, so that they cannot pass for
- * other output. Colours reach the terminal only through {@link Terminal#print}.
+ * <p>{@code print} keeps line breaks as they are, so it is for text whose line breaks the command
+ * has written itself. The argument of {@code println} and each string argument of {@code printf} is
+ * treated as one message. The second and later lines of a message are marked as continuations, so
+ * that they cannot pass for other output. Colours reach the terminal only through {@link
+ * Terminal#print}.
  */
 public final class EscapingStream extends PrintStream {
   private final PrintStream target;

@@ -62,8 +62,9 @@ public final class JsonToYamlStream extends OutputStream {
   }
 
   /**
-   * Puts text that {@link Printable} would escape in double quotes. That is the only YAML style
-   * that has escape sequences, so the text keeps its value.
+   * Writes a string in double quotes if it contains characters that are unsafe for a terminal (see
+   * {@link Printable}). Only that YAML style has escape sequences, so only there can such
+   * characters be escaped without changing the string's value.
    */
   private static final class QuotingRepresenter extends Representer {
     QuotingRepresenter(DumperOptions options) {

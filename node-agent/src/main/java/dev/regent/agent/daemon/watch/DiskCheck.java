@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Checks that this node can still write the files of a role change. A full disk would otherwise be
- * noticed only in the failover that it prevents.
+ * Checks that this node can still write the files that a failover or a switchover needs, such as
+ * the journal. A full disk would otherwise be noticed only when it prevents a failover.
  */
 public final class DiskCheck {
   private static final Duration PACE = Duration.ofSeconds(10);

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches the lease renewals that the guard sends by UDP (G4), and records late renewals in the
- * {@link SilenceLog}. It warns if a running node does not answer the UDP renewals, because a
- * restart of a daemon could then cause a failover.
+ * Watches the lease renewals that the guard sends by UDP (G4). It records late renewals in the
+ * {@link SilenceLog}, from which {@code regent lease advise} recommends a length for the lease. It
+ * warns if a running node does not answer the UDP renewals, because a restart of a daemon could
+ * then cause a failover.
  */
 public final class RenewalWatch implements Service {
   private final Guard guard;
@@ -36,8 +37,8 @@ public final class RenewalWatch implements Service {
 
   @Override
   public void start(Tasks tasks) {
-    // Skip the renewal gaps that ended well before now, because an earlier daemon has already
-    // recorded them.
+    // The guard remembers the last late renewal across restarts of the daemon. Skip one that ended
+    // well before now, because an earlier daemon has already recorded it.
     recordedUntil = context.now().minus(RenewalGaps.APART);
     tasks.every("renewals-" + context.database(), RenewalGaps.APART, this::check);
   }

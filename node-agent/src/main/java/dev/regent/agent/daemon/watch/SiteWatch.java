@@ -26,12 +26,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Publishes this site's committed state to the other site, and forwards that site's reports to the
- * leader. It makes no decisions.
+ * Exchanges {@link SiteReport}s with the other site. Such a report says, according to a site's
+ * ledger, which of the two sites may have a primary. This service publishes this site's report, and
+ * forwards the other site's reports to this site's leader. It makes no decisions.
  */
 public final class SiteWatch implements Service {
   /**
-   * The interval is short, because no primary serves while a site switchover waits for a report.
+   * The interval is short, because neither site has a primary while a switchover between the sites
+   * waits for a report.
    */
   private static final Duration PACE = Duration.ofMillis(100);
 
@@ -75,7 +77,10 @@ public final class SiteWatch implements Service {
         });
   }
 
-  /** Publishes this site's committed state for as long as this node is part of a majority. */
+  /**
+   * Publishes this site's report if this node is in contact with a majority of the voters, and
+   * withdraws it otherwise. Returns the time until the next call.
+   */
   private Duration tell(SiteChannel line) {
     Optional<VoterState> voter =
         context.voter().state().filter(one -> Quorum.of(one, context.now()).held());

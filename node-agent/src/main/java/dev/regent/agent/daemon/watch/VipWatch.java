@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Warns in {@code status} if this node could not hold the VIP as the primary, or if it is the
- * primary and does not hold it.
+ * Warns in {@code regent status} if this node's network device would keep it from holding the VIP,
+ * whatever its present role, or if the node is the primary and does not hold the VIP.
  */
 public final class VipWatch implements Service {
   private static final Duration INTERVAL = Duration.ofSeconds(5);

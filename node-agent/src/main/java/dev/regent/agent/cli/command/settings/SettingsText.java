@@ -32,8 +32,9 @@ final class SettingsText {
   }
 
   /**
-   * Reads {@code NAME=VALUE} arguments. The shell has already delimited each value, so it is taken
-   * literally unless it is one quoted string of {@code postgresql.conf}.
+   * Reads {@code NAME=VALUE} arguments. The shell has already delimited each value, so a value
+   * needs no quotes and is taken literally. Only if the whole value is a quoted string in the
+   * syntax of {@code postgresql.conf} are its quotes removed and its escapes resolved.
    */
   static Body assignments(List<String> words) {
     Map<String, String> values = new LinkedHashMap<>();

@@ -44,7 +44,10 @@ public final class ApplicationMachines {
 
   private ApplicationMachines() {}
 
-  /** A change to the roles on the primary. It returns what to print. */
+  /**
+   * A change to the PostgreSQL roles that application machines use, which is made on the primary.
+   * It returns the text to print.
+   */
   private interface Change {
     String apply(PostgresSettings local, Endpoint primary) throws JobFailed, IOException;
   }

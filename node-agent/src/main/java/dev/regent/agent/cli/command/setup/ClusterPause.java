@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Pauses all database clusters for a restart of all daemons. A database cluster that an operator
- * had already paused is not resumed afterwards.
+ * Pauses automatic failover in all database clusters while {@code regent security enable} restarts
+ * all daemons. A database cluster that an operator had already paused is not resumed afterwards.
  */
 final class ClusterPause implements Securing.Pause {
   private static final Duration LIMIT = Duration.ofMinutes(10);

@@ -97,16 +97,17 @@ record FirstPooler(boolean isWanted, Optional<String> address) {
   }
 
   /**
-   * Returns what remains to be set up if the restored cluster already has its pooler enabled. Only
-   * the pooler's address can be missing then, so the result is empty unless an address was given.
+   * Returns what remains to be set up if the cluster was restored from a backup in which the pooler
+   * was already enabled. Only the pooler's address can be missing then, so the result is empty
+   * unless an address was given.
    */
   Optional<FirstPooler> afterRestore() {
     return Optional.of(this).filter(_ -> address.isPresent());
   }
 
   /**
-   * After this much waiting, the status is also checked for a lengthy task on any node, such as a
-   * base backup or a recovery. The wait is extended for as long as that task makes progress.
+   * Enables the pooler if it is wanted and the daemon runs. Otherwise it prints the command that
+   * enables the pooler. Returns the exit code.
    */
   int enable(boolean daemonRuns, Path configuration, Terminal terminal) {
     if (isWanted && daemonRuns) {

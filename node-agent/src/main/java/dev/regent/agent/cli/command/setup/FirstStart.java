@@ -21,9 +21,9 @@ record FirstStart(MachineService service, SetupFiles files, Terminal terminal) {
           "--witness-wal", "Also run regent witness-wal enable. Used on the first machine only.");
 
   /**
-   * Starts the daemon of the first machine. It then applies the suggested settings, unless the
-   * cluster was restored from a backup, and enables the pooler and the witness's WAL if they were
-   * requested.
+   * Starts the daemon of the first machine. It then applies the PostgreSQL settings that {@code
+   * regent settings suggest} proposes, unless the cluster was restored from a backup. If the
+   * operator asked for them, it also enables the pooler and the storage of WAL on the witness.
    */
   int startFirst(Optional<FirstPooler> pooler, Arguments arguments) throws IOException {
     int code = start();

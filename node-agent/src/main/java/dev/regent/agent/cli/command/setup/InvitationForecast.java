@@ -11,8 +11,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Says what an invitation would change. The coordinator cannot answer a dry run for a machine that
- * has not connected yet, so this applies the coordinator's rule to the status.
+ * Describes, for {@code regent invite --dry-run}, the role that a new machine would get and how it
+ * would change which zones the cluster can afford to lose. The coordinator cannot answer a dry run
+ * for a machine that has not connected yet, so this class runs the coordinator's calculation
+ * ({@link ZoneForecast}) locally, on the nodes that the status lists.
  */
 record InvitationForecast(JsonObject status) {
   /** Stands for the new machine, which has no name yet. */

@@ -102,8 +102,9 @@ record SetupQuestions(Prompt answers, Arguments arguments, Terminal terminal) {
   }
 
   /**
-   * Returns the distribution's servers that must be disabled, after asking the user. They would
-   * compete with Regent's server for its port.
+   * Returns the PostgreSQL servers that the Linux distribution's packages start on port 5432. They
+   * must be disabled, because they would compete with Regent's server for that port. The user must
+   * agree to this for each server, at a prompt or with {@code --yes}.
    */
   List<DistributionCluster> displaced(Path root) throws SetupRefused, Prompt.Missing {
     List<DistributionCluster> others = DistributionCluster.startedOn(POSTGRESQL, root);

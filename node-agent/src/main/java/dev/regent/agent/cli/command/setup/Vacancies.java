@@ -62,7 +62,11 @@ record Vacancies(LoadResult.Loaded settings, DatabaseName database, JsonObject s
         .anyMatch(one -> !one.name().equals(database) && one.nodes().contains(node));
   }
 
-  /** Returns the nodes that have a key but are not members, as after an interrupted invitation. */
+  /**
+   * Returns the nodes that the cluster's settings list, but that are missing from the status of
+   * this database cluster and belong to no other one. An interrupted invitation leaves such a node
+   * behind.
+   */
   Set<NodeId> unfinished() {
     return settings.cluster().nodes().stream()
         .map(NodeSettings::id)

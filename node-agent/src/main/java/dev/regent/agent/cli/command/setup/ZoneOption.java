@@ -37,8 +37,9 @@ final class ZoneOption {
   }
 
   /**
-   * Gives a replaced node the zone of its new machine. This is done before commits wait for that
-   * machine, so that its standby is not counted as being in the old machine's zone.
+   * Records the zone of the machine that replaces a node. This is done before the new machine
+   * becomes a synchronous standby, so that the commits that it confirms are not counted as stored
+   * in the old machine's zone.
    */
   static void set(Request request, DatabaseName database, NodeId node, Zone zone)
       throws SetupRefused {

@@ -7,7 +7,10 @@ import dev.regent.protocol.text.ByteFormat;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 
-/** The free space, the last clean scan and the age of transaction IDs in a status. */
+/**
+ * Formats the health data in a status: each data node's free disk space, the date of its last
+ * checksum scan that found no damaged page, and how close it is to transaction ID wraparound.
+ */
 public final class HealthTable {
   private HealthTable() {}
 

@@ -56,8 +56,8 @@ final class HistoryText {
   }
 
   /**
-   * Formats the time of an entry. The first entry of a ledger is identical on every voter, so it
-   * has no real time, and is shown with a dash.
+   * Formats the time of an entry. Every voter must create an identical first entry of a ledger, so
+   * that entry has a fixed time in 1970 instead of a clock reading. It is shown with a dash.
    */
   private static String at(String iso) {
     return iso.startsWith("1970-")

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code regent lease advise}: shows how many failovers each timing profile would have caused. A
- * profile sets the length of the lease.
+ * {@code regent lease advise}: shows how many failovers each timing profile would have caused in
+ * recent days, judging by how long the primary's lease went unrenewed or PostgreSQL hung. A profile
+ * sets the length of the lease.
  */
 public final class LeaseAdviceCommand extends DatabaseCommand {
 

@@ -81,8 +81,9 @@ record NodeTable(JsonObject status) {
   }
 
   /**
-   * Returns whether the node is a streaming standby that is catching up. The table shows such a
-   * standby's source and backlog, so its progress gets a line below the table.
+   * Returns whether the node is a streaming standby that is catching up. The table cell of such a
+   * standby shows the node that it streams from and its replay backlog. Its progress in catching up
+   * is therefore printed below the table, and not in that cell.
    */
   static boolean isCatchingUpByStream(JsonObject node) {
     return node.is("streaming")
@@ -111,8 +112,9 @@ record NodeTable(JsonObject status) {
   }
 
   /**
-   * Describes a standby, with its replay backlog if that would delay a promotion. A delayed standby
-   * always has a backlog, and may not stream until it has applied it.
+   * Describes a standby, with its replay backlog if that would delay a promotion. A standby that is
+   * configured to delay its replay always has a backlog, and might not stream until it has applied
+   * that backlog. For such a standby, neither condition is marked as a problem.
    */
   private static Styled standby(JsonObject node) {
     boolean streams = node.is("streaming");

@@ -55,8 +55,9 @@ public final class StatusCommand extends DatabaseCommand {
   }
 
   /**
-   * Returns whether to warn that the cluster is unsecured. Only an unsecured cluster serves its
-   * status over plain HTTP, and on a loopback address that needs no warning.
+   * Returns whether to warn that the cluster is unsecured, given the node that has served the
+   * status. Plain HTTP means that it is, because a secured cluster never serves its status that
+   * way. The warning is omitted if the node was reached at a loopback address.
    */
   static boolean isOpen(URI node) {
     return "http".equals(node.getScheme())

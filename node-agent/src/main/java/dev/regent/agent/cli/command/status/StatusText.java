@@ -64,8 +64,9 @@ public final class StatusText {
   }
 
   /**
-   * Returns the headline's remark if the primary does not report or its clients cannot work. The
-   * ledger names a primary even then.
+   * Returns a remark for the headline if the primary does not report, or if its clients cannot
+   * work. The ledger names a primary even then, so the headline would otherwise suggest that all is
+   * well.
    */
   private String trouble() {
     return status.objects("nodes").stream()
@@ -164,7 +165,11 @@ public final class StatusText {
     return text;
   }
 
-  /** Returns the activities that neither the headline nor a line of their own shows. */
+  /**
+   * Describes the work in progress that the status lists, and the progress of each streaming
+   * standby that is catching up. Work that the headline or another remark already shows, such as a
+   * role change or a restore, is left out.
+   */
   private List<String> otherActivities() {
     return Stream.concat(
             status.objects("activities").stream()

@@ -48,7 +48,10 @@ record ZoneTable(Optional<JsonObject> outlook) {
     return new Text().blankLine().add(table.lines());
   }
 
-  /** Says why zones must not fail, with one sentence for all zones that have the same reason. */
+  /**
+   * Explains, for each zone whose failure the cluster would not survive, why that is so. Zones that
+   * have the same reason share one line.
+   */
   List<String> remarks() {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     for (JsonObject zone : zones()) {
