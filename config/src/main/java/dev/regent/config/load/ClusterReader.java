@@ -27,8 +27,9 @@ final class ClusterReader {
   }
 
   /**
-   * A cluster's settings as they were read. They may still contain placeholders or contradict each
-   * other.
+   * A cluster's settings as they were read. They may contradict each other, and may contain
+   * {@linkplain Form#placeholder placeholders}, which are dummy values that stand in for missing or
+   * invalid ones.
    */
   record Draft(
       String name,

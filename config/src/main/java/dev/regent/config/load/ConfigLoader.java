@@ -31,14 +31,19 @@ public final class ConfigLoader {
     return load(file, root -> root, true);
   }
 
-  /** Reads the files alone, for a daemon that applies the trust list itself. */
+  /**
+   * Reads the files alone, for a daemon that applies the trust list itself. If the node has a trust
+   * list, its own settings are not checked against {@link LocalRules}, because those rules need the
+   * nodes that the list adds.
+   */
   public static LoadResult loadWithoutTrustList(Path file) {
     return load(file, root -> root, false);
   }
 
   /**
-   * Reads the files without their security section. A command that creates a key needs this,
-   * because that section cannot name the key yet.
+   * Reads the files without their security section, and otherwise like {@link
+   * #loadWithoutTrustList}. A command that creates a key needs this, because that section cannot
+   * name the key yet.
    */
   public static LoadResult loadWithoutSecurity(Path file) {
     return load(file, root -> root.toConfig().withoutPath("regent.cell.security").root(), false);

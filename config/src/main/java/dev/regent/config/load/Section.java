@@ -129,7 +129,11 @@ final class Section {
         : form.parse(defaults.getString(key + "." + deciding)).orElseThrow();
   }
 
-  /** Reads a required list of sections. Each is named by the first key of its schema. */
+  /**
+   * Reads a required list of sections. Error messages identify each section by the value of the
+   * first key in its schema, as in {@code nodes[b]}, or by its position if that value is not a
+   * usable name.
+   */
   List<Section> elements(String key, Shape shape) {
     List<Section> found = new ArrayList<>();
     for (ConfigValue element : list(key)) {

@@ -47,9 +47,10 @@ public final class PostgresConf {
   }
 
   /**
-   * Returns the value of {@code text} if it is exactly one string in single quotes.
+   * Returns the value of {@code text} if it is one string in single quotes, followed by nothing but
+   * blanks or a comment.
    *
-   * @throws FileSyntaxException if its escapes produce bytes that are not UTF-8
+   * @throws FileSyntaxException if its escapes produce a NUL or bytes that are not UTF-8
    */
   public static Optional<String> unquote(String text) throws FileSyntaxException {
     Line line = new Line(Bytes.encode(text), 1);

@@ -17,8 +17,9 @@ import java.util.stream.Stream;
  * Checks that names and addresses are unique.
  *
  * <ol>
- *   <li>No two nodes and no two databases have the same name. The names of nodes also differ in the
- *       forms in which PostgreSQL compares them.
+ *   <li>No two nodes and no two databases have the same name. Node names that differ only in case,
+ *       or in {@code -} and {@code _}, count as the same, because PostgreSQL could not tell those
+ *       standbys or their replication slots apart.
  *   <li>No combination of host and port is used twice, whether by daemons or by PostgreSQL servers.
  *   <li>A VIP is not the address of any node, and belongs to only one database.
  *   <li>The nodes do not mix IPv4 and IPv6 addresses.

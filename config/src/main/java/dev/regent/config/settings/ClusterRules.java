@@ -63,8 +63,8 @@ public final class ClusterRules {
 
   /**
    * Checks the number of voters and of standbys that a new cluster needs. This is separate from
-   * {@link #violations}, because a running cluster can shrink below those numbers, as after a
-   * recovery.
+   * {@link #violations}, because a running cluster can shrink below those numbers. For example,
+   * {@code regent recover} continues a cluster on a single surviving node.
    */
   public static List<Violation> ofSize(List<DatabaseSettings> databases) {
     return databases.stream().flatMap(DatabaseRules::ofSize).toList();

@@ -76,8 +76,9 @@ public record ClusterSecurity(
 
   /**
    * Returns the placeholder digest that replaces the revoked key of an excluded node, such as a
-   * stolen machine (K6). It matches no key, so every release of Regent refuses the machine, but
-   * still counts the node as part of the cluster.
+   * stolen machine (K6). The placeholder matches no key, so every release of Regent refuses that
+   * machine. Because a digest is still listed for the node, the node still counts as part of the
+   * cluster.
    */
   public static KeyDigest inPlaceOf(KeyDigest revoked) {
     return new KeyDigest(NO_KEY + revoked.hex().substring(0, NO_KEY.length()));

@@ -9,8 +9,8 @@ import dev.regent.protocol.NodeId;
  * The settings of one data node's PostgreSQL server.
  *
  * @param endpoint the address at which clients and the other data nodes reach the server
- * @param priority decides between candidates that have the same WAL position (S2); the higher one
- *     wins
+ * @param priority decides which standby is promoted if several have the same WAL position (S2); the
+ *     higher priority wins
  */
 public record DataNodeSettings(NodeId node, Endpoint endpoint, int priority) {
   public static final int HIGHEST_PRIORITY = 1000;

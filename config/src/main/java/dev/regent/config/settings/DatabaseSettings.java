@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param voters the nodes that hold the ledger and vote
  * @param confirmations the desired number of standbys that confirm each commit in the synchronous
- *     modes, which the rules call k
+ *     modes. The safety rules call this number k.
  * @param maxLagBytes how many bytes of WAL a failover may lose in the mode {@code performance}
  */
 public record DatabaseSettings(
@@ -39,7 +39,10 @@ public record DatabaseSettings(
     Invariants.require(maxLagBytes >= 0, "max lag >= 0 bytes, got: " + maxLagBytes);
   }
 
-  /** Returns these settings with the nodes that the ledger now names. */
+  /**
+   * Returns these settings with other voters and data nodes, such as those that the ledger or the
+   * trust list names.
+   */
   public DatabaseSettings with(List<NodeId> voting, List<DataNodeSettings> copies) {
     return new DatabaseSettings(
         name, voting, mode, confirmations, maxLagBytes, copies, vip, timings, site);

@@ -15,9 +15,10 @@ import java.util.Optional;
  * @param httpPort the port for load balancers and monitoring, and in an open cluster also for
  *     operators
  * @param httpsPort the port for operators in a secured cluster; an open cluster does not use it
- * @param zone the node's zone until the ledger lists the members (Z1). The {@link SettingsHash}
- *     leaves it out, so that zones can be added to the files of a running cluster one node at a
- *     time.
+ * @param zone the zone that the configuration file gives the node. Once the ledger has its own list
+ *     of the nodes, the zone in that list applies instead (Z1). The {@link SettingsHash}, by which
+ *     the nodes compare their settings, leaves the zone out, so that zones can be added to the
+ *     files of a running cluster one node at a time.
  */
 public record NodeSettings(
     NodeId id,

@@ -17,19 +17,23 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>{@code electionTimeout < suspectTime}: a leader that is lost together with the primary is
  *       replaced before the primary is suspected, so the election does not delay the failover.
- *   <li>{@code switchoverStopTimeout <= patience + fenceAfter - renewInterval}: the lease holder
- *       keeps renewing for at least {@link LeaseTimings#patience} after PostgreSQL stops being
- *       writable (R5). Its last renewal is at worst one interval earlier, and it then has {@link
- *       LeaseTimings#fenceAfter} left. A longer clean shutdown would end in fencing, and so in a
- *       rewind.
- *   <li>{@code beatInterval <= standbyGrace < suspectTime}: a standby is not dropped before it
- *       could report, and writes do not stall for as long as a failover would take.
+ *   <li>{@code switchoverStopTimeout <= patience + fenceAfter - renewInterval}: the lease outlasts
+ *       the clean shutdown in a switchover. After PostgreSQL stops being writable, the lease holder
+ *       keeps renewing for at least {@link LeaseTimings#patience}, which is normally the suspect
+ *       time (R5). Its last renewal comes at worst one interval before the end of that time, and it
+ *       fences itself {@link LeaseTimings#fenceAfter} after that renewal. A longer shutdown would
+ *       end in fencing, and the old primary would then need a rewind.
+ *   <li>{@code beatInterval <= standbyGrace < suspectTime}: a standby is not dropped from the
+ *       synchronous set before its next report is due, and a lost standby does not stall writes for
+ *       as long as a failover would take.
  *   <li>{@code restartDeadline >= suspectTime}: a restart in place is not abandoned before
  *       PostgreSQL counts as down (R5).
- *   <li>{@code restartFirst <= restartDeadline}: after the deadline, the lease holder abandons the
- *       restart anyway.
- *   <li>{@code candidateWait < suspectTime}.
- *   <li>The profile {@code lan} requires a synchronous mode (H5).
+ *   <li>{@code restartFirst <= restartDeadline}: a restart in place is not preferred to a failover
+ *       beyond the deadline, at which the lease holder abandons the restart anyway.
+ *   <li>{@code candidateWait < suspectTime}: waiting for further candidates for promotion takes
+ *       less time than detecting the primary's failure.
+ *   <li>The profile {@code lan} requires a synchronous mode. Its lease is so short that only the
+ *       wait for a synchronous standby keeps a stalled primary from acknowledging writes (H5).
  * </ol>
  */
 final class TimingRules {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * The names and addresses by which clients reach a database cluster, and which all its servers
- * therefore have in their certificates (E5). They are part of the {@link TrustList}, so only a data
- * node can change them.
+ * therefore have in their certificates (E5). They are part of the {@link TrustList}. Only data
+ * nodes can sign that list, so only a data node can change the names.
  *
  * @param cluster the settings in force
  */

@@ -34,8 +34,9 @@ public sealed interface TrustEntry {
    * A machine that {@code regent invite} has added, or has put in the place of another.
    *
    * @param server its PostgreSQL server, if it is a data node
-   * @param formerHosts the hosts of earlier machines of this name. A configuration file that names
-   *     one of them is out of date, and a file that names any other host overrides this entry.
+   * @param formerHosts the hosts of the earlier machines that had this node's name. If a
+   *     configuration file gives the node one of these hosts, the file is out of date and this
+   *     entry applies. If the file gives the node any other host, the file overrides this entry.
    */
   record Machine(
       NodeSettings node,
@@ -172,7 +173,10 @@ public sealed interface TrustEntry {
     return Stream.of(values).map(Object::toString).toList();
   }
 
-  /** Reads what {@link #words} returned. {@link TrustList#parse} reports malformed words. */
+  /**
+   * Reads what {@link #words} returned. Malformed words can cause a runtime exception, which {@link
+   * TrustList#parse} takes as a sign of a damaged list.
+   */
   static TrustEntry of(List<String> words) {
     String subject = words.get(1);
     return switch (words.getFirst()) {

@@ -66,8 +66,9 @@ public record TrustOverlay(ClusterSettings file, TrustList list, NodeId self) {
   }
 
   /**
-   * Returns the entries that exclude a node: they revoke all its keys, and list a placeholder
-   * instead. There are none if the node has no key left to revoke (K6).
+   * Returns the entries that exclude a node (K6). They revoke all its keys, and give it a
+   * placeholder digest that matches no key, so that the node stays in the cluster but cannot
+   * connect. There are no entries if the node has no key left to revoke.
    */
   public List<TrustEntry> exclusion(NodeId node) {
     List<KeyDigest> unrevoked =

@@ -55,9 +55,10 @@ final class Agents {
   }
 
   /**
-   * Returns whether the envelope may come from a formation of the ledger that a recovery has
-   * replaced, which an agent must never obey (L9). That cannot be judged until the voter has read
-   * its journal, so Instructions are dropped until then; the leader repeats them.
+   * Returns whether the envelope may come from an earlier formation of the ledger, which {@code
+   * regent recover} has replaced with a new one. An agent must never obey such an envelope (L9).
+   * This node does not know its own formation until its voter has read its journal, so all
+   * Instructions are dropped until then; the leader repeats them.
    */
   private boolean mayBeSuperseded(Envelope envelope) {
     if (envelope.formation().isEmpty()) {

@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Builds the configuration of a node's two actor systems from Regent's settings. */
+/**
+ * Builds the configuration of a node's two actor systems from Regent's settings. One system runs
+ * the voters. The other, the membership system, takes part in Akka Cluster.
+ */
 final class AkkaConfig {
   private static final String CANONICAL = "akka.remote.artery.canonical.";
 
@@ -101,8 +104,8 @@ final class AkkaConfig {
 
   /**
    * Returns the endpoint of a node's membership system: the first port above its cluster port that
-   * the cluster does not use on that host. It depends only on the shared settings, so all nodes
-   * agree.
+   * the shared settings do not assign to a daemon or a PostgreSQL server on that host. It depends
+   * only on the shared settings, so all nodes agree.
    */
   static Endpoint membershipEndpoint(ClusterSettings cluster, NodeSettings node) {
     List<Endpoint> used = used(cluster);

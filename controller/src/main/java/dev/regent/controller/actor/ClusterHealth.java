@@ -52,8 +52,9 @@ final class ClusterHealth {
   private final Runnable giveUp;
 
   /**
-   * For each node that has been downed, the unique address of the actor system that was downed
-   * last. A restarted actor system has a new unique address.
+   * For each node that Akka Cluster has downed (declared dead), the unique address of the actor
+   * system that was downed last. A restarted actor system has a new unique address, so it does not
+   * count as downed.
    */
   private final Map<NodeId, UniqueAddress> downed = new HashMap<>();
 

@@ -4,7 +4,10 @@ import akka.actor.typed.ActorSystem;
 
 /** Is notified when an actor system has started, and when one has terminated unexpectedly. */
 public interface ClusterListener {
-  /** Called when a new actor system takes over. */
+  /**
+   * Called with the current actor system when the listener is registered, and with the new system
+   * after each restart.
+   */
   void up(ActorSystem<?> system);
 
   /**

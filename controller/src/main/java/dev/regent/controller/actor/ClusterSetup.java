@@ -20,8 +20,10 @@ import java.util.random.RandomGenerator;
  * @param self this node's name
  * @param journal an open journal, which the caller closes after the cluster system has stopped
  * @param state this node's state directory. In the subdirectory of its database, each voter keeps
- *     its high-water mark, which reveals a journal that has been rolled back (L6).
- * @param machine identifies this machine (L6)
+ *     its high-water mark, a record of how far its journal has come. A journal that is behind the
+ *     mark has been rolled back (L6).
+ * @param machine identifies this machine, so that the other voters can tell whether a node with a
+ *     new journal is still the same machine (L6)
  * @param clock CLOCK_BOOTTIME, which all timeouts and leases use
  * @param wall the wall clock, for display and for scheduled commands
  * @param random generates the IDs of new journals (incarnations), and is not used for secrets

@@ -40,9 +40,10 @@ import java.util.function.Supplier;
  * daemon starts it first and closes it last, and joins Akka Cluster when everything else is
  * running.
  *
- * <p>There are two actor systems. The voters' system is not a cluster member, so a wrong verdict of
- * the split-brain resolver can never remove a voter. The verdicts of the membership system affect
- * only the timing of decisions (R8, G6). Each system is restarted if it terminates.
+ * <p>There are two actor systems: the voters' system and the membership system. Only the membership
+ * system joins Akka Cluster, whose split-brain resolver shuts down members that it judges to be cut
+ * off. A wrong verdict can therefore never remove a voter. Akka Cluster's verdicts affect only the
+ * timing of Regent's decisions (R8, G6). Each system is restarted if it terminates.
  *
  * <p><b>Failure modes.</b> {@link #start} throws {@link StartRefused} if a port is in use.
  */
@@ -124,16 +125,18 @@ public final class ClusterSystem implements AutoCloseable {
   }
 
   /**
-   * Sends a part of the list of clients that are connected to a virtual address on this node (E2).
-   * It never blocks, and the message may be lost.
+   * Sends another node a part of the list of clients that are connected to a virtual address on
+   * this node. If the address moves to that node, it uses the list to reset those connections (E2).
+   * This method never blocks, and the message may be lost.
    */
   public void sendClientList(NodeId node, byte[] message) {
     router.sendClientList(parts.self(), node, message);
   }
 
   /**
-   * Returns whether a node runs a release that sends {@linkplain SenderProofs sender proofs}, as
-   * its latest TLS handshake has shown.
+   * Returns whether a node runs a release that sends {@linkplain SenderProofs sender proofs}, the
+   * signatures that prove which node a message comes from. The answer is based on that node's
+   * latest TLS handshake.
    */
   public SenderProofs.Release release(NodeId node) {
     return parts.proofs().map(proofs -> proofs.release(node)).orElse(SenderProofs.Release.UNKNOWN);

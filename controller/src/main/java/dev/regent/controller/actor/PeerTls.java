@@ -18,11 +18,12 @@ import javax.net.ssl.SSLSession;
 import scala.Option;
 
 /**
- * TLS for Artery, Akka's remote transport. Akka's own providers cannot be used, because they check
- * expiry dates and identify a peer by a certificate authority.
+ * TLS for Artery, Akka's remote transport. Regent identifies a peer by its key alone. Akka's own
+ * providers cannot be used, because they check expiry dates and identify a peer by a certificate
+ * authority.
  *
- * <p>A server must have the key of the node at its address. A client must have the key of any node
- * of the cluster.
+ * <p>When this node connects to an address, the peer must present the key of the node at that
+ * address. A peer that connects to this node may present the key of any node of the cluster.
  */
 final class PeerTls implements SSLEngineProvider {
   private final OpenHandshakes handshakes = new OpenHandshakes();
@@ -43,7 +44,8 @@ final class PeerTls implements SSLEngineProvider {
   /**
    * Returns the setup for one of this node's actor systems.
    *
-   * @param config if it enables TLS and the node has no key, the actor system does not start
+   * @param config the actor system's configuration. If it enables TLS and the node has no key, the
+   *     actor system does not start.
    */
   static ActorSystemSetup setup(Config config, SharedParts parts) {
     ActorSystemSetup plain = ActorSystemSetup.create(BootstrapSetup.create(config));

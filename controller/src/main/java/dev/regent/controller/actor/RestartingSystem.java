@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An actor system that is replaced by a new one in the same JVM whenever it terminates, whether it
- * was downed, was quarantined or has failed.
+ * An actor system that is replaced by a new one in the same JVM whenever it terminates. It may
+ * terminate because Akka Cluster has declared it dead (downed it), because a peer permanently
+ * refuses its messages (has quarantined it), or because it has failed.
  */
 final class RestartingSystem<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingSystem.class);

@@ -62,7 +62,11 @@ final class RootActor {
     /** A peer has quarantined this actor system, and will accept only a new one. */
     record Quarantined(ThisActorSystemQuarantinedEvent event) implements Told {}
 
-    /** It is time to send a greeting to the peers from which no message has arrived yet. */
+    /**
+     * It is time to greet the peers from which no message has arrived yet. A greeting is an empty
+     * message that makes Akka's transport perform its handshake with the peer (see {@link
+     * Greetings}).
+     */
     record Greet() implements Told {}
 
     /** Akka Cluster's view of the daemons, for every voter of this node. */
@@ -80,8 +84,9 @@ final class RootActor {
   }
 
   /**
-   * Starts the inboxes for envelopes and for client lists. In an open cluster they admit every
-   * sender, because there are no keys to check.
+   * Starts the inboxes for envelopes and for the lists of clients that are connected to another
+   * node's virtual address. In an open cluster, the inboxes admit every sender, because there are
+   * no keys to check.
    */
   private void spawnInboxes() {
     Optional<SenderFilter> filter =

@@ -42,9 +42,12 @@ record SharedParts(
   }
 
   /**
-   * Returns this node's {@link SenderProof} for the peer at this address. The proof is made for the
-   * node whose key that peer must present, and not for the node that the message names. The two can
-   * differ, because a compromised witness can change the addresses in the ledger.
+   * Returns this node's {@link SenderProof} for the peer at this address. A proof is a signature
+   * that shows one particular receiver that a message comes from this node. It is made for the node
+   * whose key the peer must present, and not for the node to which the message is addressed. The
+   * two can differ, because a compromised witness can change the addresses in the ledger. The
+   * witness could then obtain a proof that is meant for another node, and use it to impersonate
+   * this node.
    */
   Optional<SenderProof> proofFor(Endpoint address) {
     return proofs.flatMap(own -> addresses.owner(given.latest().get(), address).map(own::to));

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>No data directory is the same as another, or inside another.
- *   <li>None of the daemon's files is inside a data directory.
+ *   <li>The daemon's state, run, log and secrets directories and its journal file are outside every
+ *       data directory.
  *   <li>The run directory's path is short enough for the Unix sockets in it.
  * </ol>
  */

@@ -19,8 +19,9 @@ public final class SettingValues {
   private SettingValues() {}
 
   /**
-   * Returns whether two values mean the same, as {@code off} and {@code no}, or {@code 0} and
-   * {@code 0s} do.
+   * Returns whether two values are spellings of the same thing, such as {@code off} and {@code no},
+   * or {@code 0} and {@code 0s}. Units are not converted, so {@code 1s} and {@code 1000ms} count as
+   * different.
    */
   public static boolean same(String one, String other) {
     return plain(one).equals(plain(other));

@@ -11,8 +11,8 @@ import java.util.List;
  *
  * <p>The constructor enforces {@link LeaseTimingRules}.
  *
- * @param ttl how long a voter's lease grant lasts after a renewal; also the maximum TTL at the time
- *     when the ledger is formed
+ * @param ttl how long a voter's lease grant lasts after a renewal. A newly formed ledger also takes
+ *     this value as its maximum TTL.
  * @param renewInterval how often the holder asks for a renewal
  * @param suspectTime how long the holder must be silent before a voter suspects it (R1)
  * @param clockRateBound rho, the largest difference between the rates of two clocks, in percent
@@ -20,8 +20,8 @@ import java.util.List;
  * @param fenceBudget the time that the daemon reserves for fencing before the lease ends (H2)
  * @param guardBudget the time that the guard reserves for killing the server before the lease ends
  *     (H3)
- * @param leastPatience a lower bound for {@link #patience}, which is zero except in the profile
- *     {@code lan}
+ * @param leastPatience a lower bound for {@link #patience}, the time limit for queries and similar
+ *     waits. The bound is zero except in the profile {@code lan}.
  */
 public record LeaseTimings(
     Duration ttl,

@@ -81,8 +81,9 @@ public record Profile(LeaseTimings lease, ElectionTimings election, RoleTimings 
   }
 
   /**
-   * Returns the timings that apply instead of these, which come from a node's file, once an
-   * operator has set the profile {@code name} (V8). The node keeps what does not differ between the
+   * Returns the timings that apply once an operator has set the profile {@code name} (V8). This
+   * object must hold the timings from the node's configuration file. The result has the timings of
+   * the named profile, except that the node keeps three values that do not differ between the
    * profiles: {@code restartFirst}, its {@code restartDeadline} (raised to the new {@link
    * LeaseTimings#patience} if necessary), and its clock rate bound if that is higher than the
    * profile's.

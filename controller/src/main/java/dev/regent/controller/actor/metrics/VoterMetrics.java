@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * @param journal how long it took to write an event to disk
  * @param renewals the time from a lease request until a majority had granted it and the guard had
- *     been told
+ *     been given the new deadline
  * @param fences how often the agent killed its server to end its right to write (H2)
  * @param changes how often and why the primary changed, and how long that took
  */

@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 
 /**
  * Receives the lists of connected clients that the holder of a virtual address sends to the other
- * data nodes (E2). The lists never reach a voter, and are sent separately from the voters'
- * messages. A release that does not have this inbox drops them unread.
+ * data nodes. The node that takes the address over uses such a list to reset those connections
+ * (E2). The lists never reach a voter, and are sent separately from the voters' messages. A release
+ * that does not have this inbox drops them unread.
  */
 public final class ClientListInbox {
   public static final String NAME = "clients";
@@ -26,7 +27,10 @@ public final class ClientListInbox {
 
   private ClientListInbox() {}
 
-  /** Returns the message for a list: the sender's name, its proof if any, and the list. */
+  /**
+   * Returns the message for a list. It consists of the sender's name, the signature that proves
+   * that name (if there is one), and the list.
+   */
   public static byte[] message(NodeId sender, Optional<SenderProof> proof, byte[] list) {
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor through which envelopes from other nodes reach this node's voters and agents. Its path
- * is the node's address on the wire.
+ * The actor through which envelopes from other nodes reach this node's voters and agents. Other
+ * nodes address it by its actor path, so that path is part of the wire protocol.
  *
- * <p>It accepts envelopes only in a {@link Bundle}, and passes on only those that are addressed to
- * this node.
+ * <p>It accepts envelopes only in batches ({@link Bundle}), and passes on only those that are
+ * addressed to this node.
  */
 public final class NodeInbox {
   public static final String NAME = "door";
@@ -33,8 +33,8 @@ public final class NodeInbox {
   /**
    * Creates the inbox.
    *
-   * @param admits decides whether an envelope is accepted, given the {@link SenderProof} of its
-   *     bundle
+   * @param admits decides whether an envelope is accepted, given its bundle's {@link SenderProof},
+   *     the signature that proves which node has sent the bundle
    * @param inside receives each admitted envelope, and must not block
    */
   public static Behavior<Bundle> create(

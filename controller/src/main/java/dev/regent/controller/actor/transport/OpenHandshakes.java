@@ -12,9 +12,9 @@ import javax.net.ssl.SSLException;
 
 /**
  * Limits the connections to a cluster port whose clients have not yet authenticated with a key.
- * Artery accepts any number of them, and {@link AddressFilter} does not stop the users of a node's
- * own machine. At the limit, the oldest such connection is closed, so that idle ones cannot keep a
- * node out.
+ * Artery, Akka's remote transport, accepts any number of them. {@link AddressFilter} keeps out
+ * hosts that are not nodes, but any user of a node's machine can still connect. At the limit, the
+ * oldest such connection is closed, so that idle ones cannot keep a node out.
  *
  * <p>Artery has no API for ending a connection. This class therefore reports a failure to the actor
  * that runs the connection's TLS, which depends on the internals of Akka 2.8.

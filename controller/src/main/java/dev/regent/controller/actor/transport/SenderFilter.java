@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops incoming messages in a secured cluster if their sender is not proven, or may not send them
- * (W4). It runs on the inbox's thread.
+ * Drops an incoming message in a secured cluster if it does not prove that it comes from the node
+ * that it names as its sender ({@link SenderProofs}), or if that node may not send such a message
+ * ({@link SenderRules}, W4). The filter runs on the thread of the actor that receives the messages.
  */
 public final class SenderFilter {
   private static final Logger LOG = LoggerFactory.getLogger(SenderFilter.class);

@@ -35,25 +35,29 @@ import java.util.Optional;
  * <p>It keeps these invariants:
  *
  * <ol>
- *   <li>Apart from those in {@link VoterStep#early}, no effect of a step happens before its events
- *       are durable.
+ *   <li>No effect of a decision happens before that decision's events are durable. The exception is
+ *       a leader's proposal of an entry to the other voters ({@link VoterStep#early}).
  *   <li>Nothing else is decided while a write is in progress.
- *   <li>Each start of the voter begins with {@link VoterInput.Recovered}, and keeps no volatile
- *       state from before (V3).
- *   <li>The high-water mark, which reveals a journal that has been rolled back, is written after
- *       the journal and before the other effects (L6).
+ *   <li>After each start, the core's first input is {@link VoterInput.Recovered}, which says that
+ *       the journal has been read. No volatile state from before the start is kept (V3).
+ *   <li>The high-water mark is written after the journal and before the effects that wait for the
+ *       journal. The mark is a separate record of how far the journal has come, and so reveals a
+ *       journal that has been rolled back (L6).
  * </ol>
  *
  * <p>After a failed write, an unreadable journal or an unexpected exception, the voter pauses and
  * then restarts from its journal. A broken invariant stops it until the daemon restarts. {@link
- * VoterView} shows which has happened.
+ * VoterView} shows whether it is restarting or has stopped.
  */
 public final class DatabaseActor
     extends EventSourcedBehavior<DatabaseCommand, JournalEvent, Replica> {
   private static final int EVENTS_A_SNAPSHOT = 200;
   private static final int SNAPSHOTS_KEPT = 2;
 
-  /** Restarts need no jitter, because no other node retries on this node's journal. */
+  /**
+   * The pause before a restart needs no random jitter. Jitter spreads the retries of many clients
+   * of one resource, and no other node uses this node's journal.
+   */
   private static final double NO_JITTER = 0;
 
   private final ActorContext<DatabaseCommand> context;
