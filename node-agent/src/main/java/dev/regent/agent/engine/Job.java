@@ -26,8 +26,9 @@ public sealed interface Job {
   }
 
   /**
-   * Creates the database cluster on this node. It runs initdb in a side directory, creates the
-   * roles and standby.signal, and then renames the directory.
+   * Creates the database cluster on this node. It runs initdb in a directory beside the data
+   * directory, creates the roles and standby.signal, and then renames that directory to the data
+   * directory.
    */
   record Bootstrap() implements Job {}
 
@@ -43,7 +44,8 @@ public sealed interface Job {
    * Before the job ends, the promise is stored with {@code revision} in a file, the cut marker, so
    * it survives restarts.
    *
-   * @param closes whether the job also refuses new clients, which saves the promotion a reload
+   * @param closes whether the job also closes the server to new clients, so that a later promotion
+   *     needs no reload for that
    */
   record Cut(Revision revision, boolean closes) implements Job {
     public Cut(Revision revision) {
@@ -117,12 +119,13 @@ public sealed interface Job {
 
   /**
    * Promotes the server through the guard onto exactly {@code timeline} (S5), and returns {@link
-   * JobResult.Promoted}. The server stays closed to clients, and in the synchronous modes its rule
-   * lets no commit be acknowledged (S4). If it was already promoted onto that timeline under that
-   * token, the result is the same.
+   * JobResult.Promoted}. The server stays closed to clients. If it was already promoted onto that
+   * timeline under that token, the result is the same.
    *
-   * @param initial the {@link SyncRule} with which the server leaves recovery
-   * @param ownTimeline the timeline that this node wrote, if it was the last primary (D4)
+   * @param initial the {@code synchronous_standby_names} with which the server leaves recovery. In
+   *     the synchronous modes, it lets no commit be acknowledged (S4).
+   * @param ownTimeline the timeline that this node wrote, if it was the last primary. No standby
+   *     can have more of that timeline unless this node has lost WAL (D4).
    */
   record Promote(
       Token token, TimelineId timeline, SyncRule initial, Optional<TimelineId> ownTimeline)
@@ -196,10 +199,10 @@ public sealed interface Job {
 
   /**
    * Reinitializes the standby whatever its state, and then follows the upstream. The old data
-   * directory is kept (D1).
+   * directory is kept (D1), unless {@code inPlace} is set.
    *
    * @param source a standby to copy from instead of the upstream
-   * @param inPlace whether the old data directory is deleted first instead
+   * @param inPlace whether the old data directory is deleted before the copy begins
    */
   record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source, boolean inPlace)
       implements Ordered {
@@ -248,7 +251,9 @@ public sealed interface Job {
     }
   }
 
-  /** Kills every process of the data directory through the guard, and confirms that (V4). */
+  /**
+   * Has the guard kill every process of the data directory, and succeeds only if none is left (V4).
+   */
   record Kill() implements Job {}
 
   /**

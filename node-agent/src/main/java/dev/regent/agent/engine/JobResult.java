@@ -17,12 +17,15 @@ public sealed interface JobResult {
   record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) implements JobResult {}
 
   /**
-   * The {@link SyncRule} is in force for every backend, and {@code x} is the insert LSN that was
-   * read after it took effect (S1).
+   * The {@code synchronous_standby_names} that {@code rule} describes is in force for every
+   * backend, and {@code x} is the insert LSN that was read after it took effect (S1).
    */
   record SyncInForce(Revision revision, SyncRule rule, Lsn x) implements JobResult {}
 
-  /** The server stopped cleanly. The target needs the WAL up to the shutdown checkpoint's end. */
+  /**
+   * The primary stopped cleanly for a switchover. The standby that takes over needs the WAL up to
+   * the end of the shutdown checkpoint.
+   */
   record Stopped(Lsn shutdownCheckpointEnd) implements JobResult {}
 
   /**

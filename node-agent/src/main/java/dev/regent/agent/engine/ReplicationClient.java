@@ -12,7 +12,10 @@ public enum ReplicationClient {
   WAL_RECEIVER,
   BASE_BACKUP;
 
-  /** Returns the {@code application_name}. A node's name cannot contain a period. */
+  /**
+   * Returns the {@code application_name}. A node's name cannot contain a period, so the name of a
+   * base backup never equals that of a standby.
+   */
   public String nameOn(NodeId node) {
     return switch (this) {
       case WAL_RECEIVER -> node.name();

@@ -90,7 +90,10 @@ public final class Container {
         Stream.concat(Stream.of(settings.program()), arguments.stream()).toList(), limit);
   }
 
-  /** Returns a prefix that runs an operator's command as the user, in any kind of container. */
+  /**
+   * Returns a prefix that runs a command as the server's user with {@code docker exec} or {@code
+   * podman exec}. It also works in a container that does not meet Regent's requirements.
+   */
   public List<String> exec() {
     List<String> words =
         new ArrayList<>(List.of(settings.program(), "exec", "--interactive", "--user=" + user));

@@ -50,8 +50,8 @@ public record RunningContainer(ProcessStat first, String user) {
   }
 
   /**
-   * Returns an outer prefix that joins the container's cgroups, so that the command shares the
-   * container's limits and is paused and stopped with it.
+   * Returns a prefix that joins the container's cgroups, so that the command shares the container's
+   * limits and is paused and stopped with it. It must come before the prefix of {@link #entering}.
    */
   public List<String> joining() throws IOException {
     return cgroups().joining();

@@ -33,7 +33,8 @@ public final class GaussAdoption {
   /**
    * Returns the obstacles to a takeover, one sentence each.
    *
-   * @throws IOException if the server is not running, or does not admit its own user
+   * @throws IOException if the server is not running, or refuses a login by the operating system
+   *     user that runs it
    */
   public List<String> obstacles() throws IOException {
     List<String> found = new ArrayList<>();
@@ -79,7 +80,10 @@ public final class GaussAdoption {
     return found;
   }
 
-  /** Marks the data directory as managed by Regent. The node must already be durably paused. */
+  /**
+   * Marks the data directory as managed by Regent. The caller must first have recorded a pause on
+   * this node's disk, so that Regent leaves the running server alone (H6).
+   */
   public void own() throws IOException {
     if (!server.files().exists(server.layout().startedBefore())) {
       server

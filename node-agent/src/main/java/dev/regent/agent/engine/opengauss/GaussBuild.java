@@ -66,7 +66,8 @@ record GaussBuild(GaussServer server, GaussConfig config, GaussRecovery recovery
         server.directory().isAbsent() ? server.layout().sibling("kept") : server.data(), side);
     complete(side);
     config.write(side, upstream.node()::equals, SyncRule.BLOCK);
-    // The build uses the server's replication slot, so the server must not be running.
+    // gs_ctl build uses the same replication slot on the upstream as the local server, so the local
+    // server must not be running.
     recovery.kill();
     server.control(
         side,

@@ -19,8 +19,8 @@ final class GaussChecks {
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   /**
-   * The warning for an adopted primary, which keeps its {@code sync_config_strategy} until it
-   * restarts.
+   * The warning for a primary that was already running when Regent took it over. Regent's value of
+   * {@code sync_config_strategy}, which turns the copying off, applies only after a restart.
    */
   private static final String COPIES_SETTINGS =
       "This primary still copies its postgresql.conf to the standbys at each reload, which"
@@ -61,8 +61,9 @@ final class GaussChecks {
   }
 
   /**
-   * Returns the inactive replication slots that retain WAL or hold back vacuum. These include the
-   * slot that a standby used before Regent changed its {@code application_name}.
+   * Returns the inactive replication slots that retain WAL or hold back vacuum. openGauss names a
+   * standby's slot after its {@code application_name}, so these include the slot that a standby
+   * used before Regent changed that name.
    */
   private static List<IdleSlots.Slot> inactiveSlots(Gsql sql, Lsn written)
       throws JobFailed, IOException {

@@ -49,8 +49,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   /**
-   * Returns the value of {@code synchronous_standby_names}. openGauss refuses a rule with fewer
-   * names than it requires, so the list is padded with names that no node can have (S4).
+   * Returns the value of {@code synchronous_standby_names}. openGauss refuses {@code ANY n} with
+   * fewer than n names, so a shorter list is padded with names that no node can have (S4).
    */
   static String names(SyncRule rule) {
     Stream<String> nobodies =
@@ -76,7 +76,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
     values.put(NAMES, names(rule));
     Path file = directory.resolve(GaussFile.NAME);
     GaussFile before = GaussFile.read(server.files(), file);
-    // The primary identifies a standby by this name (libpqrcv_connect).
+    // The primary identifies a standby by its application_name (libpqrcv_connect in openGauss's
+    // source).
     GaussFile after =
         before
             .without(GaussConfig::isOwn)
@@ -108,9 +109,9 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   /**
-   * Writes the {@code pg_hba.conf} rules. Unless {@code open} is set, they admit only the server's
-   * own user on its Unix socket. Standbys need no rule, because a primary admits the nodes in its
-   * {@code replconninfo} settings (see {@link GaussLinks}).
+   * Writes the {@code pg_hba.conf} rules. Unless {@code open} is set, they admit only the operating
+   * system user that runs the server, on the Unix socket. Standbys need no rule, because a primary
+   * admits the nodes in its {@code replconninfo} settings (see {@link GaussLinks}).
    */
   void writeRules(boolean open) throws IOException {
     String own = "local all \"%s\" trust\n".formatted(server.helpers().userName());
@@ -150,8 +151,8 @@ record GaussConfig(GaussServer server, GaussLinks links, Gsql sql) {
   }
 
   /**
-   * Reloads the configuration and waits for the result, because openGauss silently drops a reload
-   * if the file is locked (SIGHUP_handler).
+   * Requests a reload of the configuration, and fails unless it happens in time. openGauss silently
+   * ignores the request if the configuration file is locked (SIGHUP_handler in its source).
    */
   void reload() throws JobFailed, IOException {
     final String loaded = "pg_conf_load_time()";

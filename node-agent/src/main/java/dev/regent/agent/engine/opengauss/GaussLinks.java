@@ -17,12 +17,13 @@ import java.util.regex.Pattern;
 /**
  * The {@code replconninfo} settings of a server, called links here, one for each other data node. A
  * standby streams from whichever linked node is a primary, and a primary admits the nodes that its
- * links name (is_node_internal_connection).
+ * links name (is_node_internal_connection). Names in parentheses are functions in openGauss's
+ * source.
  *
  * <p>A link that must not be used points to a port where nothing listens. It is never omitted, for
  * two reasons. A standby without links keeps using its last one (SetWalRcvConninfo). A primary
- * without links takes the role Normal, in which no commit waits (check_and_reset_ha_listen_port,
- * SyncRepWaitForLSN).
+ * without links takes openGauss's role Normal, in which no commit waits for a standby
+ * (check_and_reset_ha_listen_port, SyncRepWaitForLSN).
  */
 record GaussLinks(List<Link> links) {
   static final String SETTING = "replconninfo";
@@ -82,8 +83,9 @@ record GaussLinks(List<Link> links) {
   }
 
   /**
-   * Returns a node's {@code application_name}. openGauss also names the node's replication slot by
-   * it, and refuses capital letters there (get_my_slot_name).
+   * Returns a node's {@code application_name}. It is in lower case, because openGauss also uses it
+   * as the name of the node's replication slot, which cannot contain capital letters
+   * (get_my_slot_name).
    */
   static String applicationName(NodeId node) {
     return node.name().toLowerCase(Locale.ROOT);

@@ -57,8 +57,9 @@ final class GaussObserver implements AutoCloseable {
 
   private Observation answering() throws JobFailed, IOException {
     Optional<DataProcesses.Identity> asked = server.processes().postmaster();
-    // Read the marker of Job.Cut first, because the reported position must date from after the WAL
-    // receiver was stopped (S2).
+    // Read the cut marker, the file which records that the WAL receiver was stopped for a failover,
+    // before the WAL position. A position that is reported with the marker must date from after
+    // that stop (S2).
     Optional<Revision> marked = server.directory().cut();
     GaussStatus look = GaussStatus.ask(sql);
     consistent =

@@ -29,10 +29,13 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
   private static final int CHECKPOINT_OFFSET = 32;
 
   /**
-   * Promotes the server as {@code gs_ctl failover -T} does (do_failover): it writes openGauss's
-   * term, which serves as the timeline, to a file, creates the promote file and sends a signal. The
-   * guard performs the last two steps under the lease, whereas gs_ctl would keep repeating them for
-   * a minute (H3).
+   * Promotes the server in the three steps of {@code gs_ctl failover -T} (do_failover in
+   * openGauss's source): it writes the new term to a file, creates the promote file and sends a
+   * signal. This term is a number that openGauss puts into its WAL records, and Regent uses it as
+   * the timeline.
+   *
+   * <p>The guard performs the last two steps, and only while the lease is valid (H3). gs_ctl is not
+   * used, because it would keep repeating them for a minute, even after the lease has expired.
    */
   JobResult promote(Job.Promote job) throws JobFailed, IOException {
     if (look().inRecovery()) {
@@ -69,9 +72,10 @@ record GaussPrimary(GaussServer server, GaussConfig config, GaussRecovery recove
 
   /**
    * Sets {@code synchronous_standby_names} from the job's rule, and proves that the setting is in
-   * force (S1). As in PostgreSQL, the checkpointer sets the shared flag that makes commits wait, so
-   * a checkpoint is run after the reload. A WAL sender has read the setting once it has sent WAL
-   * that was written after the reload.
+   * force (S1). As in PostgreSQL, the checkpointer sets the shared flag that makes commits wait. A
+   * checkpoint is therefore run after the reload, to prove that the checkpointer has read the
+   * setting. A WAL sender has read the setting once it has sent WAL that was written after the
+   * reload.
    */
   JobResult apply(Job.ApplySync job) throws JobFailed, IOException {
     requirePrimary();

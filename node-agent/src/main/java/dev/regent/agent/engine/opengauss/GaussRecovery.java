@@ -93,9 +93,9 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
   }
 
   /**
-   * Returns whether the server answers, and fails if it has exited. The search for its processes is
-   * repeated, because a starting server briefly changes its working directory to locate its binary,
-   * and is not found during that time.
+   * Returns whether the server answers, and fails if it has exited. Its processes are recognized by
+   * their working directory, which a starting server briefly changes to locate its binary. The
+   * search for them is therefore repeated before the server is taken to have exited.
    */
   private boolean answers() throws JobFailed, IOException {
     if (!server
@@ -120,8 +120,9 @@ record GaussRecovery(GaussServer server, GaussConfig config, Guard guard) {
    * Returns once the server receives no more WAL and has replayed all the WAL that it has.
    *
    * <p>The WAL receiver is stopped by changing the {@code replconninfo} settings, which is durable.
-   * {@code disable_conn} neither stops a receiver nor is durable, but openGauss refuses it until
-   * replay has ended, so its success proves that replay is complete.
+   * openGauss's SQL function {@code disable_conn}, which forbids new connections to a primary,
+   * neither stops a running receiver nor is durable. It is called because openGauss refuses it
+   * until replay has ended, so its success proves that replay is complete.
    */
   void exhaust() throws JobFailed, IOException {
     requireRecovery();

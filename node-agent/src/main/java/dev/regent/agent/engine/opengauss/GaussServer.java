@@ -72,8 +72,8 @@ record GaussServer(
 
   /**
    * Runs {@code gs_ctl}. Its success proves nothing, because it also exits with 0 after some
-   * timeouts and when its lock is busy (do_start, do_switchover). Every caller must check the
-   * server afterwards.
+   * timeouts and when its lock is busy (do_start and do_switchover in openGauss's source). Every
+   * caller must check the server afterwards.
    */
   void control(Path directory, Duration limit, String... arguments) throws JobFailed, IOException {
     List<String> command = new ArrayList<>(command("gs_ctl", arguments));
@@ -112,8 +112,8 @@ record GaussServer(
   }
 
   /**
-   * Writes the recovery file, so that the next start begins in recovery whatever its {@code -M}
-   * option is (H1). A promotion renames that file (exitArchiveRecovery).
+   * Writes recovery.conf, so that the next start begins in recovery whichever role its {@code -M}
+   * option names (H1). A promotion renames that file (exitArchiveRecovery in openGauss's source).
    */
   void keepInRecovery(Path directory) throws IOException {
     files()

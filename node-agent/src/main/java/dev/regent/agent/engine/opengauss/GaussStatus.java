@@ -18,9 +18,10 @@ import java.util.regex.Pattern;
  * @param role Primary, Standby, Normal, Pending and so on; only {@code inRecovery} tells whether
  *     the server is writable
  * @param detail why a standby is not streaming
- * @param replayed the replay position, whose timeline is the term that openGauss writes into its
- *     WAL records. It serves as a standby's position, because the received position is reset at
- *     each connection attempt (XLogPageRead).
+ * @param replayed the replay position. In place of a timeline it has openGauss's term, a number
+ *     that each promotion sets and every WAL record carries. Regent reports this as a standby's
+ *     position, because the received position is reset at each connection attempt (XLogPageRead in
+ *     openGauss's source).
  * @param exhausted whether the server has replayed all local WAL and receives no more
  * @param prohibited whether the server is forbidden to start a WAL receiver
  * @param channel the addresses at both ends of the WAL receiver's connection, or empty if there is
@@ -85,9 +86,10 @@ record GaussStatus(
   }
 
   /**
-   * Returns the WAL senders whose standbys have replied (R6). Before the first reply, openGauss
-   * shows the sent position as flushed, and shows the standby as Async even if the rule names it
-   * (pg_stat_get_wal_senders).
+   * Returns the WAL senders whose standbys have replied. Before the first reply, openGauss shows
+   * the sent position as flushed, which would be mistaken for the standby's confirmation (R6). Such
+   * a standby is recognized because it is shown as Async although {@code synchronous_standby_names}
+   * names it (pg_stat_get_wal_senders in openGauss's source).
    */
   static List<PostgresView.WalSender> senders(Gsql sql, GaussLinks links)
       throws JobFailed, IOException {

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A persistent {@code gsql} session on the Unix socket, as the user that runs the server. This is
- * the only login that needs no password (check_hba), and pgjdbc does not support openGauss's
- * SHA-256 authentication.
+ * the only login that needs no password (check_hba in openGauss's source). JDBC is not used,
+ * because pgjdbc does not support openGauss's SHA-256 authentication.
  *
  * <p><b>Failure modes.</b> An error or a missed deadline ends the session, and the next statement
  * opens a new one. This class is not thread-safe.
@@ -102,8 +102,8 @@ final class Gsql implements AutoCloseable {
       return usable.get();
     }
     close();
-    // The lines are the PID, data directory, start time, port and socket directory
-    // (CreateLockFile).
+    // The lines of postmaster.pid are the PID, data directory, start time, port and socket
+    // directory (CreateLockFile in openGauss's source).
     List<String> lock =
         server.files().read(server.layout().postmasterPid()).orElse("").lines().toList();
     if (life.isEmpty() || lock.size() < 5) {

@@ -13,9 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes openGauss's management tool {@code gs_om} record which node is the primary, for that tool's
- * {@code start} and {@code status} commands. This needs SSH access to every machine
- * (doRefreshConf), so it waits until all standbys are connected. A failure is only a warning.
+ * Runs {@code gs_om -t refreshconf} after a promotion, so that openGauss's management tool {@code
+ * gs_om} knows which node is the primary in its {@code start} and {@code status} commands. The
+ * refresh logs in to every machine by SSH (doRefreshConf in that tool's source), so it is put off
+ * until all standbys are connected, which shows that their machines are up. A failure is only a
+ * warning.
  */
 final class RecordedRoles {
   /**

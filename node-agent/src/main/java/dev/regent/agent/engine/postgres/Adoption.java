@@ -71,8 +71,8 @@ public final class Adoption {
    * Admits Regent's roles from all data nodes, and makes a later start by Regent use the operator's
    * existing configuration. The changes take effect at the next reload.
    *
-   * @param writable whether this is a primary, whose synchronous standbys Regent names after the
-   *     takeover
+   * @param writable whether this is a primary. Its configuration then also includes the file in
+   *     which Regent sets {@code synchronous_standby_names} after the takeover.
    */
   public void prepare(ServerFiles own, boolean writable) throws IOException {
     files.makeDirectory(layout.run());
@@ -119,7 +119,10 @@ public final class Adoption {
     files.write(file, text);
   }
 
-  /** Marks the data directory as managed by Regent. The node must already be durably paused. */
+  /**
+   * Marks the data directory as managed by Regent. The caller must first have recorded a pause on
+   * this node's disk, so that Regent leaves the running server alone (H6).
+   */
   public void own() throws IOException {
     files.write(layout.owner(), settings.database() + "\n");
   }
@@ -167,8 +170,8 @@ public final class Adoption {
   }
 
   /**
-   * Returns whether the server's next start would enter a recovery that only Regent can end. This
-   * remains true until {@link #handBack} is called.
+   * Returns whether the data directory has Regent's standby.signal, a symbolic link that makes even
+   * a primary start in recovery (H1). This remains true until {@link #handBack} is called.
    */
   public boolean startsUnderRegent() {
     return files.isSymbolicLink(layout.standbySignal());

@@ -20,9 +20,9 @@ import java.util.Optional;
  */
 final class FollowJob {
   /**
-   * How long a job waits before it acts if it repeats the last successful one, as happens when the
+   * The delay before a job that repeats the last successful one. Such a job is given when the
    * stream of WAL has ended. If the stream ended because the primary stopped, the change of primary
-   * cancels the job during this wait.
+   * cancels the job during this delay.
    */
   private static final Duration ROLE_CHANGE_FIRST = Duration.ofMillis(200);
 

@@ -162,8 +162,9 @@ final class JobDispatcher {
   }
 
   /**
-   * Starts the server. A former primary first waits for its standby's promotion, which would take
-   * 50% longer if the two shared CPUs or disks. No client is waiting for this start.
+   * Starts the server. A former primary first waits briefly, to let its standby's promotion finish.
+   * The promotion would take 50% longer if it shared CPUs or disks with this start, for which no
+   * client is waiting.
    */
   private void start() throws JobFailed, IOException {
     if (hasSuccessor) {
@@ -182,8 +183,9 @@ final class JobDispatcher {
   }
 
   private void upgradeStep(Job.UpgradeStep step) throws JobFailed, IOException {
-    // Cancel the delay of the next start, unless this step is the inventory. After the other steps,
-    // no other node is being promoted, and clients are waiting for this server.
+    // Cancel the delay of the next start, unless this is the step INVENTORY, which runs before the
+    // primary stops. After the other steps, no other node is being promoted, and clients are
+    // waiting for this server.
     hasSuccessor &= step.kind() == Job.UpgradeStep.Kind.INVENTORY;
     quiet.begin();
     try {

@@ -16,13 +16,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The replaced data directories and unarchived WAL that Regent retains, and does not delete by
- * itself to free space (F8).
+ * The replaced data directories and unarchived WAL that Regent retains. Regent does not delete them
+ * by itself when space runs low, except for a replaced directory whose room a new base backup needs
+ * (F8).
  */
 public record KeptFiles(ServerContext server, JobRunner jobs, UnarchivedWal unarchived) {
   public static final String UNARCHIVED_WAL = "unarchived-wal";
 
-  /** Returns the replaced data directories and the WAL that was set aside. */
+  /**
+   * Returns the replaced data directories, and the directory of unarchived WAL that was set aside
+   * because it is not in the current history, as after a restore.
+   */
   public List<Path> directories() throws IOException {
     List<Path> found = new ArrayList<>();
     for (Path place : server.layout().places()) {

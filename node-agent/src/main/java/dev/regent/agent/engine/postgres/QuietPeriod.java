@@ -6,8 +6,9 @@ import java.time.Duration;
 /** Keeps background checks from taking the CPUs while clients wait for a role change. */
 final class QuietPeriod {
   /**
-   * How long the quiet period lasts after a job. It covers the ledger's steps between two jobs, and
-   * the clients' logins after the last job.
+   * How long the quiet period lasts after a job of a role change. It covers the time in which the
+   * ledger commits the decision that leads to the next job, and the clients' logins after the last
+   * job.
    */
   private static final Duration AFTER_JOB = Duration.ofMillis(200);
 

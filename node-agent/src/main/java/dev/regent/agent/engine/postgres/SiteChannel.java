@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges {@link SiteReport}s between sites. An agent holds a session on its own server whose
- * {@code application_name} encodes the report, and the other site reads it from {@code
- * pg_stat_activity}.
+ * Exchanges {@link SiteReport}s, in which each site tells the other which of them may have a
+ * primary. An agent holds a session on its own server whose {@code application_name} encodes the
+ * report, and the other site reads it from {@code pg_stat_activity}.
  *
  * <p>As a result, only PostgreSQL's port has to be open between the sites, a standby can publish a
  * report too, and only a sender with Regent's password is believed. This class is not thread-safe.

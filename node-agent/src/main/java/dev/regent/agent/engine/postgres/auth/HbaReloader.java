@@ -97,7 +97,8 @@ public final class HbaReloader implements PeriodicChecks.Check {
 
   /**
    * Returns whether these rules were found valid but are not the saved last valid rules. That
-   * happens after cluster-wide rules have temporarily replaced them.
+   * happens when cluster-wide rules were in force for a while, because putting those in force
+   * overwrites the saved rules.
    */
   private boolean isForgotten(HbaRules now) throws IOException {
     return good && !server.config().access().keeps(now);
@@ -152,8 +153,9 @@ public final class HbaReloader implements PeriodicChecks.Check {
 
   /**
    * Returns the first error that the server finds in these rules, which must already be written to
-   * its pg_hba.conf. Lines that have both an error and a type are ignored: the server accepts them
-   * although they can never match, such as {@code hostssl} without TLS.
+   * its pg_hba.conf. A line for which {@code pg_hba_file_rules} shows both an error and a
+   * connection type is ignored. The server accepts such a line although it can never match, for
+   * example a {@code hostssl} rule while TLS is off.
    */
   static Optional<String> error(SqlSession session, HbaRules rules, String text) throws JobFailed {
     List<List<String>> wrong =

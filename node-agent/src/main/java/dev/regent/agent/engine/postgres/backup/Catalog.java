@@ -203,7 +203,10 @@ public record Catalog(
     return backups.getLast();
   }
 
-  /** Returns the highest timeline of any segment or history file, including empty history files. */
+  /**
+   * Returns the highest timeline of any segment or history file. That includes the empty history
+   * files with which Regent marks the timeline numbers that a promotion skipped.
+   */
   public TimelineId highestTimeline() {
     return archive.histories().keySet().stream().reduce(newestTimeline(), TimelineId::max);
   }

@@ -27,11 +27,12 @@ import java.util.stream.Stream;
 /**
  * The part of the ledger that is needed to rebuild a lost cluster from a backup. The primary writes
  * it into its data directory before each backup, so it is encrypted, restored and expired with that
- * backup.
+ * backup. A backup that Regent 0.3.0 took lacks {@code restoreTestsEvery}, {@code pooler} and
+ * {@code profile}.
  *
  * @param parameters the cluster's settings, without those that turn archiving on
  * @param rules the cluster-wide pg_hba.conf as a single element, or empty if each node used its own
- * @param restoreTestsEvery absent, like the pooler and the profile, in a backup of Regent 0.3.0
+ * @param restoreTestsEvery the interval between automatic tests that restore a backup
  */
 public record ClusterRecord(
     String database,

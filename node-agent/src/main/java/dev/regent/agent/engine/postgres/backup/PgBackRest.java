@@ -106,7 +106,10 @@ public final class PgBackRest {
     }
   }
 
-  /** Returns a copy with this time limit for every command other than a backup or a restore. */
+  /**
+   * Returns a copy with this time limit for every command other than {@code backup}, {@code expire}
+   * and {@code restore}.
+   */
   public PgBackRest within(Duration shorter) {
     return new PgBackRest(this, number, shorter);
   }
@@ -148,6 +151,7 @@ public final class PgBackRest {
 
   /**
    * Backs up the primary at a low CPU priority, and then expires what the retention does not need.
+   * Nothing expires if the new backup has page errors (Q6).
    *
    * @param progress receives the share that is copied, from 0 to 1
    */
@@ -156,7 +160,12 @@ public final class PgBackRest {
     backup(type, retention, List.of(), progress);
   }
 
-  /** Takes a backup with the options of a {@link BackupStandby}. */
+  /**
+   * Takes a backup that may read the files from a standby.
+   *
+   * @param standby the options that name the standby, from {@link BackupStandby#options}; empty to
+   *     read from the primary
+   */
   public void backup(
       BackupType type, Duration retention, List<String> standby, DoubleConsumer progress)
       throws BackupFailed {

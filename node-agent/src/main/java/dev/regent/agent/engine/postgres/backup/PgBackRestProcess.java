@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
  * One run of pgBackRest as PostgreSQL's user. Its process group is killed when the time limit
  * passes or the calling thread is interrupted.
  *
- * @param command what {@link ToolRunner#builder} runs
+ * @param command the program and its arguments. {@link ToolRunner#builder} adds the prefix that
+ *     switches to PostgreSQL's user.
  */
 record PgBackRestProcess(PostgresSettings settings, List<String> command, Duration limit) {
   private static final int MAX_OUTPUT_BYTES = 16 << 20;

@@ -40,8 +40,9 @@ public record RepositoryMarker(ServerContext server, PgBackRest tool, String nam
     }
     Optional<Path> directory = tool.repository().directory();
     if (directory.isPresent()) {
-      // Use rm, because pgBackRest would leave empty directories behind. It runs as a helper
-      // process, because the directory may be inside the server's container.
+      // Use rm, because pgBackRest would leave empty directories behind. The directory may exist
+      // only inside the server's container, so it is not deleted from Java: helper processes run
+      // inside that container.
       server
           .helpers()
           .runBeside(

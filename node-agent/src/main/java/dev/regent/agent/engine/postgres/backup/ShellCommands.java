@@ -10,9 +10,9 @@ final class ShellCommands {
   /**
    * Shell code that sets {@code $a} if the file may be archived asynchronously. pgBackRest's
    * background process sends every file that is waiting in pg_wal, and no other. A file outside
-   * pg_wal is therefore archived directly. So is every file while an empty history file is still
-   * unarchived, because the background process would send that file without the check that {@link
-   * #archive} describes.
+   * pg_wal is therefore archived directly. While an empty history file is still unarchived, all
+   * files are archived directly, because the background process would send the empty file without
+   * checking whether it overwrites a real one (see {@link #archive}).
    */
   private static final String CHOOSE_MODE =
       "case $1 in pg_wal/*) a=y;; *) a=;; esac; for h in pg_wal/*.history; do"
@@ -38,8 +38,9 @@ final class ShellCommands {
     }
     String push = quoted(tool.command("archive-push"));
     if ("y".equals(tool.repository().options().get("archive-async"))) {
-      // The spool path includes the repository's ID and the postmaster's PID, because an
-      // acknowledgment in the spool is valid only for one repository and one run of the server.
+      // pgBackRest records in its spool directory which files it has archived. Such a record is
+      // valid only for one repository and one run of the server, so the spool path includes the
+      // repository's ID and the postmaster's PID.
       String spool = new BackgroundPush(layout).spoolOption() + tool.repository().id();
       script
           .append(CHOOSE_MODE)

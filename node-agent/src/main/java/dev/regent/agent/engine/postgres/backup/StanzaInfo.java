@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * What {@code pgbackrest info --output=json} says about a stanza's current database.
+ * What {@code pgbackrest info --output=json} says about a stanza's current database. In
+ * pgBackRest's terms, each {@code stanza-upgrade}, as after a major upgrade, begins a new database
+ * with its own backups and WAL.
  *
  * @param systemId empty if the stanza does not exist
  * @param archiveId the directory of the database's WAL, such as {@code 17-1}

@@ -41,7 +41,10 @@ public final class HbaFile {
             : HbaText.open(addresses.all(), users));
   }
 
-  /** Returns whether the file has no rule that admits an excluded node (K6). */
+  /**
+   * Returns whether the file admits none of the nodes that {@code regent security exclude} has
+   * locked out (K6).
+   */
   public boolean rejectsExcluded() throws IOException {
     String text = text();
     return HbaText.isOpen(text)

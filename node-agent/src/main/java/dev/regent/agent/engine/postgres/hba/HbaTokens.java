@@ -34,7 +34,10 @@ final class HbaTokens {
       return value.toString();
     }
 
-    /** Returns whether the word refers to a file of names. */
+    /**
+     * Returns whether the word is an at sign followed by a file name, which stands for the names
+     * listed in that file.
+     */
     boolean isFile() {
       return raw.startsWith("@") && raw.length() > 1;
     }

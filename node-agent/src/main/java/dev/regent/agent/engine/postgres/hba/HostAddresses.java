@@ -77,7 +77,10 @@ public final class HostAddresses {
     }
   }
 
-  /** Returns the addresses of the data nodes that have not been excluded. */
+  /**
+   * Returns the addresses of the data nodes, except for those that {@code regent security exclude}
+   * has locked out.
+   */
   public Set<String> all() {
     List<Peer> excluded = peers.excluded();
     return addressesOf(hosts(peers.now().stream().filter(peer -> !excluded.contains(peer))));
