@@ -61,8 +61,9 @@ public final class Quote {
   }
 
   /**
-   * Returns the {@code host} and {@code port} of a libpq connection string. An ordinary host has no
-   * quotes, as in earlier releases: any change of {@code primary_conninfo} interrupts replication.
+   * Returns the {@code host} and {@code port} of a libpq connection string. An ordinary host is not
+   * quoted, so that the text equals what earlier releases of Regent wrote. Any change to the text
+   * of {@code primary_conninfo} would interrupt replication.
    */
   public static String hostAndPort(Endpoint endpoint) {
     String host = endpoint.host();

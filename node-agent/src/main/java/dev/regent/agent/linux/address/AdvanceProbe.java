@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs the {@link DuplicateAddressProbe} while PostgreSQL is still being promoted, so that clients
- * do not wait for it afterward. The result is used only if it is recent and found every address
+ * Checks that no other machine has the addresses that this one is about to take ({@link
+ * DuplicateAddressProbe}). It does so while PostgreSQL is still being promoted, so that clients do
+ * not wait for the check afterward. The result is used only if it is recent and found every address
  * free. This class is not thread-safe.
  */
 public final class AdvanceProbe {

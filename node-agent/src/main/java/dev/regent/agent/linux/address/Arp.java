@@ -7,7 +7,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Implements {@link Neighbours} for IPv4 with ARP.
+ * Uses ARP to find out whether another machine has an IPv4 address, and to announce that this
+ * machine has it.
  *
  * <p>See RFC 826 and RFC 5227. A probe has no sender address, and an announcement has the same
  * address as sender and target.
@@ -40,7 +41,10 @@ final class Arp implements Neighbours {
     socket.send(packet(REQUEST, NOBODY), RawSocket.everybody());
   }
 
-  /** Any packet from other hardware with this address as its sender reveals an owner. */
+  /**
+   * Any ARP packet that has this IP address as its sender, but another machine's hardware address,
+   * shows that the other machine has the IP address.
+   */
   @Override
   public Optional<String> owner(byte[] heard, int length) {
     boolean other =

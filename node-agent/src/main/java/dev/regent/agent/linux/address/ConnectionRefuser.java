@@ -39,7 +39,10 @@ final class ConnectionRefuser {
         : Optional.of(new ConnectionRefuser(device, address));
   }
 
-  /** Answers for as long as the condition holds, and then closes the socket. */
+  /**
+   * Answers each connection attempt with a TCP reset for as long as the condition holds, and then
+   * closes the socket.
+   */
   void run(BooleanSupplier isWanted) throws IOException {
     byte[] buffer = new byte[ResetFrame.HEADER_BYTES];
     try (socket) {

@@ -26,9 +26,9 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
   private static final String ALL = "all";
 
   /**
-   * The first rule, which rejects the role with which PgBouncer looks up passwords. PgBouncer would
-   * not ask PostgreSQL about a client that logs in as this role, and would take its password to be
-   * empty.
+   * The first rule, which rejects the role with which PgBouncer looks up passwords. Without this
+   * rule, PgBouncer would not ask PostgreSQL about a client that logs in as this role, and would
+   * take the role's password to be empty.
    */
   private static final String FIRST =
       "host all \"%s\" all reject\n".formatted(RolePasswords.POOLER_ROLE);
@@ -44,7 +44,10 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
     unenforceable = List.copyOf(unenforceable);
   }
 
-  /** Returns whether any rule admits clients ahead of the first rule that rejects all of them. */
+  /**
+   * Returns whether the rules may admit a client. Rules that follow {@code host all all all reject}
+   * do not count, because no client reaches them.
+   */
   public boolean admitsClients() {
     return text.lines()
         .takeWhile(rule -> !rule.equals(NOBODY.text()))
@@ -66,8 +69,8 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
         line.setLength(line.length() - 1);
         line.append(lines.get(++i));
       }
-      // A continued line with a comment is ambiguous: PostgreSQL 13 does not continue lines, so it
-      // reads the next line as a rule.
+      // A line that has a comment and ends with a backslash is ambiguous. PostgreSQL 13 reads the
+      // next line as a rule, whereas later versions take it as part of the comment.
       boolean ambiguous = i >= number && line.indexOf("#") >= 0;
       Optional<Rule> rule = ambiguous ? Optional.of(NOBODY) : translate(line.toString());
       rule.ifPresent(one -> text.append(one.text()).append('\n'));

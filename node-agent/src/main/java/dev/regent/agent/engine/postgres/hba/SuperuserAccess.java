@@ -14,7 +14,10 @@ public final class SuperuserAccess {
   private static final String REJECT = "reject";
   private static final Set<String> WITHOUT_PASSWORD = Set.of("peer", "ident", "trust");
 
-  /** The keywords that match the database {@code postgres}, and those that match any other. */
+  /**
+   * The words in a rule's database field that match a login of the role {@code postgres}: first
+   * those for the database {@code postgres}, then those for any other database.
+   */
   private static final List<Set<String>> DATABASES =
       List.of(Set.of("all", ROLE, "sameuser", "samerole"), Set.of("all"));
 
@@ -22,7 +25,8 @@ public final class SuperuserAccess {
 
   /**
    * Returns whether a login that the old rules allowed is refused by the new rules, or needs
-   * different credentials.
+   * different credentials. A change to peer, ident or trust does not count, because these methods
+   * need no password.
    */
   public static boolean isRemoved(String before, String after) {
     return DATABASES.stream()

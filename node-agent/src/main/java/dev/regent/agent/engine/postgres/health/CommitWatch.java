@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reports how long a primary's commits have been waiting, and why (Q12). It uses the session of the
- * {@link Observer}, which stays open when no other session can be opened. It sends no query to an
- * idle server.
+ * Reports how long a primary's commits have been waiting, and why (Q12). It uses the SQL session
+ * that the {@link Observer} keeps open for its probes, and so works even when the server admits no
+ * new session. It sends no query to an idle server.
  */
 final class CommitWatch {
   private static final Duration PACE = Duration.ofSeconds(1);
@@ -109,8 +109,8 @@ final class CommitWatch {
     if (primary.awaitsDisk()) {
       keys.add(DISK + flushed);
     }
-    // Compare with the time of the previous sample and not the current time, so that a long pause
-    // between two samples cannot hide a waiting commit.
+    // Measure the time from the last flush to the previous sample, and not to the current time. A
+    // flush is then always followed by a query, however long the pause between two samples is.
     if (!waits.waits().isEmpty() || sampledAt - flushedAt < AFTER_FLUSH.toNanos()) {
       String found = session.preparedRow(WAITING).getFirst();
       keys.addAll(found.isEmpty() ? List.of() : List.of(found.split(",")));

@@ -23,9 +23,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>If the kernel shows that the postmaster is waiting for connections, no probe is needed. If the
  * postmaster has not been seen in that state for a second, it is sent an SSLRequest every second,
  * which is the first message that {@code libpq} sends (see "Message Formats" in PostgreSQL's
- * manual). To answer, the postmaster must accept and fork, whatever its state and its number of
- * sessions. With {@code log_connections}, each probe adds a line to the log. The probe prefers the
- * Unix socket, so that a flood of clients is not mistaken for a hang.
+ * manual). An answer proves that the postmaster has accepted the connection and forked. It comes
+ * even if the server is still starting or has reached {@code max_connections}. With {@code
+ * log_connections}, each probe adds a line to the log. The probe prefers the Unix socket, because a
+ * flood of clients can fill the TCP port's queue, which would be mistaken for a hang.
  *
  * <p>This class never blocks. A separate thread probes, and a later health check reads the result.
  */

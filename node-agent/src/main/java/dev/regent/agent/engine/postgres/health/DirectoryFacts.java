@@ -16,7 +16,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a health check needs from the server's files. They are read only when they have changed. */
+/**
+ * What a health check needs from the server's files. The values are cached, so that a healthy
+ * server's files are read only when they may have changed.
+ */
 final class DirectoryFacts {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryFacts.class);
 

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a server whether its machine has what the databases need and replication does not copy:
- * extension libraries, locales, and the collation versions that indexes were built with.
+ * Asks a server whether its machine lacks something that the databases need. Replication does not
+ * copy these things: extension libraries, locales, and the collation versions that indexes were
+ * built with.
  */
 public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   private static final Logger LOG = LoggerFactory.getLogger(HostRequirements.class);

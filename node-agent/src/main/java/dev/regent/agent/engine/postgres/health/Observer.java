@@ -41,8 +41,8 @@ public final class Observer {
   private static final Logger LOG = LoggerFactory.getLogger(Observer.class);
 
   /**
-   * A query that fails within this time is assumed to have lost its session, and is retried. A
-   * later failure counts as a timeout.
+   * A query that fails within this time on an existing session is assumed to have lost that
+   * session, and is retried on a new one. A query that fails later is not retried.
    */
   private static final Duration QUICK = Duration.ofMillis(300);
 
@@ -108,8 +108,8 @@ public final class Observer {
   }
 
   /**
-   * Probes the server. An urgent probe skips the replication slots, the archiver and the waiting
-   * commits.
+   * Probes the server. A probe is {@code urgent} while clients wait for a role change. It then
+   * skips the replication slots, the archiver and the waiting commits.
    */
   public synchronized Observation observe(boolean urgent) {
     isUrgent = urgent;
@@ -130,7 +130,7 @@ public final class Observer {
     return new Observation(
         view,
         // Do not report the standby's promise to receive no more WAL (the cut) while a WAL receiver
-        // is about to connect (S2).
+        // is about to connect, because that receiver could still fetch more WAL (S2).
         markers.cut().filter(_ -> !connecting),
         markers.isIntact(),
         view.status().answers() && markers.isOpen(),
@@ -307,7 +307,11 @@ public final class Observer {
     exhausted = false;
   }
 
-  /** Returns the view after a failed check. Only silence makes the server unresponsive (R9). */
+  /**
+   * Returns the view after a failed check. An SQL error shows that the server is alive, so the view
+   * from its last answer is normally reused. Only a server that does not answer is reported as
+   * unresponsive (R9).
+   */
   private PostgresView failed(String state, Exception failure) {
     Optional<DataProcesses.Identity> postmaster = server.processes().postmaster();
     if (postmaster.isEmpty()) {
@@ -362,8 +366,8 @@ public final class Observer {
   }
 
   /**
-   * Returns the parts of a view whose change causes the markers in the data directory to be read
-   * again.
+   * Returns the parts of a view that are compared between probes. If one has changed, Regent's
+   * state files for the data directory ({@link DirectoryFacts.Markers}) are read again.
    */
   private static Shape shape(PostgresView view) {
     return new Shape(

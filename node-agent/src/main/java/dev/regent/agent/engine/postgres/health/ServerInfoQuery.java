@@ -10,7 +10,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Caches the server's {@link ServerInfo}, which a probe queries again once it is a second old. */
+/**
+ * Caches the facts about the server that monitoring tools ask for, such as its version and start
+ * time ({@link ServerInfo}). A probe queries them again once they are a second old.
+ */
 final class ServerInfoQuery {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final String QUERY =

@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Warns when a standby's machine lacks something that the databases need ({@link
- * HostRequirements}). Such a standby replicates like any other, so clients would only find out
- * after its promotion.
+ * Warns when a standby's machine lacks something that the databases need: a library, a locale or a
+ * collation version ({@link HostRequirements}), or free disk space. Such a standby replicates like
+ * any other, so clients would only find out after its promotion.
  *
  * <p>The check has its own thread and sessions, so no probe waits for it.
  */
@@ -36,8 +36,8 @@ public final class StandbyReadiness {
   private long lastRound;
 
   /**
-   * What this machine lacked for the databases at the last full check. Free space is checked more
-   * often.
+   * The libraries, locales and collation versions that this machine lacked when the databases were
+   * last checked. The result is kept for the more frequent checks of free space alone.
    */
   private volatile List<Finding> ofDatabases = List.of();
 
@@ -103,8 +103,8 @@ public final class StandbyReadiness {
   }
 
   /**
-   * Returns what this machine lacks. A collation version is not reported if the primary has the
-   * same one, because a promotion would make nothing worse.
+   * Returns what this machine lacks. A wrong collation version is not reported if the primary has
+   * the same wrong version, because a promotion would make nothing worse.
    */
   private List<Finding> missing(Consumer<JobFailed> unchecked) throws JobFailed, IOException {
     List<Finding> found =

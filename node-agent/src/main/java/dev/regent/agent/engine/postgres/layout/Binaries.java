@@ -11,13 +11,16 @@ import java.util.Set;
 import java.util.stream.Gatherers;
 
 /**
- * The directory of the server's binaries. An upgrade changes it while the daemon runs. Thread-safe.
+ * The directory of the server's binaries. It normally comes from the setting {@code bin-directory}.
+ * An upgrade changes it while the daemon runs, and records the new directory in a file beside the
+ * data directory, for later daemons. This class is thread-safe.
  */
 public final class Binaries {
   /**
-   * Takes the place of the {@code bin-directory} value when a directory is recorded only because
-   * older backups need its binaries (see {@link #entries}). It equals no real value of that
-   * setting, so a daemon never starts with those binaries.
+   * Marks a recorded directory that is kept only because older backups need its binaries. It is
+   * written in the line that otherwise holds the value of {@code bin-directory} (see {@link
+   * #entries}). It equals no real value of that setting, so a daemon never starts with those
+   * binaries.
    */
   private static final String SUPERSEDED = "superseded";
 

@@ -37,6 +37,8 @@ public final class DataLocation {
   /**
    * Says which volume is not mounted, if that is why the data directory, a tablespace or the WAL
    * directory is missing.
+   *
+   * @param note the file that records which volume last held the data directory
    */
   public static Optional<String> missingVolume(LocalPostgres postgres, Path note)
       throws IOException {
@@ -55,8 +57,9 @@ public final class DataLocation {
   }
 
   /**
-   * Returns the settings with the effective data directory. A database that already lies directly
-   * in a mount point stays there, and causes a warning.
+   * Returns the settings with the effective data directory, which is a subdirectory if the
+   * configured one is a mount point. If the mount point itself already holds a data directory, the
+   * data stays there, and Regent warns about it.
    */
   public static LocalPostgres of(LocalPostgres postgres) throws IOException {
     Path data = Path.of(postgres.dataDirectory());

@@ -16,8 +16,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   public static final String SIGNAL = "standby.signal";
 
   /**
-   * Names the directories beside the data directory that hold restored tablespaces for which no
-   * location was given.
+   * The name suffix of the directories beside the data directory that hold restored tablespaces for
+   * which no location was given.
    */
   public static final String TABLESPACES = "spaces";
 
@@ -88,14 +88,17 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return RelocatedDirectories.end(files, data);
   }
 
-  /** A directory that is renamed to or from {@link #place}, and so lies on the same volume. */
+  /**
+   * Returns a path beside {@link #place}, for a directory that will replace the data directory or
+   * that the data directory is renamed to. It lies on the same volume, as a rename requires.
+   */
   public Path sibling(String suffix) throws IOException {
     return beside(place(), suffix);
   }
 
   /**
-   * Returns {@link #place} and the link to it, if any. Older {@link #sibling} directories may lie
-   * beside the link.
+   * Returns {@link #place} and, if the configured data directory is a link, that link. A search for
+   * {@link #sibling} directories must look beside both, because older ones may lie beside the link.
    */
   public List<Path> places() throws IOException {
     return Stream.of(place(), data).distinct().toList();
@@ -211,8 +214,8 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * Records the configuration that the server was started with before Regent. It lies beside the
-   * data directory, so that it survives a new copy.
+   * Records the configuration that the server was started with before Regent took it over. The file
+   * lies beside the data directory, so that it survives when a new copy replaces that directory.
    */
   public Path startedBefore() {
     return note("started_before");
@@ -223,7 +226,10 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return note("archived");
   }
 
-  /** Names the directory in which this node keeps unarchived WAL, while there is one (D3). */
+  /**
+   * Holds the path of the directory in which this node keeps unarchived WAL (D3). The file exists
+   * only as long as that directory does.
+   */
   public Path unarchivedNote() {
     return note("unarchived_in");
   }
@@ -234,8 +240,9 @@ public record Layout(Path data, Path run, PostgresFiles files) {
   }
 
   /**
-   * Returns the suffix that, appended to another node's data directory, gives the path of the same
-   * file on that node.
+   * Returns what a state file's path adds to the path of the data directory, such as {@code
+   * .regent_slots}. Appending it to another node's data directory gives the path of the same file
+   * on that node.
    */
   public String suffixOf(Path note) {
     return note.toString().substring(data.toString().length());
@@ -246,7 +253,9 @@ public record Layout(Path data, Path run, PostgresFiles files) {
     return run.resolve("archive.conf");
   }
 
-  /** Holds the settings that protect a nearly full volume, while there are any (F4, F6). */
+  /**
+   * Holds the settings that protect a nearly full volume, for as long as they are needed (F4, F6).
+   */
   public Path spaceSettings() {
     return run.resolve("space.conf");
   }

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The tablespaces and WAL directories to which a node's data directories link: the live one, its
- * copies, and those that it has replaced. Several of them can link to the same location.
+ * The tablespaces and WAL directories to which a node's data directories link. A node can have
+ * several data directories: the live one, copies of it, and old ones that were replaced. Several of
+ * them can link to the same location.
  */
 public record LinkedDirectories(Layout layout) {
   /**
@@ -92,7 +93,8 @@ public record LinkedDirectories(Layout layout) {
 
   /**
    * Deletes a data directory that is not the live one, with its tablespaces and its WAL. Files that
-   * another data directory uses are kept, and so is a directory that the operator has created.
+   * another data directory uses are kept. A tablespace or WAL location that the operator has
+   * created loses this data directory's files, but is not deleted itself.
    */
   public void deleteWith(Path directory) throws IOException {
     Optional<String> mount = RelocatedDirectories.mountIn(files(), directory);

@@ -22,7 +22,8 @@ public final class OtherDataNodes {
    * The current list of peers.
    *
    * @param isCertain whether the list comes from the ledger and not from this node's configuration
-   *     file. Only then may resources that are kept for unlisted nodes be dropped.
+   *     file. Only then may Regent drop what it keeps for a node that is not listed, such as its
+   *     replication slot.
    */
   record Known(List<Peer> peers, boolean isCertain) {}
 
@@ -35,12 +36,15 @@ public final class OtherDataNodes {
     return known.peers();
   }
 
-  /** Sets the test for nodes that have been excluded (K6). It must not block. */
+  /**
+   * Sets the test for excluded nodes, which are those whose keys an operator has revoked (K6). The
+   * test must not block.
+   */
   public void excludeIf(Predicate<NodeId> test) {
     isExcluded = test;
   }
 
-  /** Returns those of {@link #now} that have been excluded. */
+  /** Returns those of {@link #now} whose keys an operator has revoked. */
   public List<Peer> excluded() {
     return now().stream().filter(peer -> isExcluded.test(peer.node())).toList();
   }

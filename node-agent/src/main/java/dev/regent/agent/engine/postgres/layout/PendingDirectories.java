@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * The directories for the tablespaces and the WAL of an unfinished base backup or restore. They are
- * listed in the file {@code note}, because the work may be interrupted before the new data
- * directory links to them.
+ * listed in the file {@code note}, so that they can be found and deleted if the work is interrupted
+ * before the new data directory links to them.
  */
 public record PendingDirectories(Layout layout, Path note) {
   /**

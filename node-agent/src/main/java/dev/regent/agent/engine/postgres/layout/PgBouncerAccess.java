@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param password the password of the role {@code regent_pgbouncer}, which is the same at all
  *     instances
- * @param problem why the configured instances are left out, if they are
+ * @param problem why {@code all} is empty although instances are configured, such as a missing
+ *     password file
  */
 public record PgBouncerAccess(List<PgBouncer> all, String password, Optional<String> problem) {
   /** The value for a server without PgBouncer. */

@@ -185,8 +185,8 @@ public record PostgresSettings(
   }
 
   /**
-   * Returns the prefix that runs a command as the server's user, and in its container if it has
-   * one. It is for commands that Regent runs on the operator's behalf.
+   * Returns the prefix that runs a command as the server's user, and in the server's container if
+   * it has one, as an operator would do from a shell.
    */
   public List<String> byHand() throws IOException {
     return container.isPresent() ? container.get().exec() : account().detachedPrefix();

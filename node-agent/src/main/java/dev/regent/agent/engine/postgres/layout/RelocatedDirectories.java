@@ -65,8 +65,9 @@ public final class RelocatedDirectories {
   }
 
   /**
-   * Returns the base path for naming a replacement of a linked directory: the link's target without
-   * any suffix that Regent added. If the target is a mount point, the path lies inside it.
+   * Returns the path after which a replacement for a link's target is named: the target itself,
+   * without any {@code .regent_} suffix. If the target is a mount point, the returned path lies
+   * inside the target, so that the replacement is on the same volume.
    */
   public static Path origin(PostgresFiles files, Path link) throws IOException {
     String name = String.valueOf(end(files, link).getFileName());

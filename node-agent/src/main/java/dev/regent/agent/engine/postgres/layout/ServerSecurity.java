@@ -52,7 +52,10 @@ public record ServerSecurity(
     return Files.readString(kept);
   }
 
-  /** Issues the server's certificate unless the signing authority has done so already. */
+  /**
+   * Issues the server's certificate, unless the current certificate authority has already issued
+   * one for the same names.
+   */
   public void requireCurrentCertificate() throws IOException {
     authority().issueForEver(state.resolve(CERTIFICATE), allNames());
   }
@@ -90,8 +93,8 @@ public record ServerSecurity(
   }
 
   /**
-   * Issues a new certificate if the present one is valid from a date before 1970, and returns
-   * whether it did.
+   * Issues a new certificate if the present one is valid from a date before 1970, which some
+   * clients reject. Returns whether it did.
    */
   public boolean correctCertificate() {
     try {
@@ -115,7 +118,10 @@ public record ServerSecurity(
     return Files.exists(kept) ? Optional.of(Files.readString(kept)) : Optional.empty();
   }
 
-  /** Returns the authority that signs. */
+  /**
+   * Returns the certificate authority that signs new certificates. During a rotation, a second one
+   * is trusted too.
+   */
   public Authority authority() {
     return authorities.current();
   }

@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The processes of the data directory, by the same definition as the guard uses (V4). */
+/**
+ * The processes of the data directory. These are the processes whose working directory it is, and
+ * that belong to PostgreSQL's user or are children of this process. The guard uses the same
+ * definition (V4).
+ */
 public record DataProcesses(Layout layout) {
   /**
    * Matches titles like {@code postgres: startup recovering 0000...}, with or without a {@code
@@ -138,8 +142,9 @@ public record DataProcesses(Layout layout) {
   }
 
   /**
-   * Returns the {@link ProcessUsage} of the startup process, or empty if there is none. It shows
-   * progress even before the server answers, and during the replay of a single record.
+   * Returns a number that rises with the CPU time and disk traffic of the startup process ({@link
+   * ProcessUsage}), or empty if there is no such process. It shows progress even before the server
+   * answers, and during the replay of a single record.
    */
   public Optional<Long> recoveryWork() {
     return startupProcesses().map(ProcessUsage::of).max(Long::compare);

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Detects the exit of the postmaster and of the WAL receiver immediately, using a pidfd. The
- * postmaster's exit leads to a failover, and the WAL receiver's exit shows that a primary has sent
- * the last of its WAL.
+ * postmaster's exit can lead to a failover. The WAL receiver's exit matters in a switchover, where
+ * it shows that the old primary has sent the last of its WAL.
  *
  * <p>Each watched process has its own platform thread, because poll(2) would pin the carrier of a
  * virtual thread.
@@ -22,7 +22,10 @@ public final class ProcessExitWatch {
     this.died = died;
   }
 
-  /** Watches this postmaster unless it is already watched. Called for each new session. */
+  /**
+   * Watches this postmaster unless it is already watched. Called whenever the probes begin to use a
+   * new SQL session.
+   */
   public void postmaster(DataProcesses.Identity found) {
     if (!postmaster.equals(Optional.of(found))) {
       postmaster = Optional.of(found);

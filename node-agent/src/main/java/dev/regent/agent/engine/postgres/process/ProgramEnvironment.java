@@ -20,8 +20,9 @@ public final class ProgramEnvironment {
       "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   /**
-   * The variables that are not passed on: those that would redirect libpq or PostgreSQL, the locale
-   * (Regent parses their messages), and those that systemd or a shell sets for the daemon alone.
+   * The variables that are not passed on: those that would redirect libpq or PostgreSQL, those that
+   * set the locale (Regent parses the programs' messages), and those that systemd or a shell sets
+   * for the daemon alone.
    */
   private static final Pattern OWN =
       Pattern.compile(

@@ -7,10 +7,11 @@ import java.util.stream.Collectors;
 /**
  * The options with which Regent and the programs that it starts connect to PostgreSQL.
  *
- * <p>A connection's options override the settings of the server, of the role and of the database,
- * whose owner need not be a superuser. These options fix the settings that can refuse or end a
- * session, or change what Regent's statements mean. Settings that affect only speed stay as they
- * are. If a caller appends an option of the same name, that one applies.
+ * <p>A database's owner, who need not be a superuser, can change the settings of all sessions in
+ * that database. A connection's options override such settings, and those of the server and the
+ * role. Regent therefore sends its own value for each setting that can refuse or end a session, or
+ * change what Regent's statements mean. Settings that affect only speed stay as they are. If a
+ * caller appends an option of the same name, the caller's value applies.
  *
  * <p>The options for one major version are valid in all later ones, because pg_upgrade uses them
  * for both of its servers.
@@ -65,7 +66,8 @@ public final class SessionOptions {
 
   /**
    * Returns the settings, as {@code name=value}, that keep a session running whatever a database's
-   * owner has set. A session that cannot take options needs them stored for its role.
+   * owner has set. For a session to which Regent cannot pass options, the caller must store these
+   * settings with ALTER ROLE.
    */
   public static List<String> pinned(int major) {
     return PINNED.stream().filter(pin -> pin.since() <= major).map(Pin::setting).toList();

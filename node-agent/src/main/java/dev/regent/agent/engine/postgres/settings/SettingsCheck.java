@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns about settings that break one of Regent's guarantees, or would keep the server from
  * starting. It checks this node's configuration, ALTER SYSTEM, edited files, and the settings of
- * roles and databases.
+ * roles and databases. It also undoes an ALTER SYSTEM of a setting that only Regent may set.
  */
 public final class SettingsCheck implements PeriodicChecks.Check {
   private static final Logger LOG = LoggerFactory.getLogger(SettingsCheck.class);
@@ -74,7 +74,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
     try {
       run(server.sql());
     } catch (JobFailed failed) {
-      // The job still succeeds, because repeating it would hold up the node's other jobs.
+      // Do not fail the job that asked for the reload, because repeating that job would hold up the
+      // node's other jobs.
       LOG.warn("The reloaded settings were not checked: {}", failed.getMessage());
     }
   }
@@ -104,8 +105,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns the problem with a setting, if any. A weak {@code synchronous_commit} is skipped,
-   * because {@link AsynchronousCommits} reports it.
+   * Returns the problem with a setting, if any. A {@code synchronous_commit} that does not wait for
+   * a standby's flush is skipped, because {@link AsynchronousCommits} reports it.
    */
   private Optional<String> judge(String name, String value, String place) {
     if (name.equalsIgnoreCase("synchronous_commit") && AsynchronousCommits.isWeak(value)) {
@@ -115,8 +116,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Checks the configuration files. Only the last line for each setting counts, and Regent's own
-   * files are exempt.
+   * Checks the configuration files, and resets the settings that only Regent may set. Only the last
+   * line for each setting counts, and Regent's own files are exempt.
    */
   private List<String> inFiles(SqlSession session) throws JobFailed {
     Map<String, List<String>> last = new TreeMap<>();
@@ -146,8 +147,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
 
   /**
    * Distinguishes an invalid value from one that is waiting for a restart, for which PostgreSQL
-   * reports the same error. String settings never count as invalid, because such a value may be
-   * invalid only in this session's database.
+   * reports the same error. String settings never count as invalid, because a string that this
+   * session's database rejects may be valid in other databases.
    */
   private static boolean isInvalid(SqlSession session, String name) throws JobFailed {
     return session.isTrue(
@@ -157,8 +158,8 @@ public final class SettingsCheck implements PeriodicChecks.Check {
   }
 
   /**
-   * Resets a setting that Regent owns. Only postgresql.auto.conf is read after the files in the run
-   * directory, so an override must have come from ALTER SYSTEM.
+   * Resets a setting if only Regent may set it. Regent's own files are in the run directory, and
+   * only postgresql.auto.conf is read after them, so an override must have come from ALTER SYSTEM.
    */
   private static void takeAway(SqlSession session, String name) throws JobFailed {
     if (ServerParameters.isOwned(name)) {

@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 
 /**
  * Validates proposed settings with the binaries and views of this node's PostgreSQL (M14, M16). The
- * settings in force do not change. Only new libraries and {@code pg_hba.conf} rules need a running
- * server, so a setting that keeps the server from starting can still be reverted.
+ * settings in force do not change. The validation needs a running server only for new libraries and
+ * {@code pg_hba.conf} rules, so a setting that keeps the server from starting can still be
+ * reverted.
  */
 public record SettingsValidator(ServerContext server, HbaReloader rules) {
   private static final List<String> LIBRARIES =
@@ -89,8 +90,9 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
   }
 
   /**
-   * Returns a problem if {@code next} is lower than the present value of one of the {@link
-   * RecoveryMinimums}. Every start begins in recovery, which would reject the lower value (M15).
+   * Returns a problem if {@code next} would lower a setting that must not be lower during recovery
+   * than when the WAL was written, such as max_connections ({@link RecoveryMinimums}). Every start
+   * begins in recovery, which would reject the lower value (M15).
    */
   private Optional<String> lowers(String name, long next) {
     try (SqlSession session = server.sessions().beside()) {

@@ -57,8 +57,9 @@ public final class SharedSettings implements PeriodicChecks.Check {
   }
 
   /**
-   * Returns the reasons to refuse settings without letting PostgreSQL validate them. This check
-   * must come first, because the validation loads the files that the settings name.
+   * Returns the reasons for refusing these settings that can be found without PostgreSQL. This
+   * check must come before PostgreSQL validates the settings, because that validation loads the
+   * files that they name.
    */
   public List<String> refusals(ServerSettings settings) {
     if (signed.filter(one -> !one.isSigned(settings)).isPresent()) {
@@ -145,7 +146,8 @@ public final class SharedSettings implements PeriodicChecks.Check {
             .writeIfDifferent(layout.sharedSettings(), text(known(settings, Versions.of(layout))));
     needsReload |= server.config().writeSettings(Versions.of(layout));
     if (writeRules(settings.accessRules())) {
-      // Every data node validated these rules before they were committed.
+      // Record the rules as the last ones that PostgreSQL accepted, without another test, because
+      // every data node validated them before they were committed to the ledger.
       server.config().access().keep(server.config().access().written());
       needsReload |= server.config().access().refresh();
     }

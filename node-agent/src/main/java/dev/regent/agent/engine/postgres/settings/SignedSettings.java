@@ -59,9 +59,9 @@ public final class SignedSettings {
   }
 
   /**
-   * Renames the stored settings' files, so that they are no longer used. Without a certificate
-   * authority, settings are changed without signatures, so the stored ones must not take effect
-   * again later.
+   * Renames the stored settings' files, so that they are no longer used. Called on a node without a
+   * certificate authority. Changes on such a node are not signed and not stored here, so the files
+   * become outdated, and must not take effect if the cluster is secured again.
    */
   public static void setAside(Path state) throws IOException {
     try (DirectoryStream<Path> kept = Files.newDirectoryStream(state, FILE + "*.json")) {
@@ -71,7 +71,12 @@ public final class SignedSettings {
     }
   }
 
-  /** The content that is signed and stored. {@code rules} has at most one element. */
+  /**
+   * The content that is signed and stored.
+   *
+   * @param number the sequence number, which is higher for newer settings
+   * @param rules the text of the {@code pg_hba.conf} rules, as a list of at most one element
+   */
   record Content(
       String database, long number, SortedMap<String, String> parameters, List<String> rules) {
     ServerSettings settings() {
@@ -114,7 +119,10 @@ public final class SignedSettings {
         settings.accessRules().stream().toList());
   }
 
-  /** Returns whether a data node has signed the settings, even if only for a dry run. */
+  /**
+   * Returns whether a data node has signed the settings. This includes the signature of a dry run,
+   * whose sequence number is 0, so that the settings can be validated but never take effect.
+   */
   boolean isSigned(ServerSettings settings) {
     return settings
         .signature()
@@ -170,8 +178,9 @@ public final class SignedSettings {
    * Applies an administrator's change to the settings in force on this node, and signs the result.
    * Unsigned settings from the ledger are never used as the basis.
    *
-   * @param now the current time, which makes the signature's sequence number differ from that of an
-   *     earlier, refused change; empty for a dry run
+   * @param now the current time, or empty for a dry run. The sequence number is derived from it, so
+   *     that this change does not get the same number as an earlier one that was signed and then
+   *     refused.
    * @throws IOException if this node does not know which settings are in force
    */
   public synchronized Command.Signed sign(
@@ -194,7 +203,10 @@ public final class SignedSettings {
     return security.state().resolve(FILE + authority.key().digest().hex() + ".json");
   }
 
-  /** Returns the commands that replace the old authority's signatures with the current one's. */
+  /**
+   * Returns the commands that sign the webhooks and the settings again with the current certificate
+   * authority, after a rotation has replaced the authority that signed them.
+   */
   public List<Command> signAgain(DatabaseState state, String by) throws IOException {
     Authority current = security.authority();
     List<Command> commands = new ArrayList<>();

@@ -84,8 +84,8 @@ record StartRequirements(TrialSettings trial, Set<String> changed) {
     try (SqlSession session = trial.server().sessions().beside()) {
       return FlushPosition.segmentBytes(session) >> MEGABYTE;
     } catch (JobFailed down) {
-      // Assume the usual size and do not fail, because the change may be the one that lets this
-      // server start again.
+      // The server does not answer. Assume the usual size and do not fail, because the change may
+      // be the one that lets this server start again.
       return USUAL_SEGMENT_MEGABYTES;
     }
   }

@@ -11,18 +11,22 @@ import java.util.TreeMap;
  */
 public enum Isolation {
   /**
-   * A copy that is restored from a backup and is still in recovery. A hot standby cannot lower
-   * {@code max_worker_processes}, so background workers stay enabled. Job schedulers start only
-   * when recovery ends, however, and this server exits at that point (B1).
+   * A copy that is restored from a backup and is still in recovery. Background workers cannot be
+   * disabled, because a hot standby cannot lower {@code max_worker_processes}. Job schedulers still
+   * do not run: they start only when recovery ends, and this server is configured to exit at that
+   * point (B1).
    */
   INSPECTION,
   /** A restored copy that ends its recovery, to be tested or to become the live database. */
   PROMOTION,
-  /** A temporary server of {@code pg_upgrade} or of its rehearsal. */
+  /**
+   * A temporary server of {@code pg_upgrade}, either in the real upgrade or in its trial run on a
+   * copy of the schema.
+   */
   REHEARSAL,
   /**
    * The second server of an online upgrade, which runs the major version that clients are not
-   * using. Only its subscriptions run, and no preloaded libraries (U6).
+   * using. Its subscriptions run, but it preloads no libraries (U6).
    */
   ONLINE_COPY;
 
@@ -51,9 +55,9 @@ public enum Isolation {
 
   private Map<String, String> ofPurpose() {
     return switch (this) {
-      // Calling pg_wal_replay_resume() at the target would promote the copy. The
-      // recovery_end_command prevents that, because an exit status above 125 is fatal to the
-      // server.
+      // If a client called pg_wal_replay_resume() at the recovery target, the copy would be
+      // promoted. The recovery_end_command prevents that, because an exit status above 125 is fatal
+      // to the server.
       case INSPECTION ->
           Map.of(
               "archive_mode", "off",

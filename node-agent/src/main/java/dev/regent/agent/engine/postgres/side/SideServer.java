@@ -39,7 +39,7 @@ public final class SideServer {
     this.server = server;
   }
 
-  /** Returns the preferred port if it is free, and any free port otherwise or for 0. */
+  /** Returns the preferred port if it is free. If it is taken or is 0, returns any free port. */
   public static int freePort(int preferred) throws IOException {
     try (ServerSocket probe = new ServerSocket(preferred)) {
       return probe.getLocalPort();
@@ -139,8 +139,8 @@ public final class SideServer {
 
   /** Returns what the log says about why the server has exited since its last start. */
   public String lastErrors() throws IOException {
-    // Read one more byte, the preceding line break, so that readTail sees that the first entry is
-    // complete.
+    // Include the line break that precedes this start's output. Without it, readTail would take the
+    // first log entry to be cut off, and leave it out.
     long written = server.files().size(log()) - logStart + 1;
     return server
         .files()

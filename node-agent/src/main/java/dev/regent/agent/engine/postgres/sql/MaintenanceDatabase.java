@@ -23,7 +23,7 @@ public final class MaintenanceDatabase {
   /**
    * Selects the first database of {@link #ALL} that accepts connections, or null. A connection
    * limit of -2, which an interrupted DROP DATABASE leaves, disqualifies a database. So does the
-   * limit 0, which keeps the poolers out.
+   * limit 0, because the poolers must connect to this database to look up passwords.
    */
   public static final Sql PREFERRED =
       Sql.of(
@@ -33,7 +33,10 @@ public final class MaintenanceDatabase {
           Sql.array(ALL),
           Sql.array(ALL));
 
-  /** The SQLSTATEs which mean that the database does not exist, or is closed or invalid. */
+  /**
+   * The SQLSTATEs which mean that the database does not exist, does not allow connections, or is
+   * invalid.
+   */
   private static final Set<String> UNUSABLE = Set.of("3D000", "55000");
 
   private MaintenanceDatabase() {}

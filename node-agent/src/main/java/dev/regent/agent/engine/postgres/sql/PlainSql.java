@@ -59,15 +59,16 @@ public record PlainSql(Path programs, List<String> prefix, String socket, int po
   }
 
   /**
-   * Runs a query about pg_settings. It connects without the {@link SessionOptions}, which would
-   * hide some of the server's values.
+   * Runs a query about pg_settings. It connects without Regent's usual connection options ({@link
+   * SessionOptions}), because they override some settings and would hide the server's own values.
    */
   public List<List<String>> settings(@CompileTimeConstant String query) throws IOException {
     return rowsIn(run(Sql.of(query), ""));
   }
 
   private static List<List<String>> rowsIn(String output) {
-    // Each row ends with a zero byte. Warnings from the login come before the start mark.
+    // Each row ends with a zero byte. Skip everything up to START, which psql echoes after the
+    // login, because the login may have printed warnings.
     List<String> rows =
         List.of(output.substring(output.indexOf(START) + START.length()).split("\0", -1));
     return rows.subList(0, rows.size() - 1).stream()

@@ -12,8 +12,9 @@ import java.util.regex.Pattern;
 import org.postgresql.util.PasswordUtil;
 
 /**
- * Defines Regent's three roles. Restoring another cluster's roles or rotating passwords can change
- * them; the password files say what is correct.
+ * Defines Regent's three roles: its superuser, the replication role and the role for pg_rewind.
+ * They can become outdated when another cluster's roles are restored or passwords are rotated. The
+ * correct passwords are those in {@code secrets}, which come from the password files.
  */
 public record Roles(RolePasswords secrets) {
   private static final List<Sql> REWIND_FUNCTIONS =
@@ -98,8 +99,9 @@ public record Roles(RolePasswords secrets) {
   }
 
   /**
-   * Grants what pg_rewind needs on its source, if any of it is missing. Hardening guides revoke
-   * access to the database from PUBLIC, and pg_rewind 13 also creates a temporary table.
+   * Grants what pg_rewind needs on its source, if any of it is missing. That includes CONNECT on
+   * the database, which hardening guides revoke from PUBLIC, and TEMPORARY, because pg_rewind 13
+   * creates a temporary table.
    */
   public static void allowRewind(SqlSession primary) throws JobFailed {
     boolean lacking =

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives Regent and its standbys precedence when other clients have used up {@code max_wal_senders}.
- * PostgreSQL cannot reserve WAL senders for a role, so the newest of the others are disconnected.
- * Base backups go last, because they cannot resume.
+ * PostgreSQL cannot reserve WAL senders for a role, so the newest of the other clients are
+ * disconnected. Base backups are disconnected last, because they cannot resume.
  */
 public final class WalSenderLimit {
   private static final Logger LOG = LoggerFactory.getLogger(WalSenderLimit.class);

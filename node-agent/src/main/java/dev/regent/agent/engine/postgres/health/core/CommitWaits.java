@@ -11,10 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Distinguishes stalled commits from a busy server, on which some commit is always waiting (Q12).
- * PostgreSQL does not record when a wait began, so the waits are tracked from sample to sample.
+ * Distinguishes stalled commits from a busy server, on which some commit is always waiting (Q12). A
+ * warning begins when a single commit has waited for {@link #TOLERATED}. PostgreSQL does not record
+ * when a wait began, so the waits are tracked from sample to sample.
  *
- * @param waits the waits of the last sample, each by a key that no later wait reuses
+ * @param waits the waits of the last sample, each under a key that no later wait reuses
  * @param longest the time since the oldest of those waits was first seen
  * @param worst the longest wait since the warning began, or nothing while there is no warning
  */
