@@ -15,16 +15,23 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes JSON objects to the logger {@code audit}, at a bounded rate (C6).
  *
- * <p>Each kind of caller has an instance of its own, so a flood from one kind cannot displace the
- * records of another. No method waits for a disk.
+ * <p>Each kind of caller, such as operators or unauthenticated clients, has its own instance of
+ * this class, so a flood of requests from one kind cannot displace the records of another. No
+ * method waits for a disk.
  */
 public final class AuditLog {
   private static final Duration PERIOD = Duration.ofMinutes(1);
   private static final int MAX_VALUE_CHARACTERS = 200;
 
-  /** The number of records that are written in a minute, in all and from one source. */
+  /**
+   * The most records that are written in a minute: in total, and for one source, such as a client's
+   * IP address.
+   */
   public record Limit(int all, int ofOneSource) {
-    /** The limit for readers and unauthenticated callers, which can change nothing. */
+    /**
+     * The limit for callers that can change nothing: those with the role reader, and
+     * unauthenticated ones.
+     */
     public static final Limit LOW = new Limit(120, 20);
 
     /**

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code GET /api/v1/cells}, the overview of this cluster and the configured other clusters.
- * It fetches the metrics of all their nodes in parallel, and reuses the result for all requests
- * within {@link #KEPT}.
+ * Serves {@code GET /api/v1/cells}, the overview of this cluster and of the other clusters that the
+ * configuration lists. It fetches the metrics of all their nodes in parallel, and reuses the result
+ * for all requests within {@link #KEPT}.
  */
 final class ClustersRoute {
   static final List<String> PATH = List.of("api", "v1", "cells");

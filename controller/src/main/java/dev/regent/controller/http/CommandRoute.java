@@ -59,8 +59,9 @@ final class CommandRoute {
   /**
    * The body of a 200 for a dry run, with the text that the history would show.
    *
-   * @param zoneEffect for a change of the members, how it affects which zones the cluster could
-   *     lose and still recover by itself (Z4)
+   * @param zoneEffect for a command that adds or removes a node, or changes a node's vote or zone:
+   *     how that would change the set of zones whose loss the cluster can recover from by itself
+   *     (Z4)
    */
   record PossibleView(
       boolean possible,

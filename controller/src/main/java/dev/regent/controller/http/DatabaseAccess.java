@@ -49,12 +49,18 @@ public interface DatabaseAccess {
   /** Facts about the local PostgreSQL server; empty on a witness, and while they are unknown. */
   Optional<ServerInfo> serverInfo(DatabaseName database);
 
-  /** This node's part in the backups; empty on a witness. */
+  /**
+   * Returns the object through which this node lists backups and checks a backup repository, or
+   * nothing on a witness.
+   */
   default Optional<BackupAccess> backups(DatabaseName database) {
     return Optional.empty();
   }
 
-  /** This node's part in an upgrade of PostgreSQL; empty on a witness. */
+  /**
+   * Returns the object through which this node checks and prepares a major upgrade of PostgreSQL,
+   * or nothing on a witness.
+   */
   default Optional<UpgradeAccess> upgrades(DatabaseName database) {
     return Optional.empty();
   }
@@ -90,10 +96,16 @@ public interface DatabaseAccess {
    */
   History history(DatabaseName database);
 
-  /** Returns this node's steps in recent changes of the primary, oldest first. */
+  /**
+   * Returns the steps that this node reached in recent failovers and switchovers, with their times,
+   * oldest first.
+   */
   List<Milestones.Reached> milestones(DatabaseName database);
 
-  /** Returns what this node has measured. */
+  /**
+   * Returns this node's measurements for the metrics, such as the durations of journal writes and
+   * lease renewals.
+   */
   VoterMetrics measures(DatabaseName database);
 
   /** Returns the current time on the clock of {@link #view} and {@link #localReport}. */

@@ -176,7 +176,10 @@ final class DatabaseRoutes {
             .orElseGet(() -> down(access, database)));
   }
 
-  /** Returns this node's own milestones, which are available even while its voter is down. */
+  /**
+   * Returns the steps that this node reached in recent failovers and switchovers, with their times.
+   * They are available even while the node's voter is down.
+   */
   private CompletionStage<HttpResponse> milestones(DatabaseName database) {
     return done(Reply.json(200, MilestonesView.of(database, self(), access.milestones(database))));
   }

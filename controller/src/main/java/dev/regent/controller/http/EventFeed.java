@@ -21,10 +21,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * The server-sent events of one client: each new history entry, and the status in between. The feed
- * checks for new entries once in every {@link #BEAT}. A client that reconnects names the last entry
- * it saw, and misses none of the last {@value HistoryQueries#MAX_ENTRIES} that this node has
- * stored.
+ * The server-sent events of one client: each new history entry, and the cluster's status at regular
+ * intervals. The feed checks for new entries once in every {@link #BEAT}. A client that reconnects
+ * names the last entry it saw, and is sent the entries that it has missed, as far as they are among
+ * the last {@value HistoryQueries#MAX_ENTRIES} that this node has stored.
  *
  * <p>One thread at a time serves a client. Events are produced only when the client has taken the
  * previous ones, so a slow client gets fewer status events and nothing piles up.

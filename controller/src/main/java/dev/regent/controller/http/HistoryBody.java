@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Streams the JSON of a {@link HistoryView}. The next page is read only when the client has taken
- * the last one, so a request for 1,000 entries holds no more memory than one for 50.
+ * Streams the JSON of a {@link HistoryView}. The entries are read from the journal a page at a
+ * time, and the next page only when the client has taken the previous one. A request for 1,000
+ * entries therefore holds no more memory than one for 50.
  */
 final class HistoryBody {
   private static final ByteString COMMA = ByteString.fromString(",");

@@ -40,11 +40,11 @@ public sealed interface HttpAuthenticator {
   record Plain(Endpoint commands) implements HttpAuthenticator {}
 
   /**
-   * The HTTPS port of a secured cluster. A caller presents a node's key, which root can read on
-   * that machine, or a token or a client certificate.
+   * The HTTPS port of a secured cluster. A caller authenticates with an API token, a client
+   * certificate, or the TLS key of a node, which root can read on that node.
    *
-   * @param cluster supplies the current settings with the tokens and keys. A data node's key may do
-   *     everything, and a witness's key may only read.
+   * @param cluster supplies the current settings with the tokens and keys. A caller with a data
+   *     node's key may do everything, and one with a witness's key may only read.
    * @param links the browser sessions of {@code regent ui}, whose tokens are accepted too
    */
   record Keyed(MemberTls tls, Supplier<ClusterSettings> cluster, LoginLinks links)
@@ -60,8 +60,9 @@ public sealed interface HttpAuthenticator {
     }
 
     /**
-     * Returns the caller with the highest role among those credentials in the request that the
-     * cluster's settings list. Browser sessions do not count.
+     * Looks up the request's node key, client certificate and API token in the cluster's settings,
+     * and returns the caller for the credential with the highest role. The token of a browser
+     * session does not count here.
      */
     Caller listed(HttpRequest request) {
       return Stream.of(byKey(request), byCertificate(request), byToken(request))

@@ -16,12 +16,13 @@ import java.util.stream.Stream;
  * The settings of one of a node's HTTP ports.
  *
  * @param listen the address to listen on
- * @param commandTimeout how long a command waits for its commit before its outcome is reported as
- *     unknown. It is longer than an election, so that a command given during one still succeeds.
+ * @param commandTimeout how long a request waits for its command to be committed in the ledger,
+ *     before the outcome is reported as unknown. It is longer than the election of a leader, so
+ *     that a command given during an election still succeeds.
  * @param version the version of this build
  * @param door identifies the callers, and decides what they may do
  * @param names the addresses of the cluster's nodes, and the host names under which they answer
- * @param clusters the clusters on the overview page, beginning with this one
+ * @param clusters the clusters that the overview page in the browser lists, beginning with this one
  */
 public record HttpOptions(
     Endpoint listen,

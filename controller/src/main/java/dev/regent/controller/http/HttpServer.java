@@ -122,7 +122,10 @@ public final class HttpServer {
     }
   }
 
-  /** Whether another process of this user may listen on the same port, with SO_REUSEPORT. */
+  /**
+   * Whether another process of this user may listen on the same port, with SO_REUSEPORT. The guard
+   * does that in order to answer health checks while the daemon cannot.
+   */
   public enum Sharing {
     NEVER,
     /**
@@ -183,7 +186,10 @@ public final class HttpServer {
         });
   }
 
-  /** Answers one health check in memory, because the first one takes far longer than the others. */
+  /**
+   * Answers one made-up health check in memory, without a socket. The first request takes far
+   * longer than later ones, and this keeps that delay from a real health check.
+   */
   public static CompletionStage<Done> warmUp(
       ActorSystem<?> system, DatabaseAccess access, HttpOptions options) {
     Materializer materializer = apart(system, options);
@@ -272,8 +278,9 @@ public final class HttpServer {
   }
 
   /**
-   * Answers 503 if there is no response within {@link #ANSWER}. Unlike Regent's JSON errors, that
-   * answer does not say whether a command was carried out, so it is plain text.
+   * Answers 503 if there is no response within {@link #ANSWER}. That answer is plain text, so that
+   * it is not taken for one of Regent's JSON errors, from which a client can tell whether its
+   * command was carried out.
    */
   private static CompletionStage<HttpResponse> inTime(CompletableFuture<HttpResponse> answer) {
     return answer.isDone()
@@ -310,7 +317,10 @@ public final class HttpServer {
     }
   }
 
-  /** Gives each port a thread of its own, because any client can keep that thread busy. */
+  /**
+   * Returns a materializer that runs this port's connections on a thread of their own. Any client
+   * can keep that thread busy, so neither the other port nor the actors may depend on it.
+   */
   // Akka has no other way to name a materializer's dispatcher.
   @SuppressWarnings("deprecation")
   private static Materializer apart(ActorSystem<?> system, HttpOptions options) {
@@ -325,9 +335,9 @@ public final class HttpServer {
 
   /**
    * Accepts HTTP/1.0 without a Host header, as load balancers send it, and unescaped queries, as
-   * monitoring systems send them. Akka accepts a request without that header only if a default host
-   * is set. Its value does not matter, because Regent reads only the Host header, which stays
-   * absent.
+   * monitoring systems send them. Akka accepts a request without a Host header only if a default
+   * host is set. The value of that default does not matter: Regent reads only the request's own
+   * Host header, and Akka does not add one.
    */
   private static ServerSettings forEveryClient(ServerSettings usual) {
     return usual

@@ -52,8 +52,8 @@ final class OriginCheck {
   }
 
   /**
-   * Returns whether the origin matches the Host header. It may also be an additional name from the
-   * configuration, because a proxy can replace the Host header.
+   * Returns whether the origin matches the Host header, or is one of the additional host names in
+   * the configuration. Those names are accepted because a proxy can replace the Host header.
    */
   private boolean isOfThisSite(String origin, Optional<Host> host) {
     String site = origin.replaceFirst("^https?://", "").toLowerCase(Locale.ROOT);

@@ -12,14 +12,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Serves the live page below {@code /ui/}, with headers that make browsers enforce these rules:
+ * Serves the live page, which shows the cluster's status in a browser, below {@code /ui/}. Its
+ * headers make browsers enforce these rules:
  *
  * <ol>
  *   <li>No other site can put the page into a frame, where it could trick a user into clicking its
  *       buttons.
  *   <li>The page runs and loads only this node's own files.
- *   <li>In an open cluster, the page may read from the other nodes, which allow that. It sends
- *       commands only to the node that served it; see {@link OriginCheck}.
+ *   <li>In an open cluster, the page may also read from the other nodes, whose CORS headers allow
+ *       that. It sends commands only to the node that served it; see {@link OriginCheck}.
  * </ol>
  */
 final class PageRoutes {
@@ -69,7 +70,10 @@ final class PageRoutes {
             .orElseGet(() -> DatabaseRoutes.unknownPath(request)));
   }
 
-  /** Returns the HTTPS origin if this port cannot answer the page's requests, or an empty text. */
+  /**
+   * Returns the origin of this node's HTTPS port if this is the plain HTTP port of a secured
+   * cluster, which cannot answer the page's API requests. Returns an empty text otherwise.
+   */
   private String site() {
     return options.door() instanceof HttpAuthenticator.Plain(var commands)
         ? "https://" + commands
@@ -109,8 +113,8 @@ final class PageRoutes {
 
   /**
    * Returns the origins of the cluster's nodes, from which the page may read. The list is empty in
-   * a secured cluster, because a browser does not know the nodes' keys, and reaches a node only
-   * after the user has accepted its certificate.
+   * a secured cluster. A browser does not trust the nodes' certificates until the user has accepted
+   * each one, so the page could not count on reaching the other nodes.
    */
   private List<String> sites() {
     if (!(options.door() instanceof HttpAuthenticator.Open)) {

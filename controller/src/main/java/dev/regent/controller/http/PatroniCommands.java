@@ -191,7 +191,10 @@ final class PatroniCommands {
                 : text(200, movedTo(node, order)));
   }
 
-  /** Patroni also answers 200 when another node than the candidate has taken over, and says so. */
+  /**
+   * Returns the message of a 200, in Patroni's words. As in Patroni, the request also succeeds if a
+   * node other than the candidate has become the primary, and the message then names both.
+   */
   private static String movedTo(NodeId node, Order order) {
     String what = order.verb() == Verb.SWITCHOVER ? "Switched" : "Failed";
     return order
@@ -201,7 +204,10 @@ final class PatroniCommands {
         .orElse("Successfully %s over to \"%s\"".formatted(what.toLowerCase(Locale.ROOT), node));
   }
 
-  /** Returns whether a recent report shows the node's server running in the role that it has. */
+  /**
+   * Returns whether a recent report shows the node's server running in the role that the ledger
+   * gives it: as a writable primary that admits clients, or as a standby.
+   */
   private boolean isUp(VoterState voter, NodeId node) {
     boolean isPrimary = primary(voter).equals(Optional.of(node));
     return voter

@@ -19,11 +19,12 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Health checks and metrics need no role, because load balancers and monitoring systems have
- *       no key. Neither do the files of the live page, which say nothing about the cluster.
+ *       no credentials. The static files of the status page for browsers need none either, because
+ *       they say nothing about the cluster.
  *   <li>Settings, {@code pg_hba.conf} rules and backup repositories may hold secrets, so they need
- *       {@link AccessRole#ADMIN}. The upgrade check, the list of retained files and test
- *       notifications need that role too.
- *   <li>A {@link NodeAction} names its own role.
+ *       {@link AccessRole#ADMIN}. The upgrade check, test notifications, and the list of the old
+ *       data directories and unarchived WAL that a node retains need that role too.
+ *   <li>For the paths below {@code /api/v1/node}, each {@link NodeAction} names its own role.
  *   <li>A command needs {@link AccessRole#OPERATOR} before its body is read, and then the role that
  *       this class gives for that command.
  *   <li>Every other read, including that of an unknown path, needs {@link AccessRole#READER}.
@@ -66,9 +67,10 @@ final class RequiredRole {
   }
 
   /**
-   * Returns the role that a command requires. Commands that keep the database running need an
-   * operator; those that can lose writes or grant access need an admin. Cancelling a scheduled
-   * command needs the same role as that command.
+   * Returns the role that a command requires. Routine commands, such as a switchover, a pause or a
+   * backup, need an operator. Those that can lose writes, grant access, or change the cluster's
+   * members or settings need an admin. Cancelling a scheduled command needs the same role as that
+   * command, or an admin if this node does not know the command.
    *
    * @param scheduled the scheduled commands that this node knows of
    */

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers a request that a witness has received, if the request's commands need a data node's
- * signature (W3).
+ * Answers a request that a witness has received, if one of its commands changes a setting that must
+ * be signed, such as the replication mode (W3). Only a data node can sign, so the request has to go
+ * to a data node.
  */
 final class WitnessOrderRoute {
   private final HttpAuthenticator door;
@@ -30,8 +31,8 @@ final class WitnessOrderRoute {
 
   /**
    * Forwards or redirects the request to a data node, or returns nothing if this node should handle
-   * the commands as usual. A request with a node's key is never forwarded, because it comes from
-   * the command line, which tries another node when this one refuses.
+   * the commands as usual. A request that is authenticated with a node's key is never forwarded,
+   * because it comes from the command line, which tries another node when this one refuses.
    */
   Optional<CompletionStage<HttpResponse>> answer(Optional<LocalNode> node, List<Command> commands) {
     if (!(door instanceof HttpAuthenticator.Keyed keyed)

@@ -22,6 +22,9 @@ public sealed interface DatabaseCommand {
   /** The time that the voter asked for has come. */
   record Wake() implements DatabaseCommand {}
 
-  /** {@link VoterShell} has queued an input of its own, which is processed before any other. */
+  /**
+   * Prompts the actor to process the inputs that it has queued for itself in {@link VoterShell},
+   * such as the news that the journal has been read.
+   */
   record Due() implements DatabaseCommand {}
 }

@@ -15,9 +15,11 @@ import java.util.random.RandomGenerator;
  * @param wall the wall clock, for display and for scheduled commands
  * @param random generates the ID of a new journal (its incarnation), and the first ID for commands
  *     after each start
- * @param diagnosis describes the journal's condition after a failed write
- * @param secondPlace stores the voter's high-water mark outside the journal (L6)
- * @param keeper extends the voter's lease grant while the daemon is not running (G1)
+ * @param diagnosis describes the journal's condition after a failed read or write
+ * @param secondPlace stores the voter's highest term and revisions outside the journal, so that the
+ *     voter notices if the journal is rolled back to an older state (L6)
+ * @param keeper connects the voter to its keeper, which can extend the voter's lease grant even
+ *     while the daemon is not running (G1)
  */
 public record DatabaseSetup(
     VoterLogic logic,

@@ -18,7 +18,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Performs a voter's effects: messages, answers, log lines and milestones. */
+/**
+ * Performs a voter's effects. It sends messages, answers commands, writes log lines, and records
+ * milestones, which are the steps that this node reaches in a failover or switchover.
+ */
 final class VoterEffectRunner {
   private final ActorContext<DatabaseCommand> context;
   private final DatabaseName database;

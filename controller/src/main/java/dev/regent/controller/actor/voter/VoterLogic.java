@@ -29,10 +29,13 @@ public interface VoterLogic {
   /**
    * Returns {@link VoterRules} for one voter, across all its restarts within one daemon.
    *
-   * @param journalOpened when this daemon opened the journal, after which no other daemon can have
-   *     run this voter. The voter's wait before it grants a lease (V3) is counted from then. Once
-   *     the voter has taken a step, in which it may have granted a lease, each restart begins a new
-   *     wait.
+   * <p>A restarted voter has forgotten its lease grants, so it waits for one maximum TTL before it
+   * grants a lease again (V3).
+   *
+   * @param journalOpened when this daemon opened the journal. No earlier daemon can have granted a
+   *     lease after that time, so the wait is counted from it. This holds only until the voter
+   *     first processes an input, because it may then grant a lease itself. After that, or if this
+   *     time is absent, the wait is counted from the voter's restart.
    */
   static VoterLogic core(Optional<MonotonicTime> journalOpened) {
     return new VoterLogic() {

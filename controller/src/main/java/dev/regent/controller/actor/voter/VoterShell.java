@@ -20,7 +20,8 @@ import java.util.Optional;
  * which are processed before any other.
  *
  * <p>A shell is created when the journal has been read, and is discarded when the actor stops or a
- * write fails. All its state is then forgotten, as V3 assumes.
+ * write fails. The voter then forgets everything that is not in its journal, including its lease
+ * grant, which is why a restarted voter waits before it grants a lease again (V3).
  */
 final class VoterShell {
   private final DatabaseSetup setup;
@@ -65,8 +66,9 @@ final class VoterShell {
   }
 
   /**
-   * Combines two steps. If the first one persists events, the second one's {@linkplain
-   * VoterStep#early early effects} also wait for that write.
+   * Combines two steps into one. A step's {@linkplain VoterStep#early early effects} are normally
+   * performed before its events are written to the journal. If the first step has events to write,
+   * the second step's early effects are delayed until after that write.
    */
   private static VoterStep join(VoterStep first, VoterStep second) {
     boolean waits = !first.persist().isEmpty();
@@ -85,7 +87,10 @@ final class VoterShell {
     return all;
   }
 
-  /** The events of the next step in the form in which the journal stores them (M18). */
+  /**
+   * Returns the step's events in the form in which the journal stores them. That form leaves out
+   * large PostgreSQL settings that the journal already has (M18).
+   */
   List<JournalEvent> toStore(VoterStep step) {
     List<JournalEvent> stored = new ArrayList<>();
     Replica replica = state.replica();
@@ -102,9 +107,11 @@ final class VoterShell {
   }
 
   /**
-   * Moves to the next state after the step's events were stored and produced {@code stored}.
+   * Moves to the next state after the step's events were written to the journal.
    *
-   * @throws Invariants.InvariantViolation if the core's replica differs from the journal's
+   * @param stored the replica of the ledger that results from the written events
+   * @throws Invariants.InvariantViolation if the replica in {@code next} differs from {@code
+   *     stored}
    */
   void become(VoterState next, Replica stored) {
     Invariants.require(

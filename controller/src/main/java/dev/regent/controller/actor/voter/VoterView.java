@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 /**
  * Publishes a voter's current state, so that any thread can read it without asking the actor.
  *
- * <p>The view outlives the actor. While the voter restarts, it has a reason in place of a state.
+ * <p>The view outlives the actor. While the voter is starting or restarting, the view holds no
+ * state, only a text that says why the voter is down.
  */
 public final class VoterView {
   private final AtomicReference<Snapshot> latest =

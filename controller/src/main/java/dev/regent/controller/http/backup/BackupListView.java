@@ -6,7 +6,8 @@ import java.util.Optional;
 /**
  * The body of {@code GET /api/v1/databases/NAME/backups}.
  *
- * @param reading whether the node is reading the repository, so that a newer answer will follow
+ * @param reading whether the node is reading the repository at the moment, so that a later request
+ *     will get a newer list
  * @param error why the repository could not be read the last time
  * @param progress the progress of the backup that is running on this node
  * @param backups the newest thousand backups, oldest first, including those from before a major
@@ -22,7 +23,10 @@ public record BackupListView(
     List<Item> backups,
     List<BackupsView.Period> periods,
     Optional<Second> second) {
-  /** What the second repository holds of the present major version. */
+  /**
+   * The backups of the current PostgreSQL major version in the second repository, which an operator
+   * can configure in addition to the first.
+   */
   public record Second(
       String repository,
       Optional<String> error,
@@ -35,7 +39,8 @@ public record BackupListView(
   /**
    * One backup.
    *
-   * @param usable false if it is from an abandoned timeline, or its own WAL is missing
+   * @param usable false if the backup is from an abandoned timeline, or if the archive lacks WAL
+   *     that was written while the backup ran
    */
   public record Item(
       String label,

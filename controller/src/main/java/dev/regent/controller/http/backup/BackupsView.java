@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 /**
  * The part of the status that describes backups. It comes from the ledger, so every node has it.
  *
- * @param archiving whether a primary serves and reports no failure to archive. The newest of the
- *     {@code periods} then extends to the present, unless a missing WAL segment ends it.
+ * @param archiving whether a primary is serving and reports no failure to archive WAL. The newest
+ *     of the {@code periods} then extends to the present, unless a missing WAL segment ends it.
  * @param count the number of usable backups
- * @param recent the newest of them, oldest first
+ * @param recent the newest usable backups, oldest first
+ * @param periods the periods to which a point-in-time restore is possible
  */
 public record BackupsView(
     String id,
@@ -39,7 +40,10 @@ public record BackupsView(
   /** The backup that has been requested and has not ended. */
   public record Running(String operation, String type) {}
 
-  /** The backup that ended last; it has either a label or an error. */
+  /**
+   * The most recent backup that has ended. It has pgBackRest's label if it succeeded, and otherwise
+   * an error.
+   */
   public record Ended(
       String operation, String node, String at, Optional<String> label, Optional<String> error) {}
 

@@ -3,19 +3,25 @@ package dev.regent.controller.http.backup;
 import java.util.Optional;
 
 /**
- * Asks one data node to check a new backup repository, and to keep the repository's secrets until
- * the ledger names the repository.
+ * Asks one data node to check a new backup repository. The node also keeps the repository's
+ * secrets, so that it has them when the repository is recorded in the ledger afterward.
  *
  * @param options pgBackRest's options, which include keys and the passphrase
  */
 public record RepositoryCheck(Step step, String id, String place, String stanza, String options) {
   /** The steps, in their order. */
   public enum Step {
-    /** The primary checks the repository, and leaves a marker file in it. */
+    /**
+     * The primary checks the repository, and leaves a marker in it, which is an empty pgBackRest
+     * stanza.
+     */
     FIRST,
-    /** Every other data node checks it, and must see the marker. */
+    /**
+     * Every other data node checks the repository. It must see the marker, which proves that it
+     * uses the same storage as the primary.
+     */
     OTHER,
-    /** The primary removes the marker, and creates the stanza. */
+    /** The primary removes the marker, and creates the stanza for the backups. */
     CREATE,
     /** After a failure, every node removes the marker and forgets the secrets. */
     CANCEL

@@ -8,8 +8,9 @@ import java.util.SortedMap;
 /** The health operations that the HTTP API needs from the data node that it runs on. */
 public interface HealthAccess {
   /**
-   * Requests a scan of all data pages. The scan's reported start time will be no earlier than the
-   * returned time.
+   * Requests a scan of all data pages for damage, and returns the time of the request. The scan
+   * that fulfills the request reports a start time that is no earlier, so the caller can tell it
+   * from previous scans.
    */
   Instant requestScan();
 

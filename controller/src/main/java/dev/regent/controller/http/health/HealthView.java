@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One data node's free space, scans for damaged pages, age of transaction IDs, and how long commits
- * have waited or connections have failed.
+ * The health of one data node: its free space, the results of its scans for damaged pages, the age
+ * of its transaction IDs, and for how long commits have been waiting or new connections have been
+ * failing.
  *
  * @param scannedAt the start of the last scan that has finished since the daemon started
- * @param wraparoundPercent how much of the nearest wraparound limit is used
+ * @param wraparoundPercent how much of its limit is used by the transaction ID age, the multixact
+ *     age or the multixact members, whichever is closest to wraparound
  */
 public record HealthView(
     String node,

@@ -13,10 +13,10 @@ import java.util.Optional;
  * The progress of a node's long-running step, such as a rewind or a base backup, as the status
  * shows it.
  *
- * @param text what follows "the node is", such as {@code rewinding, 41 % (25 s left)}
- * @param sinceMs how long the answering node has seen the step
+ * @param text completes the sentence "the node is ...", as in {@code rewinding, 41 % (25 s left)}
+ * @param sinceMs the time since the node that answers the request first saw the step
  * @param stillMs how long the step has shown neither progress nor activity
- * @param gaining whether a standby that is catching up gains on the primary
+ * @param gaining whether the lag of a standby that is catching up is shrinking
  */
 public record ProgressView(
     String step,

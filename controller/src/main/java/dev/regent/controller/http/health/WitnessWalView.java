@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  *
  * @param receiving whether it has caught up with the primary
  * @param counted whether it is in the synchronous set
- * @param timeLeftMs how long its free space lasts without a standby, at the recent rate of WAL
+ * @param timeLeftMs how long its free space would last at the recent rate of WAL, if no standby
+ *     received that WAL and the witness had to keep all of it
  * @param text describes for the operator where new commits are stored
  */
 public record WitnessWalView(
@@ -155,8 +156,8 @@ public record WitnessWalView(
   }
 
   /**
-   * Returns a problem if the witness is in the synchronous set but is not receiving WAL, because a
-   * failover needs its WAL.
+   * Returns a problem if the witness is in the synchronous set but is not receiving WAL. Such a
+   * witness may have acknowledged commits that no standby has, so a failover needs its WAL.
    */
   public Optional<String> obstacle() {
     return Optional.of(

@@ -12,7 +12,8 @@ import java.util.Optional;
 /**
  * The small part of a ledger entry that the history routes need.
  *
- * @param waiting the operations that still waited for their scheduled time after this entry
+ * @param waiting the scheduled commands that had not been carried out as of this entry. Each is
+ *     identified by the revision at which it was accepted.
  */
 public record EntrySummary(
     Revision revision,

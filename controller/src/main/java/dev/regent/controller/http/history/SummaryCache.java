@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /**
  * The most recently used entry summaries of all databases, up to a total size. A revision always
- * names the same entry (L2), so a summary never goes stale. Only the history thread uses the cache.
+ * names the same entry (L2), so a summary never goes stale. Only the single thread of {@link
+ * HistoryService} uses the cache.
  */
 final class SummaryCache {
   private static final int MAX_BYTES = 3 << 20;

@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Limits the memory for one port's responses to requests that need no credentials. The metrics grow
- * with the number of database clusters, and a client may never read them.
+ * Limits the memory for one port's responses to requests that need no credentials. The largest such
+ * response is the metrics, which grow with the number of database clusters, and a response stays in
+ * memory if its client does not read it.
  */
 public final class LargeAnswers {
   static final int SMALL_BYTES = 4096;
@@ -22,8 +23,9 @@ public final class LargeAnswers {
   private long total;
 
   /**
-   * Counts a response. If the total is then too large, closes the connections with the oldest
-   * responses.
+   * Counts a response, unless it is small. Each connection counts with its largest response until
+   * it is closed. If the total is then too large, closes the connections whose last counted
+   * response is the oldest.
    *
    * @param close ends the connection, and identifies it
    */

@@ -22,9 +22,10 @@ final class RequestFilter {
   private long droppedBytes;
 
   /**
-   * Returns whether the connection should end after a refusal. Closing a connection with unread
-   * input resets it, and the client could lose the refusal. The rest of a request that is only
-   * slightly too large is therefore read first.
+   * Returns whether so much input has been dropped since a refusal that the connection should be
+   * closed. It is not closed at once, because closing a connection with unread input resets it, and
+   * the client could then lose the error response. The rest of a request that is only slightly too
+   * large is therefore read and dropped first.
    */
   boolean hasEnded() {
     return droppedBytes > RequestHead.MAX_BYTES / 2;

@@ -24,8 +24,8 @@ final class RequestHead {
       Set.of("authorization", "accept", "origin", "idempotency-key", "last-event-id");
 
   /**
-   * The headers that Akka parses. Their list items are limited, because Akka creates objects for
-   * each item.
+   * The headers that Akka parses. The number of list items in their values is limited, because Akka
+   * creates objects for each item.
    */
   static final Set<String> PARSED =
       Set.of("host", "connection", "content-type", "expect", "content-length", "transfer-encoding");
@@ -141,8 +141,8 @@ final class RequestHead {
   }
 
   /**
-   * Checks the request line's syntax and length. The slashes are limited too, because Akka creates
-   * four objects for each segment of the path.
+   * Checks the request line's syntax and length. The number of slashes in the path is limited too,
+   * because Akka creates four objects for each segment.
    */
   private void checkRequestLine() throws Raised {
     Matcher line = REQUEST_LINE.matcher(kept);

@@ -14,7 +14,8 @@ public enum RequestRefusal {
           + " together");
 
   /**
-   * The header that marks a substitute request. No client can send it, because the filter drops it.
+   * The header that marks a substitute request, which the filter passes to Akka in place of a
+   * refused one. No client can send this header, because the filter drops it.
    */
   private static final String HEADER = "Regent-Refusal";
 
@@ -35,14 +36,18 @@ public enum RequestRefusal {
   }
 
   /**
-   * Returns a request that takes the place of the refused one. Its answer thus follows those of
-   * earlier requests, and then the connection ends.
+   * Returns the substitute request for this refusal. Akka handles it like any other request, so the
+   * error response is sent after the responses to the connection's earlier requests. The substitute
+   * uses HTTP/1.0, so Akka then closes the connection.
    */
   String request() {
     return "GET / HTTP/1.0\r\n%s: %s\r\n\r\n".formatted(HEADER, name());
   }
 
-  /** Returns the refusal that this request stands for, if any. */
+  /**
+   * Returns the refusal that {@code request} carries if it is a substitute request, and otherwise
+   * nothing.
+   */
   public static Optional<RequestRefusal> of(HttpRequest request) {
     return request.getHeader(HEADER).map(header -> valueOf(header.value()));
   }

@@ -61,8 +61,9 @@ public final class TlsStage
     private final SSLEngine engine;
 
     /**
-     * Aborts this connection. {@link MemberTls} holds it by a weak reference, so this field keeps
-     * it alive for as long as the connection exists.
+     * Aborts this connection when it is closed. {@link MemberTls} closes it if an operator locks
+     * the calling node out of the cluster, but holds only a weak reference to it. This field keeps
+     * the object from being collected while the connection exists.
      */
     private final Closeable connection;
 
@@ -203,7 +204,10 @@ public final class TlsStage
       return engine.getHandshakeStatus();
     }
 
-    /** Sends the last alert, which also tells a client why its handshake has failed. */
+    /**
+     * Ends the connection with a TLS alert. If the handshake has failed, the alert tells the client
+     * why.
+     */
     private void end() {
       unsent = ByteString.emptyByteString();
       engine.closeOutbound();

@@ -62,7 +62,10 @@ final class BackupMetrics {
 
   private BackupMetrics() {}
 
-  /** Writes the samples. The keys of {@code views} are the labels of each database cluster. */
+  /**
+   * Writes the samples. {@code views} has one entry for each database cluster, whose key is the
+   * text of that database cluster's Prometheus labels.
+   */
   static void write(Exposition text, Map<String, BackupsView> views) {
     for (Gauge gauge : GAUGES) {
       text.head(gauge.name(), gauge.help());

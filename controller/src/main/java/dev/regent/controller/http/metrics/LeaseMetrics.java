@@ -7,8 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Writes how many failovers each timing profile would have caused, and which is the shortest safe
- * profile, as {@link LeaseAdvice} defines it.
+ * Writes how many failovers each timing profile would have caused, given the primary's observed
+ * stalls, and which profile {@link LeaseAdvice} recommends. That "shortest safe" profile has the
+ * shortest lease that suits the network's round-trip time and would have caused no more failovers
+ * than the longest lease.
  */
 final class LeaseMetrics {
 
@@ -18,7 +20,10 @@ final class LeaseMetrics {
 
   private LeaseMetrics() {}
 
-  /** The keys of {@code statuses} are the labels of each database. */
+  /**
+   * Writes the samples. {@code statuses} has one entry for each database, whose key is the text of
+   * that database's Prometheus labels.
+   */
   static void write(Exposition text, Map<String, StatusView> statuses) {
     Map<String, LeaseAdvice> all = new TreeMap<>();
     statuses.forEach((labels, status) -> all.put(labels, status.lease().advice()));

@@ -14,7 +14,10 @@ final class MeasuredMetrics {
 
   private MeasuredMetrics() {}
 
-  /** The keys of {@code measures} are the labels of each database. */
+  /**
+   * Writes the samples. {@code measures} has one entry for each database, whose key is the text of
+   * that database's Prometheus labels.
+   */
   static void write(Exposition text, Map<String, VoterMetrics> measures) {
     text.head(JOURNAL, "histogram", "Time to write a ledger event to this node's disk.");
     measures.forEach((labels, one) -> histogram(text, JOURNAL, labels, one.journal().counts()));

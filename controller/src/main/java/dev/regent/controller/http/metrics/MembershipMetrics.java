@@ -4,7 +4,10 @@ import dev.regent.controller.http.view.StatusView;
 import java.util.Map;
 import java.util.Optional;
 
-/** The state of each voter's daemon in Akka Cluster, and how often it has been downed. */
+/**
+ * The state of each voter's daemon in Akka Cluster, and how often it has been downed, which is
+ * Akka's word for declaring a member dead.
+ */
 final class MembershipMetrics {
 
   private static final String STATE = "regent_membership_state";
@@ -12,7 +15,10 @@ final class MembershipMetrics {
 
   private MembershipMetrics() {}
 
-  /** The keys of {@code statuses} are the labels of each database. */
+  /**
+   * Writes the samples. {@code statuses} has one entry for each database, whose key is the text of
+   * that database's Prometheus labels.
+   */
   static void write(Exposition text, Map<String, StatusView> statuses) {
     text.head(STATE, "1 for the current state of each voter's daemon in Akka Cluster.");
     statuses.forEach((labels, status) -> {

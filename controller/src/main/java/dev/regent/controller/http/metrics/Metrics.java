@@ -152,7 +152,11 @@ public final class Metrics {
     return "machine=\"%08x\"".formatted(id.hashCode());
   }
 
-  /** Returns the metrics of {@code nodes}, which has this node once for each database. */
+  /**
+   * Returns the text of the metrics.
+   *
+   * @param nodes this node's state in each of its databases
+   */
   public static String of(
       List<LocalNode> nodes,
       MetricsMemory memory,

@@ -127,7 +127,11 @@ public final class PatroniMetrics {
 
   private PatroniMetrics() {}
 
-  /** Returns the metrics of {@code nodes}: this node, once for each database cluster. */
+  /**
+   * Returns the text of the metrics.
+   *
+   * @param nodes this node's state in each of its database clusters
+   */
   public static String of(
       List<LocalNode> nodes,
       MetricsMemory memory,
@@ -166,7 +170,7 @@ public final class PatroniMetrics {
 
   /**
    * Returns the gauge of a WAL position. As in Patroni, it is 0 if the position does not apply to
-   * the node's role.
+   * the node's role. It is also 0 if the node's agent has not reported recently.
    */
   private static Gauge position(
       String name, Predicate<LocalNode> role, Function<PostgresView, Long> position) {

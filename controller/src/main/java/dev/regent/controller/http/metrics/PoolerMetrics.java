@@ -18,7 +18,10 @@ final class PoolerMetrics {
     this.text = text;
   }
 
-  /** The keys of {@code statuses} are the labels of each database. */
+  /**
+   * Writes the samples. {@code statuses} has one entry for each database, whose key is the text of
+   * that database's Prometheus labels.
+   */
   static void write(Exposition text, Map<String, StatusView> statuses) {
     PoolerMetrics metrics = new PoolerMetrics(text);
     statuses.forEach((labels, status) ->

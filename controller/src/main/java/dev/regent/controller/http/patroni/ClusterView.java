@@ -26,10 +26,11 @@ public record ClusterView(
   /**
    * A data node.
    *
-   * @param timeline 0 if it is unknown, because tools read this field in every state
-   * @param lag the bytes that it has not replayed. Like the other lags and positions, it may be
-   *     "unknown".
-   * @param lsn the position to which {@code lag} refers
+   * @param timeline 0 if it is unknown. The field is never omitted, because tools expect it
+   *     whatever the node's state is.
+   * @param lag the bytes of WAL that a standby has not replayed. Like the other lags and positions,
+   *     it may be "unknown".
+   * @param lsn the position up to which a standby has replayed WAL
    */
   @JsonInclude(JsonInclude.Include.NON_ABSENT)
   public record Member(

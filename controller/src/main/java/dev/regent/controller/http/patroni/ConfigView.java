@@ -10,12 +10,13 @@ import java.util.Optional;
 
 /**
  * The body of {@code GET /config}: the settings in force, under the names of Patroni's dynamic
- * configuration. It changes whenever a shared setting changes on the answering node.
+ * configuration.
  *
  * <p>Times are in seconds.
  *
  * @param synchronousMode {@code quorum}, or false
- * @param settings a hash of all settings that the nodes share
+ * @param settings a hash of the settings that all nodes share, as the answering node has them. The
+ *     body therefore also changes with a shared setting that has no field here.
  * @param postgresqlRevision the revision of the last change of PostgreSQL's settings or {@code
  *     pg_hba.conf} rules. They are not shown here, because they may hold passwords.
  */

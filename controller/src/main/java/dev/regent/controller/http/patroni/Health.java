@@ -42,8 +42,9 @@ public final class Health {
   }
 
   /**
-   * A witness is ready when it is part of a majority. A standby is ready when it streams and its
-   * lag is within {@code max-lag}, or within the request's own limit.
+   * A witness is ready when it is in contact with a majority, and a primary when it accepts writes.
+   * A standby is ready when it streams, matches the request's filter, and lags by no more than the
+   * request's limit or, if the request has none, the setting {@code max-lag}.
    */
   private static boolean isReady(Filter filter, LocalNode node) {
     if (node.isWitness()) {

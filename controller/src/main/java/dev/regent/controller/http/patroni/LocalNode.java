@@ -65,8 +65,9 @@ public record LocalNode(
   /**
    * Returns whether PostgreSQL is writable, admits clients, and has the right to accept writes.
    * That right comes from a live lease, or from a committed pause that names this node as the
-   * primary. Leases lapse during a pause, but clients must be able to continue, so the right from a
-   * pause lasts until the node has taken the lease again (H6).
+   * primary. Leases lapse during a pause, but clients must be able to continue. The right from a
+   * pause therefore also covers the time after an operator has resumed the cluster, until the node
+   * has taken the lease again (H6).
    */
   public boolean isPrimary() {
     return fresh()
@@ -100,7 +101,7 @@ public record LocalNode(
     };
   }
 
-  /** Returns whether this node is a standby that answers and admits readers. */
+  /** Returns whether this node's PostgreSQL is a standby that responds and admits clients. */
   public boolean isReplica() {
     return fresh()
         .filter(NodeReport::open)
@@ -114,7 +115,8 @@ public record LocalNode(
   }
 
   /**
-   * Returns false if an operator has excluded readers, drained the node or put it into maintenance.
+   * Returns whether load balancers may send read-only clients to this node. That is not so if an
+   * operator has set its tag {@code no-readers}, drained it, or put it into maintenance.
    */
   public boolean takesReaders() {
     return ordered().takesReaders();
@@ -175,16 +177,18 @@ public record LocalNode(
   }
 
   /**
-   * Returns how many bytes of WAL this node has not replayed, measured from {@link
-   * Positions#reference}. Returns nothing if that reference or this node's own position is unknown.
+   * Returns how many bytes of WAL this node has not replayed. The lag is measured from the
+   * primary's last reported position or, without such a report, from the highest position that any
+   * node has reported ({@link Positions#reference}). Returns nothing if that position or this
+   * node's own is unknown.
    */
   public Optional<Long> replayLagBytes() {
     return fresh().flatMap(told -> Positions.replayLagBytes(reference(), told.postgres()));
   }
 
   /**
-   * Returns how many bytes of WAL this node has not received, measured from {@link
-   * Positions#reference}. Returns nothing if that reference or this node's own position is unknown.
+   * Returns how many bytes of WAL this node has not received, measured from the same position as
+   * {@link #replayLagBytes}. Returns nothing if that position or this node's own is unknown.
    */
   public Optional<Long> writeLagBytes() {
     return fresh().flatMap(told -> Positions.lagBytes(reference(), told.postgres()));

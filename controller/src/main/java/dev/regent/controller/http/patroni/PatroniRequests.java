@@ -138,8 +138,9 @@ public final class PatroniRequests {
   }
 
   /**
-   * Parses a restart request. Conditions and unknown fields are refused, because ignoring a
-   * condition or a misspelled {@code schedule} would restart a server that should keep running.
+   * Parses a restart request. Patroni's conditions for a restart, such as {@code role}, are
+   * refused, and so are unknown fields. Ignoring a condition or a misspelled {@code schedule} would
+   * restart a server that should keep running.
    */
   private static Parsed restart(JsonNode json, Command restart) {
     for (String field : (Iterable<String>) json::fieldNames) {

@@ -26,7 +26,8 @@ import java.util.SortedMap;
  * <p>WAL positions are numbers, as in Patroni. Unknown values are omitted.
  *
  * @param syncStandby whether every acknowledged write is on this standby
- * @param quorumStandby whether this standby is one of those from which commits need a quorum
+ * @param quorumStandby whether this standby is in the synchronous set, and commits wait for at
+ *     least one member of that set
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record PatroniView(
@@ -49,8 +50,8 @@ public record PatroniView(
     Product patroni,
     Build regent) {
   /**
-   * The release of Patroni whose API this follows. Tools compare it to learn what the fields mean,
-   * so it must be one of Patroni's version numbers.
+   * The release of Patroni whose API Regent follows. Tools decide by this number what the fields
+   * mean, so it must be one of Patroni's version numbers, and not Regent's own.
    */
   public static final String SPOKEN = "4.1.0";
 

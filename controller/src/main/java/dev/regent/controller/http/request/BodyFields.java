@@ -123,7 +123,10 @@ public final class BodyFields {
         .map(word -> ProtectionMode.valueOf(word.toUpperCase(Locale.ROOT)));
   }
 
-  /** One of an enum's constants, written as in responses. */
+  /**
+   * Reads one of an enum's constants, spelled as in the API's responses: in lowercase, with hyphens
+   * for underscores.
+   */
   <E extends Enum<E>> Optional<E> word(String name, Class<E> type) {
     List<E> all = List.of(type.getEnumConstants());
     return parsed(
@@ -186,7 +189,10 @@ public final class BodyFields {
         .orElse(Revision.NONE);
   }
 
-  /** Returns the caller's name, which the ledger stores permanently. */
+  /**
+   * Returns the author of the command, which the ledger stores permanently: the name in the field
+   * {@code by} or a default, followed by what authenticated the caller, if anything did.
+   */
   public String by() {
     return caller.signed(
         text("by", BY, "a name of 1 to 100 characters on one line").orElse("an HTTP client"));

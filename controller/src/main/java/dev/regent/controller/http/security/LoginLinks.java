@@ -18,8 +18,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The single-use codes of {@code regent ui}, and the browser sessions for which they are exchanged
- * (C5). Both exist only in this node's memory, and end when their issuer's credentials do.
+ * The single-use codes in the login links that {@code regent ui} creates, and the browser sessions
+ * for which the codes are exchanged (C5). Both exist only in this node's memory. A link's issuer is
+ * the caller that asked for it, and the session gives access only while the issuer's credentials
+ * remain valid.
  */
 public final class LoginLinks {
   public static final Duration LINK_LIFETIME = Duration.ofMinutes(5);
@@ -32,8 +34,10 @@ public final class LoginLinks {
   private final SequencedMap<String, Grant> sessions = new LinkedHashMap<>();
 
   /**
-   * A link or a session. {@code issuer} checks the issuer's current credentials, and {@code owner}
-   * is the issuer as it was when it asked for the link.
+   * A link or a session.
+   *
+   * @param issuer authenticates the issuer's credentials again on each call, and returns the result
+   * @param owner the issuer as it was authenticated when it asked for the link
    */
   private record Grant(Supplier<Caller> issuer, Caller owner, AccessRole role, long since) {}
 
@@ -88,8 +92,8 @@ public final class LoginLinks {
   }
 
   /**
-   * Removes the oldest link or session of the issuer that has the most. Issuers with a higher role
-   * than {@code asking} are exempt.
+   * Removes the oldest of the links or sessions that belong to the issuer with the most of them.
+   * Issuers whose role is higher than that of {@code asking} are not considered.
    */
   private static void makeRoom(Collection<Grant> grants, Caller asking) {
     Map<Caller, Long> counts =

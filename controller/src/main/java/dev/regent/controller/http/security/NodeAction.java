@@ -14,7 +14,10 @@ public enum NodeAction {
   SECRETS(Optional.of(AccessRole.ADMIN)),
   ADMIT(Optional.of(AccessRole.ADMIN)),
   EXCLUDE(Optional.of(AccessRole.ADMIN)),
-  /** Returns whether this node has ended the connections of the excluded nodes. */
+  /**
+   * Returns whether this node's PostgreSQL servers have ended their connections with the nodes that
+   * an operator has locked out with {@code regent security exclude}.
+   */
   DISCONNECTION(Optional.of(AccessRole.ADMIN)),
   SECURITY(Optional.of(AccessRole.ADMIN)),
   ADD_TOKEN(Optional.of(AccessRole.ADMIN)),

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards a request from a witness to a data node if its command must be signed, because only a
- * data node can sign (W3). The data node checks the caller's token itself, so the request gains no
- * permission from passing through the witness.
+ * Forwards a request from a witness to a data node if its command changes a setting that must be
+ * signed, such as the replication mode. Only a data node can sign (W3). The data node checks the
+ * caller's token itself, so the request gains no permission from passing through the witness.
  */
 public final class OrderForwarding {
   private static final Logger LOG = LoggerFactory.getLogger(OrderForwarding.class);
@@ -59,8 +59,8 @@ public final class OrderForwarding {
   }
 
   /**
-   * Returns the forwarding for these commands, or nothing if this node can give them itself. Data
-   * nodes with a recent report are tried first.
+   * Returns an object that forwards a request with these commands, or nothing if this node should
+   * handle them itself. The object first tries the data nodes that have reported recently.
    */
   public static Optional<OrderForwarding> of(
       ClusterSettings cluster, LocalNode node, List<Command> commands) {
@@ -90,8 +90,8 @@ public final class OrderForwarding {
   }
 
   /**
-   * Returns the URL on a data node at which the caller must repeat the request, if its credentials
-   * cannot be forwarded.
+   * Returns the URL on a data node at which the caller must repeat the request. It is for a caller
+   * with a client certificate, which the witness cannot pass on as it does a token.
    */
   public String location(HttpRequest request) {
     return "https://" + dataNodes.getFirst().httpsEndpoint() + target(request);

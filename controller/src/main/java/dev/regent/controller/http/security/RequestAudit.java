@@ -50,7 +50,10 @@ public final class RequestAudit {
 
   private record Arguments(Map<String, Object> values) {}
 
-  /** Returns the request with a place for its arguments if it is a command, or else unchanged. */
+  /**
+   * Marks a request that is a command with an empty attribute, in which {@link #noteBody} stores
+   * the command's arguments. Returns any other request unchanged.
+   */
   public static HttpRequest marked(HttpRequest request, Optional<NodeAction> action) {
     return READING.contains(request.method().name())
             || action.filter(QUESTIONS::contains).isPresent()
@@ -58,7 +61,10 @@ public final class RequestAudit {
         : request.addAttribute(NOTED, new Arguments(new ConcurrentSkipListMap<>()));
   }
 
-  /** Keeps the harmless arguments in a command's body until the command has been answered. */
+  /**
+   * Copies the fields that may be logged, those in {@link #ARGUMENTS}, from a command's body to its
+   * request, so that {@link #answered} can log them.
+   */
   public static void noteBody(HttpRequest request, byte[] body) {
     request.getAttribute(NOTED).ifPresent(noted -> read(body, noted.values()));
   }
@@ -79,7 +85,11 @@ public final class RequestAudit {
     }
   }
 
-  /** Logs a {@linkplain #marked marked} request if it was a command, or if access was refused. */
+  /**
+   * Logs an answered request if it was a command, or if access was refused.
+   *
+   * @param request the request as {@link #marked} returned it
+   */
   public void answered(HttpRequest request, Caller caller, int status) {
     boolean isRefused = status == 401 || status == 403;
     Optional<Arguments> arguments = request.getAttribute(NOTED);
@@ -99,8 +109,8 @@ public final class RequestAudit {
     record.put("status", status);
     arguments.ifPresent(noted -> record.putAll(noted.values()));
     AuditLog log = logs.computeIfAbsent(caller.role(), _ -> logFor(caller));
-    // A command that is answered with 202 is logged regardless of the rate limit, so that an
-    // operator cannot hide it behind a flood of other requests.
+    // A command that is answered with 202 (accepted) is logged regardless of the rate limit, so
+    // that an operator cannot hide it behind a flood of other requests.
     if (status == 202) {
       log.write(record);
     } else {

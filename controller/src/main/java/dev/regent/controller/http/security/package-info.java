@@ -1,5 +1,6 @@
 /**
- * The requests that concern a node rather than a database cluster: trust, tokens and diagnostics.
+ * The requests that concern a node rather than a database cluster, such as those about node keys,
+ * API tokens and diagnostics.
  */
 @NullMarked
 package dev.regent.controller.http.security;

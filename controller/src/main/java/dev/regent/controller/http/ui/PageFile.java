@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file of the live page, read from the jar.
+ * A file of the live page, which shows the cluster's status in a browser. It is read from the jar.
  *
  * @param content must not be modified
  */

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param id tells a repeated request from a new one
  * @param to the new major version
  * @param binDirectory the new binaries; by default, where the distribution puts them
- * @param systemId what the primary's preparation returned; absent in the request to the primary
+ * @param systemId the system identifier of the new database cluster, which the primary returns when
+ *     it has been prepared; absent until then
  * @param online whether the upgrade uses logical replication
  */
 public record UpgradeCheck(
@@ -30,8 +31,8 @@ public record UpgradeCheck(
     /** Undo the preparation for an upgrade that the ledger has not started. */
     CANCEL,
     /**
-     * Examine the server with the other major version in an online upgrade, and make it ready to
-     * take over.
+     * An online upgrade runs a second server with the other major version beside the one that
+     * serves clients. Examine that second server, and make it ready to take over.
      */
     SWITCH
   }
