@@ -45,8 +45,8 @@ public final class Chaos {
         some.add(fault);
       }
     }
-    // These two kinds are chosen from the seed itself and not from the random generator, so that
-    // they do not change the faults of the other seeds.
+    // These two kinds are chosen from the seed itself. Drawing from the random generator would
+    // shift all its later numbers, and so change the faults even in runs that use neither kind.
     if (world.settings().seed() % SEEDS_FOR_ONE_WITH_MODES == 0) {
       some.add(FaultKind.SET_MODE);
     }
@@ -60,7 +60,7 @@ public final class Chaos {
     return kinds;
   }
 
-  /** Returns the steps so far, so that they can be replayed as a scenario. */
+  /** Returns the faults and repairs so far as steps of a scenario, so that they can be replayed. */
   public List<Step> steps() {
     return faults.steps();
   }
@@ -119,7 +119,10 @@ public final class Chaos {
             });
   }
 
-  /** Ends the faults, so that every node is on, awake, connected and not paused. */
+  /**
+   * Ends the faults, so that every node is on, awake and connected. A paused cluster is resumed
+   * shortly afterward.
+   */
   public void end() {
     faults.end();
     world.sim().trace().news("chaos", "ends", kinds);

@@ -63,7 +63,7 @@ public final class Cluster {
     return zoneClaims;
   }
 
-  /** Returns the committed ledger. */
+  /** Returns the check that collects the committed entries of the ledger. */
   public LinearLedgerCheck ledger() {
     return checks.ledger();
   }
@@ -73,7 +73,10 @@ public final class Cluster {
     return checks.rows().lost();
   }
 
-  /** Checks that the current primary has every acknowledged row (I2). */
+  /**
+   * Checks that the current primary has every acknowledged row (I2), except for those whose loss
+   * the replication mode or an operator allowed.
+   */
   public void requireNothingLost() {
     try {
       checks.rows().atTheEnd();
@@ -82,7 +85,10 @@ public final class Cluster {
     }
   }
 
-  /** Waits until the cluster has converged (I8), and then a little longer. */
+  /**
+   * Waits until the cluster has converged, which means that one primary serves and every standby
+   * follows it (I8). It then runs for two more seconds, and waits for that state again.
+   */
   public Cluster settle() {
     until("converged", SETTLING, () -> Convergence.missing(world).isEmpty());
     runFor(Duration.ofSeconds(2));

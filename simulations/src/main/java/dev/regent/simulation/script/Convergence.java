@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The conditions of I8: the cluster has a leader, one primary commits and has the VIP, and every
- * standby follows it.
+ * Decides whether a cluster has converged, as it must after the last fault has healed (I8): the
+ * cluster has a leader, one primary commits and has the VIP, and every standby follows it.
  */
 public final class Convergence {
   private Convergence() {}
@@ -89,8 +89,8 @@ public final class Convergence {
 
   /**
    * Returns the number of synchronous standbys that keeps every commit in two zones (Z2): one more
-   * than the number of standbys that may be in the primary's zone. Returns 0 if no standby is known
-   * to be in another zone.
+   * than the number of standbys that may be in the primary's zone. A node without a zone may be in
+   * any zone. Returns 0 if no standby is known to be in another zone.
    */
   private static int forTwoZones(DatabaseState state, NodeId holder, List<NodeId> standbys) {
     int most = state.zones().isEmpty() ? standbys.size() : 0;

@@ -32,7 +32,7 @@ public final class Director {
   /**
    * Creates a director.
    *
-   * @param cast the node that each role stands for
+   * @param cast maps each role that a scenario may use, such as {@code primary}, to a node's name
    */
   public Director(World world, SortedMap<String, String> cast) {
     this.world = world;
@@ -50,7 +50,10 @@ public final class Director {
     action.accept(new StepArguments(world, cast, step.places()));
   }
 
-  /** Registers the faults of the network and of the membership views. */
+  /**
+   * Registers the faults of the network, and the false reports from Akka Cluster about which nodes
+   * are reachable.
+   */
   private void network() {
     actions.put(StepVerb.ISOLATE, step -> isolate(step.node(0)));
     actions.put(StepVerb.CUT, step -> step.oneWay(0, link -> link.cut(true)));

@@ -6,8 +6,12 @@ import dev.regent.simulation.world.node.Fidelity;
 import java.util.List;
 
 /**
- * Runs seeds from the command line: {@code FuzzMain first count seconds [loud] [actors
- * [failing-disks]]}.
+ * Runs one simulation with random faults for each of {@code count} consecutive seeds: {@code
+ * FuzzMain first count seconds [loud] [actors [failing-disks]]}.
+ *
+ * <p>The faults last for {@code seconds} of virtual time. The option {@code loud} prints important
+ * events, {@code actors} runs the daemon's real actors, and {@code failing-disks} makes some of
+ * their journal writes fail.
  */
 public final class FuzzMain {
   private FuzzMain() {}

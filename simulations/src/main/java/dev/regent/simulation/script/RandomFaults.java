@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Turns a kind of fault into steps with random targets, and repairs it after a random time. */
+/**
+ * Injects a kind of fault by performing scenario steps on random targets. A fault that needs a
+ * repair gets it after a random time.
+ */
 final class RandomFaults {
   /** The replay speeds, in megabytes per second. */
   private static final List<Integer> PACES = List.of(0, 5, 20, 50);

@@ -61,8 +61,9 @@ public final class Repairs {
   }
 
   /**
-   * Periodically restarts daemons, resumes the cluster and ends maintenance and drains. One attempt
-   * is not enough, because a daemon may still end after the death of its guard.
+   * Periodically starts missing daemons, resumes the cluster and ends maintenance and drains. One
+   * attempt is not enough, because a daemon whose guard has just died may still be running at that
+   * attempt, and exit afterward.
    */
   private static void insist(World world) {
     world

@@ -66,7 +66,10 @@ final class RestoreServices {
     }
   }
 
-  /** Sets up backups if necessary, and orders a restore to the moment before a recent row. */
+  /**
+   * Sets up backups if necessary, and orders a point-in-time restore to just before one of the most
+   * recently written rows. If there are no rows, it orders no restore.
+   */
   void order(Node leader, NodeId node) {
     setUp(leader);
     List<Integer> rows =

@@ -20,7 +20,10 @@ public final class RestoreSteps {
     this.director = new Director(cluster.world(), new TreeMap<>());
   }
 
-  /** Orders a restore on this node, to the moment before a recent row. */
+  /**
+   * Orders a point-in-time restore on this node, to just before one of the most recently written
+   * rows.
+   */
   public RestoreSteps order(NodeId node) {
     director.perform(new Step(Duration.ZERO, StepVerb.RESTORE_ON, List.of(node.name())));
     return this;

@@ -12,8 +12,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Two simulated sites: a, b and w at the first, and c, d and v at the second. Time passes for both,
- * whichever cluster a script waits on.
+ * Two simulated sites. The first has the data nodes a and b and the witness w, and the second has
+ * the data nodes c and d and the witness v. They share one virtual clock, so time passes for both
+ * when a script waits on either.
  */
 public record Sites(Cluster first, Cluster second, SitesCheck check) {
   private static final String BY = "the scenario";

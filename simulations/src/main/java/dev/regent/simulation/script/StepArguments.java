@@ -17,9 +17,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The arguments of one step, and the parts of the world that they name.
+ * The arguments of one step of a scenario, and the parts of the simulated world that they name.
  *
- * @param cast the node that each role stands for
+ * @param cast maps each role that a scenario may use, such as {@code primary}, to a node's name
+ * @param places the step's arguments as text, in order
  */
 record StepArguments(World world, SortedMap<String, String> cast, List<String> places) {
   NodeId node(int place) {

@@ -15,8 +15,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Injects faults right after steps of the protocol, because random timing rarely hits the
- * milliseconds between a grant and its promotion. It records which fault struck at which step.
+ * Injects faults right after steps of the protocol, such as a journal write or the promote signal.
+ * Random timing rarely hits such moments, for example the milliseconds between granting a node the
+ * primary role and promoting its server. This class records which fault struck at which step.
  */
 final class StepFaults implements WorldProbe {
   private static final int SHARE_PERCENT = 8;
@@ -67,7 +68,8 @@ final class StepFaults implements WorldProbe {
   }
 
   /**
-   * May schedule a fault shortly after the step. Striking at once would leave the event half done.
+   * May schedule a fault shortly after the step. The fault is not injected at once, because this
+   * method is called in the middle of a simulated event, which must finish first.
    */
   private void at(String step) {
     if (random.percent(SHARE_PERCENT)) {

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** The run of one seed: a period of faults, after which the cluster must converge. */
+/**
+ * The simulation of one random seed: a period of faults, after which the cluster must converge,
+ * that is, return to one serving primary that every standby follows.
+ */
 public final class Trial {
   private static final long LIVENESS_BOUND = 90 * Nanos.SECOND;
   private static final int LINES = 120;
@@ -41,7 +44,8 @@ public final class Trial {
    * @param converged the virtual nanoseconds from the end of the faults until convergence
    * @param reached which fault struck at which step of the protocol; empty for a run without {@link
    *     StepFaults}
-   * @param zoneClaims how many times a zone was made to fail because the status said that it may
+   * @param zoneClaims how many times the run took a zone away to test the status's claim that the
+   *     cluster would survive that
    */
   public record Outcome(
       Optional<String> failure,
@@ -64,8 +68,8 @@ public final class Trial {
   }
 
   /**
-   * Runs the cluster and the faults of this seed. An even seed also gets faults right after steps
-   * of the protocol.
+   * Runs a simulation whose cluster settings and faults are both derived from this seed. An even
+   * seed also gets faults right after steps of the protocol, such as the promote signal.
    */
   public static Outcome ofSeed(long seed, long trouble) {
     return seed % 2 == 0
@@ -157,8 +161,9 @@ public final class Trial {
   }
 
   private Optional<String> converge() {
-    // Slow steps such as base backups and rewinds keep their durations after the faults have ended.
-    // If Regent always interrupts such a step, it never completes, and the run fails.
+    // Allow extra time, because long steps such as base backups and rewinds keep their durations
+    // after the faults have ended. That also exposes a bug in which Regent interrupts such a step
+    // every time: the step then never completes, and the run fails.
     long until =
         world.now() + LIVENESS_BOUND + 3 * world.servers().getFirst().strain().steps().total();
     while (world.now() < until) {

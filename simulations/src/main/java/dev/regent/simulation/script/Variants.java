@@ -29,14 +29,17 @@ public final class Variants {
       settings = settings.withGuardsRenewing();
       settings = random.percent(15) ? settings.with(Profile.LAN) : settings;
     }
-    // The spares are chosen from the seed itself and not from the random generator, so that they do
-    // not change the other settings.
+    // Some seeds get spare nodes, which an operator can add later. That choice comes from the seed
+    // itself and not from the random generator, so that it does not change the other settings.
     return seed / 2 % SEEDS_FOR_ONE_WITH_SPARES == 1
         ? settings.withSpares(List.of(new NodeId("d"), new NodeId("e")))
         : settings;
   }
 
-  /** Returns the settings of the seed with the nodes of a random layout. */
+  /**
+   * Returns the settings of the seed, with the nodes replaced by those of a random {@link
+   * ZoneLayout}, which places them in zones.
+   */
   public static WorldSettings withZones(long seed) {
     SplitMix random = new SplitMix(seed * 37 + 11);
     WorldSettings settings = random.oneOf(List.of(ZoneLayout.values())).of(of(seed));

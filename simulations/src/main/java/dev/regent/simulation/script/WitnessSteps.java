@@ -27,8 +27,8 @@ public final class WitnessSteps {
   }
 
   /**
-   * Turns WAL on the witness on if it is off. Otherwise, it occasionally deletes the witness's
-   * store or turns the feature off.
+   * Tells the witness to keep WAL if it does not do so yet. Otherwise, this occasionally deletes
+   * the witness's store or turns the feature off.
    */
   static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
     for (NodeId witness : world.settings().witnesses()) {

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tests the status's claim that a zone may fail (Z4) by taking that zone away. The other nodes must
- * then accept commits again by themselves, and have every commit that was acknowledged.
+ * The status says that a zone "may fail" if the cluster would survive the loss of that zone (Z4).
+ * This class tests that claim by taking the zone away. The other nodes must then accept commits
+ * again by themselves, and have every commit that was acknowledged.
  */
 public final class ZoneClaims {
   private static final long RECOVERY_BOUND = 90 * Nanos.SECOND;
@@ -80,7 +81,8 @@ public final class ZoneClaims {
         world.run(random.between(Nanos.MILLI, STEP));
         if (Convergence.missing(world).isEmpty()) {
           // A converged cluster may still be about to make the claim, because a voter that has just
-          // started counts only after its initial wait (V3).
+          // started grants no lease for one maximum TTL (V3), and the status does not rely on it
+          // until then.
           until = Math.min(until, world.now() + 2 * ttl());
         }
       }

@@ -22,7 +22,10 @@ public enum ZoneLayout {
   TWO_PAIRS_AND_SINGLE("a b", "c d", "e"),
   /** 2+1, in which east has the majority. */
   PAIR_AND_SINGLE("a b", "c", ""),
-  /** 3+1+witness, in which east has the majority and k reaches 3. */
+  /**
+   * 3+1+witness, in which east has the majority. With the primary in east, it takes three
+   * synchronous standbys to get every commit into a second zone.
+   */
   TRIPLE_SINGLE_AND_WITNESS("a b c", "d", "w");
 
   public static final Zone EAST = new Zone("east");

@@ -7,8 +7,11 @@ import dev.regent.simulation.world.postgres.Postgres;
 import java.util.List;
 
 /**
- * Writers and readers that try every node, regardless of its supposed role. Before each read, the
- * writers cancel their waiting commits, and they treat a success with a warning as a success.
+ * Writers and readers that try every node, regardless of its supposed role.
+ *
+ * <p>Before each read, the writers cancel their commits that wait for a standby. Without the commit
+ * library, PostgreSQL answers such a commit with success and a warning, and the writers count it as
+ * acknowledged.
  */
 final class Clients {
   private static final long READ_EACH = 150 * Nanos.MILLI;

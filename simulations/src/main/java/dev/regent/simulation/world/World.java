@@ -225,8 +225,10 @@ public final class World {
   }
 
   /**
-   * Returns the least time between the guard's deadline and the end of the lease, under any profile
-   * that may have been set so far.
+   * Returns a lower bound for the time that this node's guard reserves for killing PostgreSQL
+   * before the lease ends. It is the node's configured value until an operator sets a profile. From
+   * then on, the guard may be using any profile, so the bound is at most the value of the shortest
+   * one, {@code lan}.
    */
   public Duration guardBudget(Node node) {
     Duration own = node.configuration().lease().guardBudget();

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The cluster on which the model of another deployment runs. It has data nodes, of which the first
- * is the primary, and witnesses. It is settled at time 0, and all randomness comes from the seed.
+ * The simulated cluster on which the model of a deployment without Regent runs, such as one with
+ * Patroni or keepalived. It has data nodes, of which the first is the primary, and witnesses. At
+ * time 0 the primary already serves and the standbys follow it. All randomness comes from the seed.
  */
 public final class SchemeCluster {
   private final Agenda agenda = new Agenda();
@@ -37,7 +38,10 @@ public final class SchemeCluster {
     this.clients = new SchemeClients(this, primary());
   }
 
-  /** Returns a settled cluster. */
+  /**
+   * Returns a running cluster whose primary has the virtual IP address and is followed by every
+   * standby.
+   */
   public static SchemeCluster atRest(
       WorldSettings settings, SchemeTimes times, boolean synchronous) {
     SchemeCluster cluster = new SchemeCluster(settings, times, synchronous);
@@ -132,17 +136,17 @@ public final class SchemeCluster {
     return reachable(from).filter(other -> other.hasData() && other.database().isPrimary());
   }
 
-  /** Records an action on the timeline. */
+  /** Adds a node's action to the recorded events of the run. */
   public void action(SchemeHost who, String text) {
     mark(Kind.DEED, who + ": " + text);
   }
 
-  /** Records a daemon's decision on the timeline. */
+  /** Adds a daemon's decision to the recorded events of the run. */
   public void decision(SchemeHost who, String text) {
     mark(Kind.DECISION, who + ": " + text);
   }
 
-  /** Records an event on the timeline. */
+  /** Adds an event to the recorded events of the run. */
   public void mark(Kind kind, String text) {
     marks.add(new Mark(now(), kind, text));
   }

@@ -22,7 +22,8 @@ public final class SchemeRecorder {
   /**
    * Creates a recorder for the cluster.
    *
-   * @param leads whether a node is the leader under the running scheme
+   * @param leads whether the high-availability tool that is being modeled regards a node as its
+   *     leader
    */
   public SchemeRecorder(SchemeCluster cluster, Predicate<SchemeHost> leads) {
     this.cluster = cluster;
@@ -73,8 +74,8 @@ public final class SchemeRecorder {
   }
 
   /**
-   * Returns the node against whose log lost rows are counted at the end: preferably a primary, with
-   * the latest timeline.
+   * Returns the node whose data counts as the final state, so that an acknowledged row is lost if
+   * this node lacks it. A primary is preferred, and among several the one with the latest timeline.
    */
   private SchemeHost lastPrimary() {
     return cluster.dataHosts().stream()

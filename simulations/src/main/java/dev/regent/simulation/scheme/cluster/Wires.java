@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The two networks of a cluster: one for the daemons, and one for servers and clients. A fault can
- * cut the heartbeats on the first, or replication on the second, without affecting the other.
+ * The two networks of a cluster: one for the high-availability daemons, such as keepalived or
+ * Patroni, and one for PostgreSQL servers and clients. A fault can cut the heartbeats on the first,
+ * or replication on the second, without affecting the other.
  */
 public final class Wires {
   /** The clients' location, beyond the switch to which all nodes are connected. */

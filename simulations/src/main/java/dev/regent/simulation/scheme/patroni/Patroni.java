@@ -16,7 +16,8 @@ import java.util.Optional;
  */
 final class Patroni {
   /**
-   * The time from the old server's stop to the release of the key, as measured with Patroni 4.1.
+   * The time in a switchover from the old primary's stop to the release of the leader key, as
+   * measured with Patroni 4.1.
    */
   private static final long HANDS_OVER = 2 * Nanos.SECOND;
 

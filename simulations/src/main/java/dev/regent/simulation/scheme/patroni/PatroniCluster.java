@@ -32,7 +32,11 @@ public final class PatroniCluster {
     patronis.forEach(each -> each.others(patronis));
   }
 
-  /** Starts in the settled state. If {@code boots} is set, each component restarts at boot. */
+  /**
+   * Starts all components as if they had been running for a while, with the primary holding the
+   * leader key. If {@code boots} is set, Patroni and HAProxy start again whenever their machine
+   * boots.
+   */
   public void beginAtRest(boolean boots) {
     patronis.forEach(Patroni::beginAtRest);
     proxies.forEach(HaProxy::beginAtRest);

@@ -23,7 +23,11 @@ public final class Election {
     return Math.clamp(priority, LOWEST, HIGHEST);
   }
 
-  /** Returns the skew time in nanoseconds, which makes a lower priority wait longer. */
+  /**
+   * Returns VRRP's skew time in nanoseconds: the extra time that a backup waits before it takes
+   * over. It is longer for a lower priority, so that the backup with the highest priority goes
+   * first.
+   */
   public static long skew(int priority, long advertEach) {
     return advertEach * (SCALE - priority) / SCALE;
   }

@@ -12,8 +12,8 @@ public interface Notify {
   default void fault() {}
 
   /**
-   * Called when keepalived has started, so that its other checks can begin. This does not
-   * correspond to a notify script.
+   * Called when keepalived has started, so that a model can begin the health checks that keepalived
+   * runs besides the {@code vrrp_script}. This does not correspond to a notify script.
    */
   default void started() {}
 }

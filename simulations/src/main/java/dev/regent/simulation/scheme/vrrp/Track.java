@@ -4,7 +4,10 @@ import dev.regent.simulation.scheme.vrrp.VrrpSettings.TrackSettings;
 import dev.regent.simulation.world.base.Agenda;
 import dev.regent.simulation.world.base.Life;
 
-/** Runs a check periodically, and changes its state after enough consecutive results. */
+/**
+ * Runs a keepalived check script periodically, and tracks whether the check counts as successful.
+ * That changes only after {@code fall} consecutive failures or {@code rise} consecutive successes.
+ */
 final class Track {
   private final Agenda agenda;
   private final TrackSettings settings;

@@ -68,7 +68,10 @@ public final class VrrpRouter {
     return life;
   }
 
-  /** Starts in a settled state, with the given role and result of the check. */
+  /**
+   * Starts as if keepalived had been running for a while, with the given role and result of the
+   * check.
+   */
   public void beginAtRest(boolean isMaster, boolean checkSucceeds) {
     live();
     track.begin(life, checkSucceeds, cluster.random().between(1, settings.script().each()));

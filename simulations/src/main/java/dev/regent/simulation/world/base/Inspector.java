@@ -1,6 +1,6 @@
 package dev.regent.simulation.world.base;
 
-/** A probe that also examines the world after every event. */
+/** A listener to the simulated world that also examines the world's state after every event. */
 public interface Inspector extends WorldProbe {
   /** Called after an event and all its immediate effects. */
   void happened();

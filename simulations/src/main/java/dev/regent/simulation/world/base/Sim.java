@@ -15,8 +15,8 @@ public record Sim(
   }
 
   /**
-   * Returns the same infrastructure with another probe, for a second site that has checks of its
-   * own.
+   * Returns the same infrastructure with another listener for events, for a second site that has
+   * checks of its own.
    */
   public Sim reportingTo(WorldProbe other) {
     return new Sim(agenda, random, network, trace, other, rows);

@@ -22,10 +22,13 @@ public interface WorldProbe {
     }
   }
 
-  /** A voter begins to decide on an input at its current time. The result is reported later. */
+  /**
+   * A voter is about to process an input, using the current time of its clock. Its new state is
+   * reported through {@link #voter}, which may be later because of a journal write.
+   */
   default void deciding(NodeId node) {}
 
-  /** A voter has taken a step and stored its events, and now has this state. */
+  /** A voter has processed an input and stored the resulting events, and now has this state. */
   default void voter(NodeId node, VoterState state) {}
 
   /** A keeper has extended its voter's grant, and is about to acknowledge that (G1). */

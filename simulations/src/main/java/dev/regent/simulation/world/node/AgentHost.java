@@ -19,7 +19,10 @@ public interface AgentHost {
   /** Ends the agent, because the daemon has died. */
   void crash();
 
-  /** Returns the agent's state, or empty if it is hidden inside a real actor. */
+  /**
+   * Returns the agent's state, or empty if the agent runs inside the daemon's real actor, whose
+   * state cannot be read from outside.
+   */
   Optional<AgentState> state();
 
   /**

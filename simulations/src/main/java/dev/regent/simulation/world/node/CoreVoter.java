@@ -30,8 +30,9 @@ import java.util.function.ToLongFunction;
 
 /**
  * Runs a voter's decision code directly in the simulator, without the daemon's actors. The events
- * of a step are written to the journal before its effects are carried out, except for those in
- * {@link VoterStep#early}.
+ * that result from an input are written to the journal before its effects are carried out. The
+ * exception is a leader's proposals to the other voters ({@link VoterStep#early}), which are sent
+ * before the write.
  */
 final class CoreVoter implements VoterHost {
   private final Sim sim;
@@ -61,7 +62,8 @@ final class CoreVoter implements VoterHost {
     this.latency = latency;
     this.keeper = parts.keeper().link();
     this.alarm = new SimTimer(sim.agenda(), life, () -> input(new VoterInput.Wake()));
-    // Each daemon uses its own request numbers, so that a late answer matches no request.
+    // The first request number is derived from the current time, so that this daemon does not reuse
+    // the numbers of earlier ones. A late answer to an earlier daemon then matches no request.
     this.asked = sim.now();
     this.state =
         VoterRules.initial(setup, disk.recovered(), clock.now(), disk.journalOpened(clock.now()));

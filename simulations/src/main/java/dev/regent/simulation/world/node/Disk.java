@@ -48,7 +48,10 @@ public final class Disk implements HighWaterMarkStore {
     this.replica = Replica.blank(node);
   }
 
-  /** Returns the duration of a write. Occasionally, a disk stalls for longer than an election. */
+  /**
+   * Returns the duration of a write. Occasionally, a disk stalls for so long that the other voters
+   * may elect a new leader.
+   */
   public static long latency(Sim sim) {
     if (sim.random().between(0, 1_999) == 0) {
       return sim.delay(500, 2_500);
@@ -129,8 +132,8 @@ public final class Disk implements HighWaterMarkStore {
 
   /**
    * Returns when the starting daemon opened the journal. The model assumes that this was a second
-   * before its voter starts, but not before the previous daemon closed the journal. The voter's
-   * initial wait counts from that time (V3).
+   * before its voter starts, but not before the previous daemon closed the journal. A restarted
+   * voter grants no lease for one maximum TTL from that time (V3).
    */
   MonotonicTime journalOpened(MonotonicTime now) {
     return MonotonicTime.max(closedAt, now.minus(Duration.ofSeconds(1)));

@@ -16,8 +16,8 @@ public interface Fidelity {
   Fidelity CORE = core(Disk::latency);
 
   /**
-   * Like {@link #CORE}, but on disks that never stall. This is for measurements instead of fault
-   * searches.
+   * Like {@link #CORE}, but on disks that never stall. This is for measuring timings, not for
+   * finding bugs.
    */
   Fidelity CORE_ON_CALM_DISKS = core(Disk::calmLatency);
 

@@ -43,7 +43,10 @@ public final class GuardHost {
   private long connections;
   private long pids;
 
-  /** When the last write of the pause flag completes. One thread does these writes in order. */
+  /**
+   * The time at which the last write of the pause flag completes. That flag records on disk that
+   * the cluster is paused. One thread does these writes in order.
+   */
   private long stored;
 
   private GuardState state;
@@ -191,7 +194,8 @@ public final class GuardHost {
 
   /**
    * Promotes the server, after checking just before the signal that the guard is still armed for
-   * this token (trace T7).
+   * this token. The lease may have ended since the request, for example during a freeze (trace T7
+   * in docs/internals/safety.md).
    */
   private void promote(GuardEffect.SignalPromote promote) {
     sim.agenda()

@@ -114,7 +114,11 @@ public final class Node {
     sim.trace().news(id(), "is", "off");
   }
 
-  /** Replaces the machine with one of the same name that is off and has empty disks. */
+  /**
+   * Replaces the machine with one of the same name that is off and has no journal, WAL store or
+   * data directory. The model keeps the rest of the {@link Disk}, such as the record that the
+   * cluster is paused.
+   */
   public void replaceMachine(String machine) {
     powerOff();
     disk.loseJournal();

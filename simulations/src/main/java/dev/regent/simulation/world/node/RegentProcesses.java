@@ -149,9 +149,10 @@ final class RegentProcesses {
       life.end();
       agent.ifPresent(AgentHost::crash);
     });
-    // The closing time is recorded even if no simulated daemon runs. A real daemon opens the
-    // journal before its voter starts, so a power failure at this time could have ended one, and
-    // the next daemon's initial wait must not count from before that (V3).
+    // The closing time is recorded even if no simulated daemon runs. A restarted voter grants no
+    // lease for one maximum TTL after its daemon opened the journal (V3). The model dates that
+    // opening up to a second before the voter's start, but never before this closing time, because
+    // a power failure now would also end a real daemon that is still starting.
     node.disk().closeJournal(node.clock().now());
     daemon = Optional.empty();
     voter = Optional.empty();
@@ -159,14 +160,18 @@ final class RegentProcesses {
   }
 
   /**
-   * Sends SIGINT to the daemon, which finishes its write. The guard and PostgreSQL keep running.
+   * Sends SIGINT to the daemon, which completes a pending journal write and exits. The guard and
+   * PostgreSQL keep running.
    */
   void stopDaemon() {
     voter.ifPresent(VoterHost::finish);
     killDaemon();
   }
 
-  /** Kills the guard. The daemon then ends itself, and the kernel may tell PostgreSQL to quit. */
+  /**
+   * Kills the guard. The daemon then ends itself. If {@code postgresGoesWithIt} is set, PostgreSQL
+   * gets SIGQUIT from the kernel shortly afterward.
+   */
   void killGuard(boolean postgresGoesWithIt) {
     guard.ifPresent(found -> {
       sim.trace().news(node.id(), "dies", "guard");

@@ -20,10 +20,13 @@ import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /**
- * Carries reports between two sites, in place of the daemon's {@code SiteWatch}. A data node
- * publishes its report through a connection that its daemon keeps open to the local PostgreSQL
- * server. The report therefore disappears when the daemon or the server ends, and stays readable
- * while the daemon hangs.
+ * Carries reports between two sites, in place of the daemon's {@code SiteWatch}. Such a report
+ * tells the other site what this site's ledger has committed, such as which site may have a
+ * primary.
+ *
+ * <p>A data node publishes its report through a connection that its daemon keeps open to the local
+ * PostgreSQL server. The report therefore disappears when the daemon or the server ends, and stays
+ * readable while the daemon hangs.
  */
 public final class SiteLink {
   private static final long PACE = 100 * Nanos.MILLI;

@@ -14,14 +14,17 @@ public final class ByHand {
     this.postgres = postgres;
   }
 
-  /** Models {@code pg_ctl start}. The server starts in recovery, as its directory demands (H1). */
+  /**
+   * Models {@code pg_ctl start}. The server starts in recovery, because Regent keeps {@code
+   * standby.signal} in every data directory (H1).
+   */
   public void start() {
     postgres.startByHand();
   }
 
   /**
-   * Models {@code pg_ctl stop -m fast}. The server exits once its standbys have all its WAL. A
-   * standby writes no WAL of its own.
+   * Models {@code pg_ctl stop -m fast}. A primary first writes a shutdown checkpoint, whereas a
+   * standby writes nothing. The server exits once its connected standbys have all its WAL.
    */
   public void stop() {
     postgres

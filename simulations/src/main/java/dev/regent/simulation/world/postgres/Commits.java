@@ -12,7 +12,8 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Models the commits that wait for standbys under {@code synchronous_standby_names}.
+ * Models the commits that wait for standbys. A <em>rule</em> is one value of {@code
+ * synchronous_standby_names}: the standbys, and how many of them must confirm a commit.
  *
  * <p>During a reload, some processes follow the old rule and some the new one, so a commit is
  * released as soon as either rule would release it. A rule that requires no standby releases

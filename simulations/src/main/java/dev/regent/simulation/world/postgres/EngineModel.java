@@ -44,7 +44,9 @@ public final class EngineModel {
     this.switchover = new SwitchoverJob(sim, postgres, this);
   }
 
-  /** Starts a job that belongs to this run of the daemon. */
+  /**
+   * Starts a job in the given daemon process. The job goes no further once that process has ended.
+   */
   public JobRun run(Job job, Life daemon, Consumer<JobResult> ended) {
     JobRun run = new JobRun(sim, daemon, ended);
     boolean writes = !(job instanceof Job.Kill);
@@ -293,7 +295,10 @@ public final class EngineModel {
         });
   }
 
-  /** S1: begins a reload. The last process applies the new rule some time later. */
+  /**
+   * Changes {@code synchronous_standby_names} and begins a reload. The job ends some time later,
+   * when the last of the server's processes has applied the new value (S1).
+   */
   private void apply(Job.ApplySync job, JobRun run) {
     withPrimary(
         run,

@@ -103,8 +103,8 @@ final class FollowJob {
   }
 
   /**
-   * Models {@code pg_rewind}: marks the data directory as not intact, stops the server cleanly, and
-   * then takes over the upstream's data.
+   * Models {@code pg_rewind}: marks the data directory as not intact, so that it is not trusted if
+   * the job is interrupted, stops the server cleanly, and then takes over the upstream's data.
    */
   private void rewind(Job.Follow job, JobRun run, SimDirectory own) {
     SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();

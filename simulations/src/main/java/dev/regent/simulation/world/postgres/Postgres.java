@@ -150,7 +150,11 @@ public final class Postgres {
     return server.isPresent() || orphan.isPresent() || unkillable.isPresent();
   }
 
-  /** Returns the roots of the directory's process trees, as the guard's scan finds them. */
+  /**
+   * Returns the process ids that the guard finds when it scans for this data directory's processes,
+   * one for each process tree: the postmaster, an orphaned backend, and a killed process that is
+   * still blocked on the disk.
+   */
   public List<Long> roots() {
     List<Long> roots = new ArrayList<>();
     server.ifPresent(found -> roots.add(found.pid()));
@@ -239,7 +243,8 @@ public final class Postgres {
       unkillable = Optional.of(was.pid() + 2);
       volume.whenItAnswers(KERNEL, () -> unkillable = Optional.empty());
     }
-    // An orphan still has the WAL buffers, so it continues a record that is partly flushed.
+    // Unflushed WAL is lost only if no backend has outlived the postmaster. Such an orphan still
+    // has the WAL buffers, and flushes them with its next commit.
     if (orphan.isEmpty()) {
       was.wal().loseUnflushed();
     }

@@ -5,7 +5,9 @@ import dev.regent.protocol.WalPosition;
 import java.util.BitSet;
 import java.util.List;
 
-/** What the checks and the scenes can find out about a server, without changing it. */
+/**
+ * What the invariant checks and the test scripts can find out about a server, without changing it.
+ */
 public final class ServerFacts {
   private final Postgres postgres;
 
@@ -22,7 +24,10 @@ public final class ServerFacts {
         .isPresent();
   }
 
-  /** Returns whether the server has just woken up, possibly a moment before its guard. */
+  /**
+   * Returns whether the server or an orphaned backend woke up from a freeze at or after the given
+   * time. Its guard may wake up a moment later.
+   */
   public boolean isJustWoken(long shortlyBefore) {
     return postgres.life().filter(life -> life.isWokenSince(shortlyBefore)).isPresent()
         || postgres.orphanLife().filter(life -> life.isWokenSince(shortlyBefore)).isPresent();
@@ -46,7 +51,10 @@ public final class ServerFacts {
         .isPresent();
   }
 
-  /** Returns the rules that release commits now. There are two during a reload. */
+  /**
+   * Returns the values of {@code synchronous_standby_names} under which commits are released now.
+   * During a reload, both the old and the new value apply.
+   */
   public List<SyncRule> rulesInForce() {
     return postgres.server().map(found -> found.commits().inForce()).orElse(List.of());
   }

@@ -17,8 +17,9 @@ final class SimDirectory {
   Wal wal;
 
   /**
-   * False from the first step of a rewind or of an overwrite in place, and in a new copy, until the
-   * server is a consistent standby again (S2).
+   * Whether the data can be trusted (S2). It is false from the start of a rewind or of a base
+   * backup that overwrites this directory, and in a new base backup. It becomes true once the
+   * server is a consistent standby.
    */
   boolean intact = true;
 

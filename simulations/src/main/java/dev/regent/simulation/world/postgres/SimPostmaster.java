@@ -185,7 +185,10 @@ final class SimPostmaster {
     return promotedByHandAt;
   }
 
-  /** Takes or frees all connections. The agent keeps the connections that it has. */
+  /**
+   * Lets clients use up {@code max_connections}, or frees the connections again. The agent is not
+   * affected, because it keeps the connections that it has.
+   */
   void crowd(boolean is) {
     crowded = is;
   }

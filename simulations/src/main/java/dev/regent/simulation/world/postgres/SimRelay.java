@@ -282,7 +282,10 @@ public final class SimRelay {
       return live().equals(Optional.of(this));
     }
 
-    /** Runs the request at the witness, and its answer here. Either may be lost. */
+    /**
+     * Sends a request to the witness, where {@code request} runs. The action that it returns is the
+     * answer, which travels back and runs on this node. The request or the answer may be lost.
+     */
     private void call(Supplier<Runnable> request) {
       inFlight = true;
       carry(

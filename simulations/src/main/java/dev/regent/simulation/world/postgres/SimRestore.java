@@ -68,8 +68,9 @@ public final class SimRestore {
   }
 
   /**
-   * Stops the server and moves the restored copy into place. The two renames are separate steps, so
-   * that a crash can leave no data directory at all.
+   * Stops the server, renames the old data directory aside, and renames the restored copy into its
+   * place. The two renames are separate steps, so that a simulated crash can leave no data
+   * directory at all.
    */
   private void use(boolean isCurrent, JobRun run, EngineModel engine) {
     if (!isCurrent || (ready.isEmpty() && before.isEmpty())) {

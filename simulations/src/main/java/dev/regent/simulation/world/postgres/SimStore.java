@@ -18,8 +18,8 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Models the witness's WAL store. The model also holds the records before the store's start, but
- * gives them to no standby.
+ * Models the witness's WAL store. A real store has only the WAL from some start position onward.
+ * The model also holds the earlier records, but gives them to no standby.
  */
 public final class SimStore {
   private final Supplier<Optional<DatabaseState>> ledger;
@@ -85,8 +85,9 @@ public final class SimStore {
   }
 
   /**
-   * Admits a new writer with this token and returns the writer's number, or empty if the token is
-   * refused.
+   * Admits a primary's relay with this fencing token as the only writer, or returns empty if the
+   * token is refused. The returned number must accompany each {@link #append}, so that an earlier
+   * writer is rejected.
    */
   public OptionalLong open(Token token) {
     if (!seal.admits(token)

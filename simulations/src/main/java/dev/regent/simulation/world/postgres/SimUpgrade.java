@@ -14,9 +14,10 @@ import java.util.Optional;
  * Models the directories that an upgrade creates beside one data directory. They survive a loss of
  * power.
  *
- * <p>In a real upgrade, each node also compares its last checkpoint with that of the source, the
- * primary at the start of the upgrade. The model leaves that check out, so that a violation of U2
- * shows up as lost rows.
+ * <p>An upgrade in place may proceed only if every standby has all WAL of the stopped primary (U2).
+ * In a real upgrade, each node verifies this once more by comparing its last checkpoint with that
+ * of the source, the primary at the start of the upgrade. The model leaves that check out, so that
+ * an upgrade that proceeds too early shows up as lost rows.
  */
 public final class SimUpgrade {
   private final Postgres postgres;
@@ -52,12 +53,19 @@ public final class SimUpgrade {
     }
   }
 
-  /** Sets the nodes that have a copy in an online upgrade whose source is this node. */
+  /**
+   * Sets the nodes that have a copy, the second server of an online upgrade, while this node is the
+   * upgrade's source.
+   */
   public void copiesAreOn(List<NodeId> nodes) {
     copies = nodes;
   }
 
-  /** Gives the copy on every data node this stopped primary's rows, if all can be reached (U8). */
+  /**
+   * Models the end of replication before an online upgrade switches versions: gives all rows of
+   * this stopped primary to the copy on every data node (U8). Returns false and changes nothing if
+   * one of those nodes cannot be reached.
+   */
   boolean drain(Lsn end) {
     List<Postgres> others =
         copies.stream()
@@ -111,16 +119,17 @@ public final class SimUpgrade {
   }
 
   /**
-   * Returns the directory that is about to be moved into place, or empty unless a switch is between
-   * its two renames.
+   * Returns the directory that is about to become the data directory, while a switch of versions
+   * has moved the old one aside and not yet moved this one in. Returns empty at any other time.
    */
   Optional<SimDirectory> incoming() {
     return ready.filter(_ -> isBetweenRenames);
   }
 
   /**
-   * Moves the directory of the version that is to serve into place. The two renames are separate
-   * steps, so that a crash can leave no data directory at all.
+   * Renames the current data directory aside, and renames that of the version that is to serve into
+   * its place. The two renames are separate steps, so that a simulated crash can leave no data
+   * directory at all.
    */
   private void exchange(Upgrade upgrade, JobRun run) {
     // An in-place upgrade has one switch, but Upgrade.switches() returns 0 once it is aborted.

@@ -46,7 +46,10 @@ public final class StepDurations {
     return nanos.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Works on a step that began at this time, and returns whether it is over. */
+  /**
+   * Returns whether a step that began at this time is over. If it is not, this records that the
+   * step is under way and has just made progress.
+   */
   public boolean work(LongStep step, long begunAt) {
     long now = sim.get().now();
     if (now - begunAt >= of(step)) {

@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
  * sent in pages. A record whose rest never arrives is torn: replay stops before it, and a promotion
  * overwrites it.
  *
- * <p>Two logs are compared only by timelines and positions, as PostgreSQL compares them. Different
- * contents at equal positions therefore go unnoticed here too (trace T22).
+ * <p>Two logs are compared only by timelines and positions, as PostgreSQL compares them. If two
+ * promotions take the same timeline, their different contents at equal positions therefore go
+ * unnoticed here too (trace T22 in docs/internals/safety.md).
  */
 public final class Wal {
   /** Marks a record without a row: a checkpoint, an end of recovery, or an uncommitted write. */
@@ -74,7 +75,9 @@ public final class Wal {
     end = new WalPosition(next.timeline(), next.end());
   }
 
-  /** Appends and flushes a batch from the upstream, and skips the records that are known. */
+  /**
+   * Appends and flushes a batch from the upstream, skipping the records that this log already has.
+   */
   void receive(Chunk more) {
     for (Entry entry : more.records()) {
       if (!insertEnd().isAtLeast(entry.end())) {
