@@ -43,7 +43,10 @@ public record CommandWords(Arguments arguments) {
     return arguments.value(option);
   }
 
-  /** Returns the value, which must be a number within these bounds. */
+  /**
+   * Returns the option's value, or {@code otherwise} if the option is absent. The value must be a
+   * number from {@code least} to {@code most}.
+   */
   public long between(String option, long otherwise, long least, long most) throws Wrong {
     long number = number(option, otherwise);
     if (number < least || number > most) {
@@ -52,7 +55,10 @@ public record CommandWords(Arguments arguments) {
     return number;
   }
 
-  /** Returns the value, which must be a number. */
+  /**
+   * Returns the option's value, which must be a number, or {@code otherwise} if the option is
+   * absent.
+   */
   public long number(String option, long otherwise) throws Wrong {
     String word = text(option).orElse(String.valueOf(otherwise));
     if (!word.matches("[0-9]{1,12}")) {

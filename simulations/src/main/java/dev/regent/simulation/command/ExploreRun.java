@@ -39,7 +39,10 @@ final class ExploreRun {
     return outcome.trace().isEmpty() && outcome.complete();
   }
 
-  /** Shows the queue's length, because the total number of states is known only at the end. */
+  /**
+   * Returns the progress bar's label, with the number of states that have been found but not yet
+   * visited. The bar cannot show a total, because that is known only at the end of the search.
+   */
   private static String unit(long waiting) {
     return "states visited (%d waiting)".formatted(waiting);
   }

@@ -158,8 +158,8 @@ final class FuzzRun {
   }
 
   /**
-   * Prints the failure, and writes a scenario with only those steps that are needed to reproduce
-   * it.
+   * Prints the failure, and writes a scenario file with only those steps that are needed to
+   * reproduce it. No file is written if replaying the steps does not reproduce the failure.
    */
   private void report(Done done, String text) {
     bar.clear();

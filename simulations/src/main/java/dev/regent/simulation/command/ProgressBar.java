@@ -84,6 +84,7 @@ final class ProgressBar {
    * The progress of a run.
    *
    * @param total the total amount of work, or 0 if it is unknown
+   * @param virtual the simulated time in nanoseconds, or 0 for a run without simulated time
    */
   record Count(long done, long total, long virtual, long violations) {}
 

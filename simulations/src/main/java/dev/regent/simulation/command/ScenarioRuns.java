@@ -90,8 +90,8 @@ final class ScenarioRuns {
   }
 
   /**
-   * Runs the scenario on the model of another HA setup that it names, such as keepalived or
-   * Patroni, and returns whether that went as expected.
+   * Runs the scenario on the simulator's model of another HA setup, such as keepalived or Patroni,
+   * and returns whether the outcome is as the scenario expects. The scenario names the model.
    */
   private boolean compared(Scenario scenario, HtmlFile html) throws CommandWords.Wrong {
     SchemeSettings scheme =

@@ -22,13 +22,17 @@ public final class ScenarioTable {
   /**
    * The contents of one scenario's row.
    *
-   * @param scheme the outcome on the model of another deployment; empty if it has none
+   * @param scheme the outcome on the model of another deployment; empty if the scenario names no
+   *     model
    * @param regent the outcome with Regent
    * @param passed whether both outcomes are as the scenario's file expects
    * @param recording the recording of Regent's run
    */
   public record Outcomes(String scheme, String regent, boolean passed, Recording recording) {
-    /** Plays the scenario, also on the model of another deployment if it has one. */
+    /**
+     * Runs the scenario with Regent, and also on the model of another deployment if the scenario
+     * names one.
+     */
     public static Outcomes of(Scenario scenario) {
       Play.Outcome outcome = Play.run(scenario);
       Cell scheme =

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Chooses addresses, ports and settings. */
+/** Chooses the addresses, ports and PostgreSQL settings of the demo's three nodes. */
 final class DemoPlanner {
   static final List<String> NODES = List.of("a", "b", "w");
 
@@ -56,7 +56,11 @@ final class DemoPlanner {
         List.of());
   }
 
-  /** Returns small settings, except that a drill needs room for 300 MB of dirty pages. */
+  /**
+   * Returns PostgreSQL settings that need little memory. For {@code --drill}, {@code
+   * shared_buffers} is larger, because one of the faults is a switchover with 300 MB of dirty
+   * pages.
+   */
   private Map<String, String> settings() {
     Map<String, String> settings = new TreeMap<>();
     settings.put("max_connections", "50");

@@ -19,11 +19,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Injects one fault into a redundant cluster while writers measure its effect.
+ * Injects one fault into a redundant cluster, and measures its effect with <em>writers</em>, which
+ * are clients that insert a row at a fixed interval. One writer connects to whichever server is
+ * writable, as an application would. Each data node also has a writer that uses only its server.
  *
  * <ol>
  *   <li>The cluster is redundant, the fault is prepared, and the writers start.
- *   <li>The fault is injected. It lasts for its minimum time, and until clients can write again.
+ *   <li>The fault is injected. It lasts for its minimum time and, unless it is meant to take the
+ *       cluster down, until clients can write again.
  *   <li>The fault is healed, the cluster becomes redundant, and the writers stop.
  *   <li>{@link Verdict} looks for every acknowledged row and compares the servers.
  * </ol>
@@ -52,7 +55,7 @@ final class Drill {
    *
    * @param redundantSince empty if the cluster was not redundant again within the limit
    * @param end the time at which the writers were told to stop
-   * @param clientCommits the commits of the writer that moves between the servers
+   * @param clientCommits the commits of the writer that connects to whichever server is writable
    * @param allCommits the commits of all writers
    */
   record Observed(
@@ -117,7 +120,7 @@ final class Drill {
         cluster.servers(), cluster.client(), Thread::new, cluster::threadsOn, LOCAL_BEAT);
   }
 
-  /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
+  /** Starts the writers or the load, and undoes the fault's preparation if that fails. */
   private <T> T started(Fault.Ready ready, Beginning<T> beginning) {
     try {
       return beginning.begin();

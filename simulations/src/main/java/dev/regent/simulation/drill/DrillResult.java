@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one drill. Its components are the fields of the JSON file.
+ * The result of one drill, which injects one fault into a running cluster. The record's components
+ * are the fields of the JSON file.
  *
  * @param fault see {@link Fault#name}
  * @param variant see {@link Fault#variant}
  * @param load see {@link Load#name}
  * @param run the number of the pass through all faults, counted from 1
- * @param outageMs see {@link Outage}
- * @param dualWritableMs see {@link DualWrites}
+ * @param outageMs the longest time for which the client could not write; see {@link Outage}
+ * @param dualWritableMs how long two nodes were writable at once; see {@link DualWrites}
  * @param lostAckedWrites the number of rows acknowledged in this or an earlier drill that the
  *     primary lacks now, or -1 if that could not be checked
  * @param redundantAfterMs the time from the fault until redundancy; empty if that took too long

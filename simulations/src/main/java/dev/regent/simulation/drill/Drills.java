@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Runs drills one after another on one cluster. */
+/**
+ * Runs drills one after another on one cluster. Each {@link Drill} injects one fault and measures
+ * its effect on clients.
+ */
 public final class Drills {
   private final RunningCluster cluster;
   private final Audience audience;

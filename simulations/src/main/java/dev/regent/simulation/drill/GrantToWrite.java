@@ -23,7 +23,8 @@ import java.util.List;
  * client's first acknowledged write there. It includes PostgreSQL's own promotion.
  *
  * <p>The time of the decision comes from the leader's log, on the wall clock that all nodes of one
- * machine share. The client is new, as after a real failover, so each attempt opens a connection.
+ * machine share. The client connects only to the standby that is to be promoted, and tries to
+ * insert a row every 10 ms. It reconnects if it loses its session.
  */
 public final class GrantToWrite {
   private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -35,7 +36,8 @@ public final class GrantToWrite {
   /**
    * Switches a redundant cluster over, and returns the measured time.
    *
-   * @param number the writer's ID, which must not be used twice with the same database
+   * @param number the ID that the client puts into the keys of its rows, which must not be used
+   *     twice with the same database
    * @throws DrillFailed if the switchover does not finish within a minute
    */
   public static Duration measure(RunningCluster cluster, int number) {

@@ -76,7 +76,10 @@ final class Verdict {
     return now.map(NodeId::name).orElse("none");
   }
 
-  /** Returns the final primary. It waits for a status, because the leader may just be changing. */
+  /**
+   * Returns the primary after the drill. It waits until the cluster's status names a primary,
+   * because no status may be available while the leader changes.
+   */
   private Optional<NodeId> settledPrimary() {
     try {
       return Optional.of(Scene.of(observed.scene().cluster()).primary().node());

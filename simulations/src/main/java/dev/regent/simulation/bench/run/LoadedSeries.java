@@ -32,8 +32,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Injects a series of faults into one system whose pgbench clients never pause. The series ends
- * early if the system does not become redundant again.
+ * Injects a series of faults into one benchmarked system, such as Regent or Patroni, while pgbench
+ * clients keep it under load without a pause. The series ends early if the system does not become
+ * redundant again.
  */
 public final class LoadedSeries {
   private static final long GIGA = 1_000_000_000L;
@@ -79,7 +80,7 @@ public final class LoadedSeries {
 
   /**
    * Stops the system and keeps its logs. This also runs after Ctrl-C, because the logs then show
-   * why a round did not end.
+   * why the series was stuck.
    */
   private void close(LabSetup site) {
     system.close();

@@ -16,8 +16,8 @@ final class PairRedundancy implements RedundancyWatch.Check {
   private volatile String missing = "not looked yet";
 
   /**
-   * Creates a check that queries no server while {@code clientWaits} is true, because its logins
-   * would prolong the client's outage.
+   * Creates a check that queries no server while {@code clientWaits} is true. The client that
+   * measures the outage is then waiting to write again, and the check's logins would delay it.
    */
   PairRedundancy(Contender contender, BooleanSupplier clientWaits) {
     this.clientWaits = clientWaits;

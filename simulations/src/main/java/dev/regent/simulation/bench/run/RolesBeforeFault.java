@@ -46,8 +46,8 @@ public record RolesBeforeFault(
   }
 
   /**
-   * Returns the servers and logins for the load. Its clients run on the same host as the measuring
-   * client.
+   * Returns the servers and logins for a background load. The load's clients run on the same host
+   * as the client that measures the outage.
    */
   Load.Place loadPlace() {
     return new Load.Place(

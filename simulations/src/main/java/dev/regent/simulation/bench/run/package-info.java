@@ -1,4 +1,7 @@
-/** Runs one fault against one system, with probes that observe it from outside. */
+/**
+ * Injects faults into one benchmarked system, such as Regent or Patroni, and measures their effect
+ * from outside with clients that write rows.
+ */
 @NullMarked
 package dev.regent.simulation.bench.run;
 

@@ -2,7 +2,10 @@ package dev.regent.simulation.bench.speed;
 
 import java.util.Locale;
 
-/** A row of the comparison. */
+/**
+ * A measured quantity. Each is a row in the tables that compare the speed of Regent with that of
+ * other systems.
+ */
 public enum Figure {
   SWITCHOVER("Planned switchover", "%.2f"),
   CRASH("PostgreSQL crashes on the primary", "%.2f"),

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.function.ObjDoubleConsumer;
 
 /**
- * Takes the measurements of one running system. The benchmark ends if a fault leads to a lost row,
- * two primaries or any other problem.
+ * Measures the outages and the resource usage of one running system: Regent, Patroni or plain
+ * PostgreSQL. The benchmark ends if a fault leads to a lost row, two primaries or any other
+ * problem.
  */
 public final class SpeedRun {
   private static final Duration WARM_UP = Duration.ofMinutes(2);
@@ -41,7 +42,11 @@ public final class SpeedRun {
     this.results = results;
   }
 
-  /** Takes all measurements. Slow ones that serve only as a reference are repeated less often. */
+  /**
+   * Takes each measurement that applies to the system {@code runs} times. Some slow measurements
+   * are taken at most {@link #FEW_RUNS} times: the switchover with 400 sessions, and all of
+   * Patroni's except the restart of all machines.
+   */
   public void run(Column column, int runs) {
     int few = Math.min(runs, FEW_RUNS);
     if (column != Column.PLAIN) {

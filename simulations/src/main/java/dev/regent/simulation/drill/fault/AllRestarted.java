@@ -57,7 +57,8 @@ record AllRestarted(List<Part> order) implements Fault {
     return new Ready() {
       @Override
       public void inject() {
-        // Hold all supervisors first, so that none restarts a node while the next is killed.
+        // Disable the automatic restart on all nodes first, so that no daemon is restarted while
+        // the next node is killed.
         scene.cluster().nodes().forEach(node -> scene.cluster().control(node).hold());
         scene.cluster().nodes().forEach(node -> Signals.killNode(scene.cluster(), node));
       }

@@ -7,7 +7,10 @@ import dev.regent.simulation.harness.control.Timings;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The primary's daemon is stopped for 20 s. Its guard keeps the lease meanwhile (G4). */
+/**
+ * The primary's daemon is frozen with SIGSTOP for 20 s. Its guard keeps renewing the lease
+ * meanwhile (G4).
+ */
 record DaemonFrozen() implements Fault {
   private static final Duration FOR = Duration.ofSeconds(20);
 

@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The standby is killed while the witness keeps WAL, and then the primary. The standby returns
- * alone, and must take over with the commits that it missed.
+ * Lets the witness keep WAL, kills the standby's node, and kills the primary's node after clients
+ * have written for a while. The standby's node then restarts while the primary is still down. It
+ * must take over without losing the commits that it missed, which it can get only from the witness.
  */
 final class StandbyThenPrimary implements Fault {
   private static final Duration LIMIT = Duration.ofMinutes(1);

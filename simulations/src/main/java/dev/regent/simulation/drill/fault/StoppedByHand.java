@@ -18,7 +18,8 @@ record StoppedByHand() implements Fault {
 
   @Override
   public Ready prepare(Scene scene) {
-    // Do not wait for pg_ctl, because it may encounter a server that Regent has since restarted.
+    // The fault does not wait for pg_ctl to exit. Regent may restart the server before pg_ctl has
+    // noticed the shutdown, and pg_ctl would then go on waiting.
     return new ManualActions(scene.cluster(), scene.primary())::stop;
   }
 }

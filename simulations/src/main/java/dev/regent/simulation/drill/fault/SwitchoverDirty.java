@@ -43,8 +43,8 @@ record SwitchoverDirty() implements Fault {
   }
 
   /**
-   * Waits for the standby. Regent rightly refuses a lagging target, and this fault is about the
-   * primary's dirty pages.
+   * Waits until the standby has replayed nearly all of the WAL. Regent would refuse a switchover to
+   * a lagging standby, and this fault is meant to test the primary's dirty pages, not the lag.
    */
   private static void awaitCaughtUp(Scene scene) throws SQLException {
     try (Sql sql = scene.superuser(scene.primary())) {

@@ -8,7 +8,8 @@ import dev.regent.simulation.harness.os.DrillFailed;
 /**
  * A switchover to the standby in a healthy cluster.
  *
- * @param variant "there" or "back"
+ * @param variant "there" for the first of two consecutive switchovers, and "back" for the second;
+ *     it only labels the result
  */
 record SwitchoverFault(String variant) implements Fault {
   @Override

@@ -25,7 +25,10 @@ record ClassArchive(Path file) {
   private static final String USE = "-XX:AOTCache=";
   private static final String RECORD = "-XX:AOTCacheOutput=";
 
-  /** Returns the archive next to this JVM's own, or empty if this JVM has none. */
+  /**
+   * Returns the daemons' archive, which is in the same directory as this JVM's own class-data
+   * archive. Returns empty if this JVM's flags name no archive.
+   */
   static Optional<ClassArchive> beside(List<String> ownFlags) {
     return ownFlags.stream()
         .filter(flag -> flag.startsWith(LAUNCHER))

@@ -13,8 +13,8 @@ import java.time.Duration;
 
 /**
  * Admits clients from another network as an administrator would, with a line in the data
- * directory's pg_hba.conf. The line takes effect without a manual reload, and this class waits
- * until it has.
+ * directory's pg_hba.conf. Regent applies a change of that file without a manual reload, and this
+ * class waits until it has done so.
  */
 final class ClientHbaRule {
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -22,7 +22,8 @@ final class ClientHbaRule {
   private ClientHbaRule() {}
 
   /**
-   * Adds the rule, and returns when every server accepts a login.
+   * Adds the rule on the server of each initial member of the cluster, and returns when all of
+   * those servers accept a login.
    *
    * @param somebody a login that already exists on the servers
    */

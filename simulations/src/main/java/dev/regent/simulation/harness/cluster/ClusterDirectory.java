@@ -78,8 +78,9 @@ public record ClusterDirectory(Path root, List<String> nodes) {
   }
 
   /**
-   * Returns {@code root}, or a directory in /var/tmp if PostgreSQL's user cannot traverse every
-   * parent directory of {@code root}.
+   * Returns {@code root}, or a directory in /var/tmp if {@code root} or one of its parents may not
+   * be traversed by other users. This matters only if this process runs as root, because PostgreSQL
+   * then runs as a different user.
    */
   private static Path reachable(Path root, PostgresBinaries programs, Consumer<String> say) {
     if (!PostgresBinaries.isRoot() || isOpenToOthers(root)) {

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes a cluster's files: each node's configuration, the shared file and the passwords. */
+/**
+ * Writes a cluster's files: each node's own configuration, the configuration that all nodes share,
+ * and the passwords.
+ */
 public final class ClusterFiles {
   /** Marks a demo's directory. A directory with other content and no marker is never deleted. */
   private static final String MARKER = ".regent-demo";
@@ -76,13 +79,16 @@ public final class ClusterFiles {
     Files.writeString(place.root().resolve(MARKER), "regent demo\n");
   }
 
-  /** Returns whether the directory has the marker, or contains nothing but a list of URLs. */
+  /**
+   * Returns whether the directory has the marker, is empty, or contains only the file {@code urls}.
+   */
   private static boolean isDemo(Path root) throws IOException {
     if (Files.exists(root.resolve(MARKER))) {
       return true;
     }
     try (var entries = Files.list(root)) {
-      // A demo in another directory also writes its URLs here.
+      // Every unsecured demo lists its nodes' URLs in the default directory, even if its other
+      // files are elsewhere.
       return entries.allMatch(entry -> entry.getFileName().toString().equals("urls"));
     }
   }
@@ -166,14 +172,18 @@ public final class ClusterFiles {
   }
 
   /**
-   * Returns the name of the node's cluster file. A spare node has its own, which lists that node in
-   * addition to the initial members.
+   * Returns the name of the shared configuration file that the node includes. A spare node, which
+   * can be added to the cluster later, has its own version, which lists that node in addition to
+   * the initial members.
    */
   private String clusterFile(NodePlan node) {
     return plan.spares().contains(node.id()) ? node.id() + "-" + CLUSTER : CLUSTER;
   }
 
-  /** Returns the shared file. A spare standby is no voter yet, but a witness always is. */
+  /**
+   * Returns the text of the shared configuration file for these nodes. A spare data node is not
+   * listed as a voter, but a witness always is.
+   */
   private String cluster(List<NodePlan> nodes) throws IOException {
     String voters =
         nodes.stream()

@@ -12,16 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts a daemon in a new session, with this JVM's java binary and flags.
+ * Starts a daemon with this JVM's java binary and flags, in a new process session ({@code setsid}).
  *
  * @param classPath the build that the daemon runs
  * @param archive the JVM flag that uses or creates the class-data archive
  */
 public record DaemonCommand(String classPath, Optional<String> archive) implements DaemonStart {
   /**
-   * The flags that the launcher gives a node. A daemon always gets them, whatever flags this
-   * process has. Without them, it spends most of its first minute compiling code that need not be
-   * fast.
+   * The JVM flags that the {@code regent} script gives a daemon. A daemon that is started here
+   * always gets them, whatever flags this process has. Without them, it spends most of its first
+   * minute compiling code that need not be fast.
    */
   private static final List<String> SMALL =
       List.of(
@@ -56,7 +56,10 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
   /** The system property that names a class-data archive of the classes in {@link #ownJars}. */
   public static final String ARCHIVE = "regent.daemon.archive";
 
-  /** Runs this JVM's build. Jars come first, as a class-data archive cannot cover directories. */
+  /**
+   * Returns a command that runs the daemon from this JVM's class path. The jars are moved to the
+   * front, because a class-data archive cannot cover directories.
+   */
   public static DaemonCommand own(Optional<String> archive) {
     return new DaemonCommand(
         Stream.concat(ownClassPath(true), ownClassPath(false))

@@ -145,7 +145,10 @@ public final class HttpNodes {
     }
   }
 
-  /** Returns how many failovers each profile would have caused, according to one node. */
+  /**
+   * Returns, for each profile, how many failovers it would have caused during the time that this
+   * node has observed. See {@code lease.advice} in docs/http-api.md.
+   */
   public Map<String, Integer> predictedFailovers(URI node) {
     Map<String, Integer> counts = new TreeMap<>();
     get(node, database)
@@ -156,8 +159,8 @@ public final class HttpNodes {
   }
 
   /**
-   * Returns a line for each recent transition, oldest first. Tests poll this, so the older entries
-   * are read again only when the newest one has changed.
+   * Returns a line for each recent event in the node's ledger, oldest first. Tests poll this, so
+   * the older events are read again only when the newest one has changed.
    */
   public List<String> history(URI node) {
     List<String> lines = histories.getOrDefault(node, List.of());

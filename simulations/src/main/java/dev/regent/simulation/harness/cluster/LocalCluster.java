@@ -94,7 +94,10 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
     files.write();
   }
 
-  /** Runs a whole cluster once, so that the archive has the classes that a data node needs. */
+  /**
+   * Creates the class-data archive by running a whole cluster once. The first data node's daemon
+   * records the classes that it loads, and writes them out when it exits.
+   */
   private void record(ClassArchive archive, boolean keep) throws IOException {
     say.accept("creating a class-data archive for faster starts (once for each build)");
     NodeId recorder = plan.dataNodes().getFirst().id();
@@ -111,10 +114,10 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * Performs a switchover, and then a failover without the witness. The node that records the
-   * class-data archive is thereby demoted, leads a failover and is promoted. The archive then has
-   * the classes for those steps, which a daemon would otherwise have to load in the middle of an
-   * outage.
+   * Performs a switchover away from the node that records the class-data archive, and then kills
+   * the witness's daemon and causes a failover back. The recording node is thereby demoted, takes
+   * part in deciding a failover and is promoted. The archive then has the classes for those steps,
+   * which a daemon would otherwise have to load in the middle of an outage.
    */
   private void rehearse() {
     NodeId other = plan.firstServers().getLast().node();
@@ -151,7 +154,8 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   /**
-   * Starts the spare nodes, and returns when they answer.
+   * Starts the spare nodes, which are not members of the cluster until they are added, and returns
+   * when they answer.
    *
    * @throws dev.regent.simulation.harness.os.DrillFailed if that takes too long
    */

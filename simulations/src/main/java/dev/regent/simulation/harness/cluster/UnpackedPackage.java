@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A release's Debian package, unpacked into a directory, whose launcher starts the daemons. */
+/**
+ * A release's Debian package, unpacked into a directory. Daemons are started with the package's own
+ * {@code bin/regent}.
+ */
 public record UnpackedPackage(Path program) implements DaemonStart {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

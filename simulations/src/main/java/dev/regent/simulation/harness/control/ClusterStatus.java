@@ -9,7 +9,8 @@ import java.util.Optional;
  *
  * @param primary the primary according to the ledger
  * @param leader the consensus leader, which need not be the primary
- * @param dataNodes the data nodes according to the ledger, without spare nodes
+ * @param dataNodes the data nodes according to the ledger, without those that run but have not been
+ *     added yet
  * @param voters the voters, including witnesses
  * @param missing the reasons why the cluster is not redundant, as sentences
  * @param unsettled a sentence for each voter that has not reported, or that started too recently to

@@ -15,10 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Actions that an administrator takes on a server's own host, bypassing Regent. Unless stated
- * otherwise, they do not wait for what they start, because it may collide with Regent's actions.
+ * Actions that an administrator takes on a server's own host, bypassing Regent.
  *
- * <p>Every method throws DrillFailed if the action is impossible.
+ * <p>The methods that run {@code pg_ctl} do not wait for it and do not check its result, because
+ * Regent may counteract it at any moment. The other methods return when they have finished, and
+ * throw {@link DrillFailed} if the action is impossible.
  */
 public record ManualActions(RunningCluster cluster, Server server) {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);

@@ -47,8 +47,9 @@ public final class RedundancyWatch implements AutoCloseable {
   }
 
   /**
-   * Returns when the cluster is redundant and every voter has finished the wait that follows its
-   * start (V3). A voter that is still waiting would slow down the next failover.
+   * Returns when the cluster is redundant and every voter is ready for a failover. For a while
+   * after its start, a voter neither grants a new lease nor declares a primary silent (V3), which
+   * would slow down the next failover.
    *
    * @throws DrillFailed if that takes too long
    */

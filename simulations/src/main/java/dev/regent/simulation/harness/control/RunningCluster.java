@@ -25,7 +25,10 @@ public interface RunningCluster {
   /** Returns the administrator's PostgreSQL settings, in addition to those that Regent sets. */
   Map<String, String> settings();
 
-  /** Returns an ordinary user, who owns the database that the writers fill. */
+  /**
+   * Returns an ordinary user, who owns the database into which the test's clients insert their
+   * rows.
+   */
   Login client();
 
   /** Returns a superuser, for monitoring queries and replication functions. */
@@ -45,7 +48,7 @@ public interface RunningCluster {
   /** Requests a switchover. */
   CommandAnswer switchover(NodeId target);
 
-  /** Returns one node's history, with a line for each transition, oldest first. */
+  /** Returns a line for each recent event in one node's ledger, oldest first. */
   List<String> history(NodeId node);
 
   /** Returns the daemons' log files. The log of a daemon that has not started may not exist. */

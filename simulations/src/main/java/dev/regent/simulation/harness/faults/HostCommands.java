@@ -39,8 +39,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Performs a scenario's steps on real hosts, and undoes them. One thread performs the steps; any
- * thread may call {@link #isOff} and {@link #isFrozen}.
+ * Performs the steps of a failure scenario, such as killing a process or dropping packets, on real
+ * hosts, and undoes them. One thread performs the steps; any thread may call {@link #isOff} and
+ * {@link #isFrozen}.
  */
 public final class HostCommands {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);

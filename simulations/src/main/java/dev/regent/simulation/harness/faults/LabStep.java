@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A scenario's step, translated for real hosts. */
+/**
+ * A step of one of the simulator's failure scenarios, translated for the lab, which runs real
+ * daemons in network namespaces.
+ */
 public sealed interface LabStep {
 
   /** A change to which packets the network drops. */
@@ -87,8 +90,8 @@ public sealed interface LabStep {
   /**
    * An operator's command.
    *
-   * @param at the node that receives it from its own host; if empty, the leader receives it from a
-   *     client's host
+   * @param at the node to which the command is sent, from that node's own host; if empty, the
+   *     command is sent to the leader from a client's host
    */
   record Ask(Optional<NodeId> at, String command, Map<String, Object> fields) implements LabStep {
     public Ask {

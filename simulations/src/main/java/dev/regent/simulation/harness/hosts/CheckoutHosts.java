@@ -21,10 +21,11 @@ import java.util.stream.Stream;
 
 /**
  * Simulated machines that run this machine's programs, with Regent from the checkout as the command
- * {@code regent}. The clients of the topology are such machines too.
+ * {@code regent}. The topology's client hosts are booted as such machines too, and not only its
+ * nodes.
  *
  * <p>Each machine has its own {@code /run}, and its own disk at {@link #DISK}, where commands start
- * and where {@code node.conf} is. Its daemon runs while the service is enabled.
+ * and where {@code node.conf} is. Its daemon is started only after {@link #enableDaemon}.
  */
 public final class CheckoutHosts implements Launcher {
   public static final String DISK = "/run/disk";
@@ -137,7 +138,10 @@ public final class CheckoutHosts implements Launcher {
     }
   }
 
-  /** Returns the entries of PATH with newer programs that a test run has fetched. */
+  /**
+   * Returns the entries of PATH that are under /var/cache/regent, each followed by a colon. A test
+   * run can put newer versions of programs such as PgBouncer there.
+   */
   private static String fetchedPrograms() {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
         .filter(entry -> entry.startsWith("/var/cache/regent/"))
@@ -199,7 +203,10 @@ public final class CheckoutHosts implements Launcher {
     run(node, "rm -f " + ENABLED);
   }
 
-  /** Starts a program in the background. The files NAME.log and NAME.pid describe it. */
+  /**
+   * Starts a program in the background. Its output goes to NAME.log and its PID to NAME.pid, both
+   * on the machine's disk.
+   */
   public void start(NodeId node, String name, String command) {
     run(node, "setsid %s </dev/null >>%s.log 2>&1 & echo $! >%2$s.pid".formatted(command, name));
   }

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The layout of a lab's cluster. Scenarios with the same shape share a cluster.
+ * The layout of a cluster in a lab, where each node runs in its own network namespace. Failure
+ * scenarios that need the same layout share a cluster.
  *
  * @param spares data nodes that run but are not members yet, and can be added
  * @param disk the kind of disk that holds each data node's files

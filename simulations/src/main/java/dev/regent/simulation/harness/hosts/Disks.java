@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Gives each data node its own file system, for faults that fill or stall a disk. Only those faults
- * use such file systems, because an fsync in memory takes no time and is therefore unrealistic.
+ * Gives a node its own file system, for example for faults that fill or stall a disk. Nodes do not
+ * get one by default, because an fsync in memory takes no time and is therefore unrealistic.
  */
 public final class Disks {
   /**
-   * The source name in the mount table of every mount that is not backed by a file. A later lab
+   * The source name in the mount table of the tests' tmpfs and overlay mounts. A later run
    * recognizes leftover mounts by this name.
    */
   static final String SOURCE = "regent-lab";
@@ -35,7 +35,8 @@ public final class Disks {
   }
 
   /**
-   * Mounts a tmpfs of this size on the directory. Closing the launcher that uses it unmounts it.
+   * Mounts a tmpfs of this size on the directory. {@link SystemdHosts} and {@link ContainerHosts}
+   * unmount it when they are closed, if it is inside their directory.
    */
   public static void mount(Path directory, int megabytes) throws IOException {
     Files.createDirectories(directory);
@@ -45,8 +46,8 @@ public final class Disks {
   }
 
   /**
-   * Mounts a disk for each data node that is backed by a file and can be stalled. An fsync costs as
-   * much as on the disk that holds the file.
+   * Mounts a file-backed disk, which can be stalled, for each data node. An fsync costs as much as
+   * on the disk that holds the file.
    */
   public static void mountFiles(ClusterDirectory place, List<NodeId> nodes) throws IOException {
     ClusterFiles.claim(place);

@@ -24,8 +24,9 @@ public record Host(String name, Kind kind, int number, Subnet subnet) {
   }
 
   /**
-   * Returns a locally administered MAC address. The firewall identifies a host's packets by it,
-   * including those from the VIP.
+   * Returns a locally administered MAC address. The firewalls of the other hosts in the subnet
+   * identify this host's packets by it, which also works for packets whose source address is the
+   * VIP.
    */
   public String mac() {
     return "02:00:c0:00:02:%02x".formatted(number);

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The image of a lab's hosts when Regent is installed from a package: a minimal Debian with
- * PostgreSQL. It is built once for each Debian release and then cached.
+ * The root file system of the test hosts on which Regent is installed from a package: a minimal
+ * Debian with PostgreSQL. It is built once for each Debian release and then cached.
  *
  * @param root the image's root directory
  * @param programs PostgreSQL's binaries, with their path inside the image

@@ -27,7 +27,11 @@ public final class InstalledHosts implements DaemonStart {
   private static final String ROOT = "root";
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Runs a command with a host's overlay as its root: {@code ROOT DIRECTORY... -- COMMAND...}. */
+  /**
+   * A script that runs a command with a host's overlay as its root. The arguments are {@code ROOT
+   * DIRECTORY... -- COMMAND...}, and each {@code DIRECTORY} of this machine is mounted at the same
+   * path inside.
+   */
   private static final String ENTER =
       """
       set -e

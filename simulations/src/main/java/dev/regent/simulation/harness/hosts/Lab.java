@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A cluster that runs on its own hosts while a task runs on a client's host. Everything is removed
- * when the task ends or this process is told to exit.
+ * A test cluster on this machine, in which each node and each client has a network namespace as its
+ * host. It exists for the duration of one task, which runs on a client's host. Everything is
+ * removed when the task ends or this process is told to exit.
  */
 public final class Lab {
   private final ClusterShape shape;

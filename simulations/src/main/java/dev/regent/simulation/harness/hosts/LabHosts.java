@@ -22,8 +22,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 
 /**
- * A network of hosts and a directory, on which Regent or another system runs for the duration of a
- * task. Everything is removed when the task ends or this process is told to exit.
+ * The hosts of a lab, which are network namespaces on this machine, and the directory for their
+ * files. Regent or another HA system runs on them for the duration of a task. Everything is removed
+ * when the task ends or this process is told to exit.
  */
 public final class LabHosts {
   private final LabSetup site;
@@ -135,7 +136,10 @@ public final class LabHosts {
     return NetworkNamespaces.threads(namespace(node));
   }
 
-  /** Returns a factory of threads on the client that connects with a list of all hosts. */
+  /**
+   * Returns a factory of threads on the client host c2. Clients there connect with a list of all
+   * servers, and not through the VIP.
+   */
   public ThreadFactory clientThreads() {
     return NetworkNamespaces.threads(network.topology().namespace(Topology.CLIENT_BY_HOSTS));
   }
@@ -196,7 +200,10 @@ public final class LabHosts {
         .plan(network.topology(), place, programs);
   }
 
-  /** Returns the settings of every system in a benchmark. They leave room for 400 sessions. */
+  /**
+   * Returns the PostgreSQL settings that a benchmark uses for Regent and for the systems that it is
+   * compared with. They leave room for 400 sessions.
+   */
   public static SortedMap<String, String> serverSettings() {
     SortedMap<String, String> settings = ClusterShape.settings();
     settings.put("max_connections", "500");

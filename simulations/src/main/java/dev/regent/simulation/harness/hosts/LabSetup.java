@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The options with which labs are created.
+ * The options for creating a lab, which is a test cluster whose hosts are network namespaces on
+ * this machine.
  *
  * @param id the lab's ID, which no other running lab may use
  * @param directory the directory for its files, unless PostgreSQL's user cannot access it

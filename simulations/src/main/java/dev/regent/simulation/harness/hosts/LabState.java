@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state that a lab records on disk, so that it can be removed after a crash.
+ * The state that a lab (a test cluster in network namespaces) records on disk, so that the lab can
+ * be removed after a crash.
  *
  * @param owner the PID of the process that runs the lab
  * @param ownerStart that process's start time, which distinguishes it from a later one with its PID

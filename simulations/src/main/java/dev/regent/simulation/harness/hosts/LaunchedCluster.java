@@ -33,15 +33,15 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The cluster on the machines of a {@link Launcher}, as faults and probes see it. Its database
- * cluster is named {@code orders} and has the default timings. It trusts the roles {@code postgres}
- * and {@code app} from the lab's network.
+ * The cluster on the simulated machines of a {@link Launcher}, as seen by the code that injects
+ * faults and measures their effect. Its database cluster is named {@code orders} and has the
+ * default timings. It trusts the roles {@code postgres} and {@code app} from the machines' network.
  */
 public final class LaunchedCluster implements ManagedCluster {
   public static final String DAEMON = "dev\\.regent\\.agent\\.cli\\.Main node";
   public static final String GUARD = "dev\\.regent\\.\\S*GuardMain";
 
-  /** The pg_hba.conf rules that admit the probes. */
+  /** The pg_hba.conf rules that admit the test's clients without a password. */
   public static final String RULES =
       """
       local all postgres peer

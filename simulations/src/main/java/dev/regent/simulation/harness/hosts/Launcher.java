@@ -16,11 +16,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.regex.Pattern;
 
 /**
- * Machines on the lab's network that run Regent: from the checkout ({@link CheckoutHosts}), from
- * the package under systemd ({@link SystemdHosts}), or from the image ({@link ContainerHosts}).
+ * Simulated machines, each in its own network namespace, that run Regent: from the checkout ({@link
+ * CheckoutHosts}), from the package under systemd ({@link SystemdHosts}), or from the container
+ * image ({@link ContainerHosts}).
  *
  * <p>Each machine has its own processes and mounts. Its process 1 restarts the daemon. {@link
- * LaunchedCluster} lets the lab's faults run on any of them.
+ * LaunchedCluster} lets a test inject the same faults into any of the three kinds.
  */
 public interface Launcher extends AutoCloseable {
   /** The time after which a command is killed. */

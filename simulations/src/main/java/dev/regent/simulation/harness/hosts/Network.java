@@ -22,7 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Manages a lab's network namespaces on this machine.
+ * Manages the network namespaces on this machine that serve as the hosts of one test cluster, which
+ * is called a lab.
  *
  * <p><b>Failure modes.</b> Every method fails with the output of {@code ip}, {@code bridge} or
  * {@code nft}. Cleanup depends on no state in memory: {@link #remove} needs only the lab's ID.
@@ -213,7 +214,10 @@ public final class Network {
     }
   }
 
-  /** Makes every node drop the guards' renewals from other hosts, or lets them pass again. */
+  /**
+   * Makes every node drop the UDP datagrams with which the guards of other hosts renew the lease,
+   * or lets them pass again.
+   */
   public void dropDatagrams(boolean drops) {
     String table = "inet regent_lab_datagrams";
     String removal = "table %s\ndelete table %s\n".formatted(table, table);

@@ -74,8 +74,8 @@ public final class Podman {
 
   /**
    * Returns the shell command that makes the image {@code debian}, which has PostgreSQL,
-   * TimescaleDB and repmgr. The property {@code regent.debian.root} can name another root of
-   * Debian.
+   * TimescaleDB and repmgr. If the property {@code regent.debian.root} is set, the image is made
+   * from the Debian root file system in that directory instead.
    */
   public static String importDebian(Consumer<String> say) throws IOException {
     Optional<String> own = Optional.ofNullable(System.getProperty("regent.debian.root"));

@@ -45,7 +45,9 @@ public final class SystemdHosts implements Launcher {
   private static final String IN_GROUP =
       "mkdir -p \"$0\" && echo 0 >\"$0/cgroup.procs\" && exec \"$@\"";
 
-  /** Prepares the file systems and becomes systemd. The arguments are the name and the image. */
+  /**
+   * Prepares the file systems and becomes systemd. The arguments are the host name and the image.
+   */
   private static final String INIT =
       """
       set -e
@@ -95,7 +97,7 @@ public final class SystemdHosts implements Launcher {
 
   private static final Duration SLOW_BOOT = Duration.ofMinutes(2);
 
-  /** Makes a daemon that is still starting write the stacks of its threads to the journal. */
+  /** Makes a daemon that is still starting write the stacks of its threads to systemd's journal. */
   private static final String DUMP_THREADS =
       "[ $(systemctl show -P SubState regent) != start ]"
           + " || kill -QUIT $(systemctl show -P MainPID regent)";

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The description of a lab's network: the hosts, and a namespace with a bridge for each subnet.
+ * The network of a lab, which is a test cluster on this machine: a network namespace for each host,
+ * and one more namespace that holds a bridge for each subnet.
  *
  * <p>No interface of a lab is ever in the machine's own network, and every namespace has the lab's
  * ID in its name. So labs do not interfere with each other, and deleting the namespaces deletes the

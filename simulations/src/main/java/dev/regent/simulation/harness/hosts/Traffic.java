@@ -6,7 +6,10 @@ import java.util.stream.Stream;
 /** The kind of packets that the firewall drops in a network fault. */
 public enum Traffic {
   ALL(""),
-  /** The daemons' messages, their membership, and the guards' renewals. */
+  /**
+   * All traffic on the cluster ports: the daemons' messages, their cluster membership protocol, and
+   * the guards' lease renewals.
+   */
   CONTROL("7400-7401"),
   /** Replication and all other traffic on PostgreSQL's port. */
   REPLICATION("5432");

@@ -6,7 +6,10 @@ import dev.regent.simulation.harness.postgres.Sql;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Waits until a load has taken effect on a server, for example by the WAL that it wrote. */
+/**
+ * Waits until a load has taken effect on a server, for example until the load has generated a given
+ * amount of WAL.
+ */
 final class Growth {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -14,7 +14,9 @@ public interface Load {
   /** Starts the load, and returns when it is under way. */
   Running begin(Place place) throws SQLException;
 
-  /** Returns the empty load, with which only the measuring writers run. */
+  /**
+   * Returns a load that does nothing, so that only the clients that measure the fault's effect run.
+   */
   static Load none() {
     return new Nothing();
   }
