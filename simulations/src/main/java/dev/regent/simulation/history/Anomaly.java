@@ -1,6 +1,10 @@
 package dev.regent.simulation.history;
 
-/** An observation that no single order of appends explains. The text names the key and values. */
+/**
+ * A sign of inconsistency in a test in which clients append values to lists and read them. Each
+ * list has a key. An anomaly is a result that could not occur if the appends had taken effect one
+ * after another, in a single order. The text names the key and the values.
+ */
 public sealed interface Anomaly {
   String text();
 

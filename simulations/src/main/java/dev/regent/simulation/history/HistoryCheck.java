@@ -15,16 +15,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks whether one order of appends explains all the responses that clients received.
+ * Checks a test in which concurrent clients append values to lists and read them. Each list has a
+ * key, and the <em>history</em> is the record of all requests and responses. One order of appends
+ * must explain all the responses.
  *
- * <p>For each key, the final list is that order. The history is valid if and only if:
+ * <p>For each key, the list at the end of the test gives that order. The history is valid if and
+ * only if:
  *
  * <ul>
  *   <li>every acknowledged append is in the final list (otherwise {@link Anomaly.Lost});
  *   <li>the final list has each value once, and only values whose append was attempted and not
  *       refused ({@link Anomaly.Phantom});
- *   <li>every returned list is a prefix of it, and an append that was invoked after another was
- *       acknowledged comes later in it ({@link Anomaly.Reordered});
+ *   <li>every returned list is a prefix of the final list, and an append that was invoked after
+ *       another was acknowledged comes later in the final list ({@link Anomaly.Reordered});
  *   <li>every returned list has all appends that were acknowledged before it was requested ({@link
  *       Anomaly.Stale}).
  * </ul>

@@ -4,8 +4,10 @@ import dev.regent.protocol.MonotonicTime;
 import java.util.List;
 
 /**
- * A client's request and its result. No two appends have the same value.
+ * A client's request to read a list or to append a value to it, and the result. No two appends have
+ * the same value.
  *
+ * @param key identifies the list
  * @param invoked the time just before the request was sent
  * @param ended the time at which the response had arrived, or the client gave up
  */

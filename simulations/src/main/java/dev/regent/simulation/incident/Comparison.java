@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Aligns a recorded history with its replay. The longest common subsequence of transitions is shown
- * side by side, and every other transition has a row of its own.
+ * Aligns the recorded history of a real cluster with its replay in the simulator. Both are
+ * sequences of ledger events, which are called transitions here. Their longest common subsequence
+ * is shown side by side, and every other transition has a row of its own.
  */
 public final class Comparison {
   private final List<Row> rows;

@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.OptionalLong;
 
 /**
- * Formats a comparison with a line for each transition: its recorded time, its replayed time and
- * their difference.
+ * Formats the comparison of a real cluster's history with its replay in the simulator. Each ledger
+ * event gets a line with its recorded time, its replayed time and their difference.
  */
 public final class ComparisonText {
   private ComparisonText() {}

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A history as a node exported it.
+ * The history of a real cluster, as {@code regent history --json} exported it.
  *
  * @param cluster the cluster's settings, if the export includes them
- * @param transitions the transitions, oldest first
+ * @param transitions the ledger's events, oldest first
  */
 record Dump(String database, Optional<Cluster> cluster, List<Transition> transitions) {
   Dump {

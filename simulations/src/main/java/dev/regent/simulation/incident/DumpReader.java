@@ -84,9 +84,9 @@ final class DumpReader {
   }
 
   /**
-   * Returns whether the replay skips this event because it changes no role. This applies to the
-   * events of backups, restores, major upgrades and signatures of orders, and to each {@link
-   * ServiceEvent} that is not also a {@link TransitionKind}.
+   * Returns whether the replay leaves this event out. It leaves out the events of backups and their
+   * repository, restores, major upgrades and signed orders. It also leaves out each event of an
+   * optional service ({@link ServiceEvent}) for which there is no {@link TransitionKind}.
    */
   private static boolean isLeftOut(String event) {
     boolean isOfService =

@@ -18,12 +18,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts the history of a real cluster into a scenario in which Regent should make the same
- * decisions. This class is the package's entry point.
+ * Converts the history of a real cluster into a simulator scenario in which Regent should make the
+ * same decisions. Running that scenario is called the replay. This class is the package's entry
+ * point.
  *
- * <p>A history records what was decided and why. For each transition that did not follow from
- * another one, the scenario has a fault that causes it. Transitions without such a fault are
- * reported.
+ * <p>A history is a list of ledger events, called transitions, each of which records what was
+ * decided and why. For each transition that did not follow from another one, the scenario has a
+ * fault or a command that causes it. {@link #untranslated} lists the transitions that cannot be
+ * reproduced exactly.
  */
 public final class Incident {
   /**
@@ -33,7 +35,8 @@ public final class Incident {
   private static final Duration LEAD = Duration.ofSeconds(15);
 
   /**
-   * Replaces {@link #LEAD} if the replay has to begin with a switchover to the recorded primary.
+   * Replaces {@link #LEAD} if the simulated cluster starts with a different primary than the
+   * recorded history, so that the replay has to begin with a switchover.
    */
   private static final Duration LEAD_WITH_SWITCHOVER = Duration.ofSeconds(35);
 
@@ -77,14 +80,20 @@ public final class Incident {
     return causes;
   }
 
-  /** Returns the initial switchover to the recorded primary, if the replay needs one. */
+  /**
+   * Returns the switchover that gives the simulated cluster the primary with which the recorded
+   * history begins, or empty if that node is the primary anyway.
+   */
   private Optional<Step> lead() {
     return recorded.primary().equals(cluster.first())
         ? Optional.empty()
         : Optional.of(new Step(Duration.ZERO, StepVerb.SWITCHOVER_TO, List.of(recorded.primary())));
   }
 
-  /** Returns the end of the replay's lead-in. Earlier decisions are not compared. */
+  /**
+   * Returns the time at which the replay has finished setting up its cluster. Decisions before that
+   * time are not compared with the recorded history.
+   */
   Duration begins() {
     return (lead().isPresent() ? LEAD_WITH_SWITCHOVER : LEAD).minus(CAUSING);
   }

@@ -16,7 +16,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The cluster in which an incident happened.
+ * The simulator's settings for replaying the history of a real cluster. That history is a list of
+ * ledger events, called transitions.
  *
  * @param assumed the assumptions about what the history does not say, as sentences
  */

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a history that is replayed: everything after the cluster was first stable.
+ * The part of a real cluster's history that the simulator replays. A history is a list of ledger
+ * events, called transitions. A replay begins with a stable cluster, which has a working primary,
+ * so the transitions before the real cluster was first stable are omitted.
  *
- * @param formed the omitted transitions, which lead to the stable state that a scenario begins with
- * @param primary the primary in that stable state
+ * @param formed the omitted transitions
+ * @param primary the primary when the cluster was first stable
  * @param moments the replayed transitions, with their times in the replay
  * @param shortened the number of idle periods that were shortened
  */
@@ -81,7 +83,10 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
     return rest;
   }
 
-  /** Returns whether a truncated history that begins with this transition starts out stable. */
+  /**
+   * Returns whether the cluster can be assumed to have been stable before this transition. This
+   * matters for an export that lacks the oldest entries, and so begins with an arbitrary one.
+   */
   private static boolean beginsAtRest(Transition first) {
     return switch (first.what()) {
       case PRIMARY_REVOKED, SWITCHOVER_STARTED, RESTART_PLANNED, PAUSED -> true;
@@ -112,8 +117,9 @@ record Recorded(List<Transition> formed, String primary, List<Moment> moments, i
   }
 
   /**
-   * Returns whether the next transition is still part of the cluster's formation: it follows soon
-   * after the previous one, and either a standby joins or the preferred leader takes over.
+   * Returns whether the next transition is still part of a new cluster's start-up: it follows soon
+   * after the previous one, and either a standby joins the synchronous set or the preferred {@code
+   * leader} is elected.
    */
   private static boolean isForming(Transition before, Transition next, String leader) {
     boolean joins =

@@ -9,12 +9,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One transition from the history of a real cluster.
+ * One ledger event from the history of a real cluster.
  *
  * @param revision the revision as {@code term.index}
- * @param node the node that it concerns
+ * @param node the node that the event concerns
  * @param reason the reason's code, for events that can have several reasons
- * @param at the time according to the node that decided it
+ * @param at the time of the event, by the clock of the node that decided it
  */
 record Transition(
     String revision,

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of transitions in this version's history, named as in the API. */
+/**
+ * The kinds of ledger events that this version can read from an exported history, named as in the
+ * HTTP API.
+ */
 enum TransitionKind {
   GENESIS,
   LEADER_ELECTED,

@@ -6,14 +6,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Extracts facts from a transition's text that its fields do not contain. */
+/**
+ * Extracts facts from the human-readable details of a transition, that is, of a ledger event in an
+ * exported history. The export has no separate fields for these facts.
+ */
 record TransitionWords(Transition transition) {
   private static final String NAME = "[A-Za-z][A-Za-z0-9_-]*";
   private static final String NAMES = NAME + "(?:, *" + NAME + ")*";
 
   private static final Pattern SYNC =
       Pattern.compile("each write is confirmed by ([0-9]{1,4}) of (" + NAMES + ")");
-  // The alternatives are the wording of older releases, whose histories can be replayed too.
+  // Where a pattern has two wordings, the second is that of older releases, whose histories can be
+  // replayed too.
   private static final Pattern ALONE =
       Pattern.compile("commits do not wait for a standby|it confirms writes alone");
   private static final Pattern FOUNDERS = Pattern.compile("formation \\S+ of (" + NAMES + ")");

@@ -18,9 +18,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Derives a plausible cause for each recorded transition. A history records what a majority decided
- * and why, but not what failed. Of the faults that look the same to the voters, the simplest is
- * chosen, such as a power failure for a silent primary.
+ * Derives simulator steps that would cause each transition, that is, each ledger event in the
+ * history of a real cluster. A history records what a majority decided and why, but not what
+ * failed. Of the faults that look the same to the voters, the simplest is chosen, such as a power
+ * failure for a silent primary.
  */
 final class Translation {
   private static final Duration AT_ONCE = Duration.ofMillis(50);
@@ -59,7 +60,7 @@ final class Translation {
     members.remove(primary);
   }
 
-  /** Returns one cause for each recorded moment, in order. */
+  /** Returns one cause for each recorded transition, in order. */
   static List<Cause> of(IncidentCluster cluster, Recorded recorded) {
     Translation translation = new Translation(cluster, recorded);
     for (int i = 0; i < recorded.moments().size(); i++) {
@@ -143,7 +144,7 @@ final class Translation {
     return isReplaced ? StepVerb.LOSE_JOURNAL : otherwise;
   }
 
-  /** Returns the transitions that were recorded within the given time from this moment. */
+  /** Returns the transition at {@code index} and those that follow it within the given time. */
   private Stream<Transition> soon(int index, Duration within) {
     Duration until = moments.get(index).at().plus(within);
     return moments.subList(index, moments.size()).stream()
@@ -199,8 +200,10 @@ final class Translation {
   }
 
   /**
-   * Translates an election. Leadership returns to a witness by itself, and leaves a node that loses
-   * contact with the primary (R7). Any other election means that the leader was lost.
+   * Translates an election. No fault is needed if an earlier step powered the old leader off, or if
+   * the new leader is the preferred one, to which leadership returns by itself. Nor is one needed
+   * if the primary is soon revoked as silent, because a leader that loses contact with the primary
+   * hands its leadership over (R7). For any other change of leader, the old one is made to fail.
    */
   private void elected(int index) {
     Moment moment = moments.get(index);
@@ -318,8 +321,8 @@ final class Translation {
 
   /**
    * Returns whether the node was replaced as a voter a moment ago. A failed machine is only noticed
-   * after the suspect time, so its server may be reported lost after the machine has already
-   * returned.
+   * after the suspect time, so its standby may be recorded as lost after the machine has already
+   * returned. That record needs no second fault.
    */
   private boolean hasJustReturned(String node, Moment moment) {
     Duration missed = profile.lease().suspectTime().plus(BRIEF);
@@ -329,8 +332,9 @@ final class Translation {
   }
 
   /**
-   * Chooses the fault of a lost standby. If it soon rejoins, its server crashed and its agent
-   * reported that at once. Otherwise its machine was lost.
+   * Chooses the fault that explains a lost standby. If the standby soon rejoins, its server is
+   * assumed to have crashed, which its agent reports at once. Otherwise its machine is assumed to
+   * have failed.
    */
   private Step loses(int index, String node) {
     boolean isSoonBack = soon(index, SOON).anyMatch(it -> joins(it, node));

@@ -54,7 +54,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code regent lab}: runs a cluster on separate hosts, for exploration or for scenarios. */
+/**
+ * {@code regent lab}: runs a real cluster whose hosts are network namespaces on this machine, for
+ * exploration or for the simulator's scenarios.
+ */
 public final class LabCommand implements SubCommand {
   private static final Duration LOCK_LIMIT = Duration.ofSeconds(5);
   private static final Duration DOWN_LIMIT = Duration.ofMinutes(1);

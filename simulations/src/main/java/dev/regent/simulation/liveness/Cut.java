@@ -18,8 +18,9 @@ public record Cut(String name, List<Direction> directions, NodeId third) {
   public record Direction(NodeId from, NodeId to) {}
 
   /**
-   * Returns the cuts that leave two nodes connected: 3 links, 6 single directions, 3 nodes that
-   * cannot receive, and 3 that cannot send.
+   * Returns the 15 failures that leave at least two of the three nodes connected: each of the 3
+   * links is cut in both directions, each of the 6 directions is cut alone, each of the 3 nodes
+   * cannot receive, and each of them cannot send.
    */
   public static List<Cut> all(List<NodeId> nodes) {
     List<Cut> all = new ArrayList<>();

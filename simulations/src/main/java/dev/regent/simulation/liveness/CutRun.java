@@ -15,13 +15,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Runs one row of the {@link CutTable}: sets up the row's leader and primary, cuts the network, and
- * waits for the cluster to recover.
+ * Simulates one row of the {@link CutTable}, which combines a partial network failure of three
+ * nodes with a leader and a primary. It sets up that leader and primary, cuts the network, and
+ * waits for the cluster to recover while the network stays cut.
  */
 public final class CutRun {
   /**
-   * The maximum delay of a message to or from the cut's {@link Cut#third() third node}, in the rows
-   * in which that node is slow.
+   * The maximum delay of a message to or from the {@link Cut#third() third node}, in the rows in
+   * which that node is slow. If one link is cut, the third node is the one at neither end of it.
    */
   static final Duration SLOW = Duration.ofMillis(300);
 
@@ -44,8 +45,9 @@ public final class CutRun {
   /**
    * The result of one row.
    *
-   * @param settled the time from the cut until there was a lasting primary that held the lease,
-   *     acknowledged writes and obeyed the leader; empty if there was none at the end of the run
+   * @param settled the time from the cut until a primary acknowledged writes and kept doing so
+   *     until the end of the run; empty if there was no such primary, or the leader's decisions did
+   *     not reach it
    * @param primary the primary at the end
    * @param leader the leader at the end
    * @param missing the condition that was not met at the end
@@ -75,7 +77,10 @@ public final class CutRun {
     }
   }
 
-  /** Makes the leader hand over to the row's leader, as it would to a preferred voter (R7). */
+  /**
+   * Makes the row's leader win an election. It delivers to that node, in the current leader's name,
+   * the message with which a leader asks a successor to stand for election (R7).
+   */
   private void handOver(NodeId leader) {
     VoterState state = cluster.node(leader).voter().flatMap(VoterHost::state).orElseThrow();
     cluster

@@ -10,12 +10,12 @@ import java.util.List;
 /**
  * Lists every {@link Cut partial network failure} of a three-node cluster, combined with every
  * leader and every primary. Each combination occurs once with fast and once with slow links to the
- * {@link Cut#third() third node}.
+ * {@link Cut#third() third node}. If one link is cut, that is the node at neither end of it.
  */
 public final class CutTable {
   /**
-   * The time within which a cluster whose network stays cut must have a lasting primary that holds
-   * the lease and obeys the leader.
+   * The time within which a cluster whose network stays cut must have a primary that keeps
+   * accepting writes, and that the leader's decisions reach.
    */
   public static final Duration BOUND = Duration.ofSeconds(15);
 

@@ -1,11 +1,12 @@
 package dev.regent.simulation.mutants;
 
 /**
- * A scripted scene that detects a mutant which random seeds do not find. It passes on the real
- * code. With the mutant, it throws because an invariant is violated or the outcome is wrong.
+ * A scene: a scripted simulation that detects a mutant (a deliberate bug) which simulations with
+ * random faults do not find. It passes on the real code. With the mutant, it throws because an
+ * invariant is violated or the outcome is wrong.
  *
- * <p>An implementation needs a constructor without parameters, because each mutant loads the class
- * anew.
+ * <p>An implementation needs a constructor without parameters, because its class is loaded anew for
+ * each mutant and instantiated by reflection.
  */
 public interface Directed {
   /** Plays the scene to its end. */

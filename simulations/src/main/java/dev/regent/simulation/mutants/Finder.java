@@ -2,10 +2,10 @@ package dev.regent.simulation.mutants;
 
 import java.util.List;
 
-/** How a mutant is found. */
+/** The kind of simulation that is expected to detect a mutant, which is a deliberate bug. */
 public sealed interface Finder {
   /**
-   * Finds the mutant with random faults: one of these seeds must fail.
+   * Finds the mutant with random faults: the simulation of one of these seeds must fail.
    *
    * @param first the first seed
    * @param count the maximum number of consecutive seeds; the first failure ends the search
@@ -31,7 +31,8 @@ public sealed interface Finder {
   }
 
   /**
-   * Finds the mutant with a {@link Directed} scene, named relative to the package {@code scene}.
+   * Finds the mutant with a scripted simulation. {@code name} is the class that implements {@link
+   * Directed}, relative to the package {@code scene}.
    */
   record Scene(String name) implements Finder {
     @Override

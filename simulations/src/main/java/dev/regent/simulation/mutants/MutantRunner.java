@@ -8,7 +8,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
 
 /**
- * Compiles mutants in parallel, and tries to detect each with its {@link Finder}.
+ * Compiles mutants (deliberate bugs) in parallel, and tries to detect each in the way that its
+ * {@link Finder} specifies: by random simulations, one for each seed, or by a scripted simulation,
+ * called a scene.
  *
  * <p>The same sources give the same verdicts, apart from the measured durations.
  */

@@ -4,7 +4,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * The result of testing a mutant.
+ * The result of testing a mutant (a deliberate bug) with random simulations, one for each seed, or
+ * with a scripted simulation, called a scene.
  *
  * @param seeds the number of seeds that were run, or 0 for a scene
  */

@@ -27,7 +27,10 @@ final class SimulatorBuild {
     }
   }
 
-  /** Runs a seed and returns the failure, or an empty string if there was none. */
+  /**
+   * Runs the simulation with the random faults of one seed, and returns the failure, or an empty
+   * string if there was none.
+   */
   String seed(long seed, Finder.Seeds seeds) {
     return call(
         "seed",

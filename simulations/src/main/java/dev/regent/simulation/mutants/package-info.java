@@ -1,7 +1,7 @@
 /**
  * Mutants are deliberate bugs that show whether the simulator would notice a broken safety rule.
- * Each is compiled into a copy of its class, and a seed or a scripted scene must then fail. They
- * work only in a checkout and are not part of the package.
+ * Each is compiled into a copy of its class, and a random or a scripted simulation must then fail.
+ * They need a checkout of the sources, and are not shipped in Regent's installation packages.
  */
 @NullMarked
 package dev.regent.simulation.mutants;

@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** 16 pgbench clients at full speed on a database of any size, through a series of faults. */
+/**
+ * A load of 16 pgbench clients that run at full speed and keep running through a series of faults.
+ * The caller chooses the size of the database.
+ */
 public final class SustainedLoad {
   private static final long UNDER_WAY = 1L << 20;
   private static final Duration REPLAY_LIMIT = Duration.ofMinutes(20);

@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 /**
  * Polls for a condition in other processes, which cannot notify this one.
  *
- * <p>The pace is fast, so that a test acts on a state as soon as it is reported. A slower pace
- * would give a premature report the time to become true.
+ * <p>Polling is fast, so that a test acts on a state as soon as it is reported. If a process
+ * reports a state before it has really reached it, slower polling would hide that bug, because the
+ * process would have caught up by the time the test acts.
  */
 public final class Await {
   private static final Pace FAST = new Pace(Duration.ofMillis(20), Duration.ofMillis(20));

@@ -9,16 +9,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Finds free ports, preferring the usual ones. */
+/** Finds free TCP ports. The search starts at the port that the caller prefers. */
 public final class FreePorts {
   private static final int TRIES = 200;
 
   private final Set<Integer> taken = new HashSet<>();
 
   /**
-   * Returns the requested port, or the next higher one that is free on all these addresses.
+   * Returns the requested port, or else the next higher one that is free on all these addresses.
+   * This object never returns the same port twice.
    *
-   * @throws CannotStart if an address does not belong to this machine, or no port is free
+   * @throws CannotStart if an address does not belong to this machine, or none of the 200 ports
+   *     that are tried is free
    */
   public int find(int wanted, List<String> addresses) {
     return find(wanted, 1, addresses);

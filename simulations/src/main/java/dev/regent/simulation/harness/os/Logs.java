@@ -15,8 +15,9 @@ public final class Logs {
   private Logs() {}
 
   /**
-   * Copies all logs under a directory into another directory. It creates no subdirectories there;
-   * each file's relative path becomes part of its name instead.
+   * Copies the {@code .log} files under {@code root}, down to {@link #DEPTH} levels, into the
+   * directory {@code to}. It creates no subdirectories there; each file's relative path becomes
+   * part of its name instead.
    *
    * @throws UncheckedIOException if the logs cannot be copied
    */

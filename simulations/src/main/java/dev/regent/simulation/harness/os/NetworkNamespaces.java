@@ -39,7 +39,8 @@ public final class NetworkNamespaces {
   public static <T> T call(ThreadFactory threads, Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread thread = threads.newThread(() -> result.complete(work.get()));
-    // A handler also covers a thread that fails to enter its namespace before the work begins.
+    // Unlike a catch block around the work, this handler also sees a failure to enter the
+    // namespace, which happens before the work begins.
     thread.setUncaughtExceptionHandler((_, failed) -> result.completeExceptionally(failed));
     thread.start();
     try {

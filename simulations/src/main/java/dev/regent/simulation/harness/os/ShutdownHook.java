@@ -2,7 +2,10 @@ package dev.regent.simulation.harness.os;
 
 import java.util.concurrent.CountDownLatch;
 
-/** Runs a cleanup when it is closed, and when this process gets SIGINT or SIGTERM before that. */
+/**
+ * Runs a cleanup action when this object is closed, or earlier if the process gets SIGINT or
+ * SIGTERM.
+ */
 public final class ShutdownHook implements AutoCloseable {
   static final String THREAD = "ending";
   private final Runnable cleanup;

@@ -6,14 +6,17 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Measures the longest time for which this process got no CPU. The nodes' processes stall in the
- * same way, so a delay during such a stall says nothing about Regent. One thread runs the detector,
- * and any thread may read it.
+ * Measures the longest time for which this process got no CPU. The nodes' processes run on the same
+ * machine and stall with it, so a delay during such a stall says nothing about Regent. One thread
+ * must call {@link #run} every {@link #BEAT}, and any thread may read the result.
  */
 public final class StallDetector implements Runnable {
   public static final Duration BEAT = Duration.ofMillis(10);
 
-  /** A run with a stall this long is reported as disturbed, because its times are unreliable. */
+  /**
+   * A test with a stall at least this long is reported as disturbed, because the times that it
+   * measured are unreliable.
+   */
   public static final Duration LONG = Duration.ofMillis(200);
 
   private final Supplier<MonotonicTime> clock;
@@ -28,7 +31,10 @@ public final class StallDetector implements Runnable {
     this.clock = clock;
   }
 
-  /** The first run only notes the time, so that a delay in starting the thread does not count. */
+  /**
+   * Records how late this call is. The first call only notes the time, so that a delay in starting
+   * the thread does not count.
+   */
   @Override
   public synchronized void run() {
     MonotonicTime now = clock.get();
@@ -39,7 +45,7 @@ public final class StallDetector implements Runnable {
     before = Optional.of(now);
   }
 
-  /** Returns the longest stall since the first run. */
+  /** Returns the longest stall since the first call of {@link #run}. */
   public synchronized Duration longest() {
     return longest;
   }

@@ -27,7 +27,8 @@ public final class PostgresInstallation {
   /**
    * Returns the binaries, after installing them if necessary.
    *
-   * @throws CannotStart with the command that installs them, if they are missing
+   * @throws CannotStart if they are missing and cannot be installed automatically; the message
+   *     gives the command that installs them, or says why the installation failed
    */
   public PostgresBinaries find() {
     Optional<Path> found = chosen().or(PostgresInstallation::newest);

@@ -31,7 +31,8 @@ public final class Replication {
   /**
    * Returns why the servers are not redundant, or an empty string if they are. Each standby must
    * receive on the primary's timeline, and must flush and replay a position that the primary
-   * reached after this call began. The state {@code streaming} alone proves nothing.
+   * reached after this call began. The state {@code streaming} alone is not enough, because a
+   * standby can be in that state while it makes no progress.
    */
   public static String missing(Server primary, List<Server> standbys, Login superuser)
       throws SQLException {

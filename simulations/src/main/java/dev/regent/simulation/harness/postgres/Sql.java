@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Properties;
 
-/** A probe's SQL session. Only one thread may use it at a time. */
+/** An SQL session of a test client. Only one thread may use it at a time. */
 public final class Sql implements AutoCloseable {
   private final Connection connection;
   private final Statement statement;

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** All rows that were acknowledged in the drills so far. None of them may ever be missing. */
+/**
+ * All rows whose commits the cluster has acknowledged to test clients so far. None of them may ever
+ * be missing.
+ */
 public final class AcknowledgedRows {
   private final Map<Integer, BitSet> promised = new TreeMap<>();
 

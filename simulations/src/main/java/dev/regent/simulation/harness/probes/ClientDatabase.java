@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import org.postgresql.util.PasswordUtil;
 
-/** Creates the client's role, its database and the table that the writers fill. */
+/**
+ * Creates the role and the database that test clients use, and the table into which they insert
+ * rows.
+ */
 public final class ClientDatabase {
   private ClientDatabase() {}
 
@@ -31,16 +34,17 @@ public final class ClientDatabase {
       }
     }
     try (Sql sql = Sql.open(primary.endpoint(), client, Sql.Patience.LONG)) {
-      // Start with an empty table, because writers reuse the IDs of an earlier drill.
+      // Start with an empty table, because the clients reuse the row keys of an earlier test run.
       sql.run("DROP TABLE IF EXISTS writes");
       sql.run(Rows.TABLE);
     }
   }
 
   /**
-   * Stores the client's password with one SCRAM iteration. During an outage, the writers log in
-   * without a pause. With the usual 4,096 iterations they would take the CPUs from the servers that
-   * are being measured, which clients on other machines cannot do.
+   * Stores the client's password with one SCRAM iteration, so that a login needs little CPU time.
+   * During an outage, the test clients try to log in again and again, on the same machine as the
+   * servers. With the usual 4,096 iterations, they would slow down the servers that are being
+   * measured in a way that real clients on other machines would not.
    */
   public static void makeLoginsCheap(Server primary, Login client) throws SQLException {
     byte[] salt = client.user().getBytes(StandardCharsets.UTF_8);

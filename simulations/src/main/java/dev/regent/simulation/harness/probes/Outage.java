@@ -6,16 +6,19 @@ import java.util.List;
 
 /** Computes how long a client could not write. */
 public final class Outage {
-  /** Five intervals of the writer. A shorter gap indicates a busy machine, not an outage. */
+  /**
+   * The shortest gap that counts as an outage. It is five times the client's usual interval of 20
+   * ms between writes. A shorter gap only indicates a busy machine.
+   */
   static final Duration NOTICEABLE = Duration.ofMillis(100);
 
   private Outage() {}
 
   /**
-   * Returns the longest gap between consecutive acknowledgements that ends after the fault,
-   * including the writer's own interval. The first gap starts at the last acknowledgement before
-   * the fault, and the last gap extends to {@code end}. The result is zero if it is less than
-   * {@link #NOTICEABLE}.
+   * Returns the longest gap between consecutive acknowledgements that ends after the fault. The
+   * client's normal pause between two writes is not subtracted. The first gap starts at the last
+   * acknowledgement before the fault, and the last gap extends to {@code end}. The result is zero
+   * if it is less than {@link #NOTICEABLE}.
    *
    * @param commits the commits in order of time; those at or after the end do not count
    */

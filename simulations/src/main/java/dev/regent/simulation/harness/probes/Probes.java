@@ -17,8 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The writers that measure one fault: a client that tries all servers to find a writable one, and a
- * local writer on each data node.
+ * The {@link Writer}s that measure the effect of one fault, by inserting rows at a fixed interval.
+ * One of them, called the client, tries all servers to find a writable one. In addition, each data
+ * node has a local writer, which uses only that node's server.
  */
 public final class Probes implements AutoCloseable {
   private static final Duration CLIENT_BEAT = Duration.ofMillis(20);

@@ -14,7 +14,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The table that the writers fill, and the queries that compare its contents. */
+/** The table into which test clients insert rows, and the queries that compare its contents. */
 public final class Rows {
   /** The owner of the database creates this table once. */
   public static final String TABLE =

@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A primary and a standby without Regent. The probes are tested on them, and they provide the
- * baseline for Regent's promotion time.
+ * A primary and a standby without Regent. The harness's own measuring clients are tested against
+ * this pair. It also shows how long PostgreSQL alone needs for a promotion, as a baseline for
+ * Regent's time.
  */
 public final class UnmanagedPair implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -14,7 +14,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs drills in a lab, with the host faults and the faults of {@code regent demo --drill}. */
+/**
+ * Runs drills in a lab, which is a real cluster in network namespaces. A drill injects one fault
+ * and judges the outcome by what clients saw. The faults are the {@link HostFaults}, which need
+ * separate hosts, and those of {@code regent demo --drill}.
+ */
 public final class FaultRuns {
   private FaultRuns() {}
 
@@ -57,7 +61,10 @@ public final class FaultRuns {
     return faults.size() - passed;
   }
 
-  /** Returns the variants of the lab's or the demo's fault with this name. */
+  /**
+   * Returns the fault with this name. If it is a fault of the demo that has several variants, all
+   * of them are returned.
+   */
   public static Stream<Fault> named(String name, HostCommands commands) {
     return HostFaults.names().contains(name)
         ? Stream.of(HostFaults.named(name, commands))

@@ -109,7 +109,7 @@ public final class HostFaults {
         (commands, scene) -> commands.perform(new LabStep.Hurt(primary(scene), relief)));
   }
 
-  /** Selects the directions that a fault cuts. */
+  /** Selects the links between nodes on which a fault drops packets, each with its direction. */
   private interface Ways {
     List<Direction> of(Scene scene);
   }
@@ -126,7 +126,10 @@ public final class HostFaults {
     return scene.primary().node();
   }
 
-  /** Returns the directions from the primary to all other nodes, and optionally back. */
+  /**
+   * Returns the links from the primary to all other nodes, and also their reverse directions if
+   * {@code back} is true.
+   */
   private static List<Direction> around(Scene scene, boolean back) {
     String primary = primary(scene).name();
     return scene.cluster().nodes().stream()

@@ -1,6 +1,6 @@
 /**
- * Faults that need real hosts, such as a link that goes down or a full disk. They are judged as
- * drills are.
+ * Faults that need real hosts, such as a link that goes down or a full disk. Like the faults of
+ * {@code regent demo --drill}, they are injected one at a time and judged by what clients saw.
  */
 @NullMarked
 package dev.regent.simulation.lab.fault;

@@ -16,7 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the list-append clients on both client hosts, and checks their history. */
+/**
+ * Runs several {@link AppendClient}s, which append values to lists in a table and read those lists,
+ * on the lab's two client hosts. Afterwards it checks that one order of appends explains all the
+ * responses that they received.
+ */
 public final class AppendClients implements AutoCloseable {
   private static final int CLIENTS = 4;
   private static final Duration BEAT = Duration.ofMillis(40);
@@ -61,7 +65,10 @@ public final class AppendClients implements AutoCloseable {
     clients.forEach(AppendClient::drop);
   }
 
-  /** Returns the anomalies in the history, judged against the primary's current lists. */
+  /**
+   * Describes each inconsistency between the responses that the clients received and the lists that
+   * the primary has now.
+   */
   List<String> violations(Scene scene) throws SQLException {
     return HistoryCheck.check(
             history(), AppendClient.lists(scene.primary(), scene.cluster().client()))

@@ -25,9 +25,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
 
 /**
- * All probes of one run. Each data node has a writer and a {@link NodeProbe}. The client hosts have
- * a writer that uses the VIP, a writer with a multi-host connection string, and a reader. No probe
- * relies on Regent's own status.
+ * All the clients and observers, together called probes, that measure one run in the lab. Each data
+ * node has a writer that inserts rows into the local server, and a {@link NodeProbe} that watches
+ * the server's role. The client hosts have a writer that uses the VIP, a writer with a multi-host
+ * connection string, and a reader. No probe relies on Regent's own status.
  */
 public final class LabProbes implements AutoCloseable {
   private static final Duration BEAT = Duration.ofMillis(20);

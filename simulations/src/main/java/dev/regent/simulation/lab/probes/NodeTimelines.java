@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Records the states of the nodes as the probes report them. This class is thread-safe. */
+/**
+ * Records the state of each node over time, as observers such as {@link NodeProbe} report it. This
+ * class is thread-safe.
+ */
 public final class NodeTimelines {
   private final List<Seen> seen = new ArrayList<>();
   private final SortedMap<String, NodeSnapshot> last = new TreeMap<>();
@@ -34,7 +37,10 @@ public final class NodeTimelines {
         .toList();
   }
 
-  /** Returns all changes in order, in nanoseconds since the start. Earlier states appear at 0. */
+  /**
+   * Returns all changes in order, with their times in nanoseconds since {@code start}. The last
+   * state that each node had before {@code start} appears as a change at time 0.
+   */
   public synchronized List<Change> since(MonotonicTime start) {
     SortedMap<String, NodeSnapshot> first = new TreeMap<>();
     List<Change> changes = new ArrayList<>();

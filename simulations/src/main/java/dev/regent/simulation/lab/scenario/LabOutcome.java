@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 /**
  * The outcome of a scenario on real hosts.
  *
- * @param findings one finding for each expectation
- * @param unsettled what was still missing when the cluster should have recovered
- * @param measures the probes' measurements
+ * @param findings whether each expectation of the scenario was met, and what was seen
+ * @param unsettled what the cluster still lacked for redundancy when it should have recovered
+ * @param measures the measurements of the test clients
  */
 record LabOutcome(
     Scenario scenario,
@@ -34,16 +34,17 @@ record LabOutcome(
   }
 
   /**
-   * The probes' measurements. Outages are measured until the end of the scenario's length, without
-   * the recovery that follows.
+   * The measurements of the test clients. Outages are measured until the scenario ends. After that,
+   * the lab repairs all remaining faults and waits for the cluster to recover.
    *
    * @param byVip the longest outage of the client that writes through the VIP
    * @param byHosts the longest outage of the client with a multi-host connection string
-   * @param reads the longest outage of the reader
+   * @param reads the longest outage of the client that only reads
    * @param dualWritable how long two nodes acknowledged commits at once
    * @param lost the number of acknowledged rows that the primary lacks, or -1 if unknown
-   * @param redundantAfter the time until the cluster was redundant again, counted from the last
-   *     step, or from the final repair if that was needed
+   * @param redundantAfter the time until the cluster was redundant again. It is counted from the
+   *     last step if the cluster was redundant when the scenario ended, and otherwise from the
+   *     repair.
    * @param standstill the longest time for which this process got no CPU
    * @param vipHolders the VIP's holders as a client saw them, each as a time and a host, such as
    *     {@code 0s a}
@@ -66,7 +67,10 @@ record LabOutcome(
   enum Verdict {
     /** All expectations were met. */
     PASSED,
-    /** The run was safe but missed an expectation, and the machine stalled. It proves nothing. */
+    /**
+     * The run missed an expectation that does not concern safety, but this process also got no CPU
+     * for a while. That stall may be the cause, so the run proves nothing.
+     */
     DISTURBED,
     FAILED
   }

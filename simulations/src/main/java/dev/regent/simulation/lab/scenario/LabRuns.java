@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs scenarios in labs. Scenarios with the same {@link ClusterShape} share a lab, as long as it
- * stays healthy and none of them changes the cluster.
+ * Runs the simulator's scenarios in labs, which are real clusters in network namespaces. Scenarios
+ * that need the same nodes and settings ({@link ClusterShape}) share a lab, as long as it stays
+ * healthy and none of them changes its nodes, voters, mode or profile.
  */
 public final class LabRuns {
   private final LabSetup site;

@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Collects the ledger's decisions during a run, to show them next to the probes' results. */
+/**
+ * Collects the ledger's events during a run in the lab, to show them on one timeline with what the
+ * test clients observed.
+ */
 public final class LedgerDecisions {
   private static final int PARTS = 3;
 

@@ -4,7 +4,10 @@ import dev.regent.simulation.scenario.Scenario;
 import java.util.Arrays;
 import java.util.List;
 
-/** A group of scenarios whose names share a prefix. Each group is a section of the tables. */
+/**
+ * A group of scenarios whose names share a prefix. Each group is a section of the report that
+ * {@code regent lab table} prints.
+ */
 enum ScenarioGroup {
   PARTITIONS(
       "P-",

@@ -41,8 +41,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Runs one scenario in a lab. It performs the steps at their times, and then judges the probes'
- * observations by the same rules as the simulator.
+ * Runs one of the simulator's scenarios in a lab, which is a real cluster in network namespaces. It
+ * performs the steps at their times, and then judges what the test clients observed by the same
+ * rules as the simulator.
  */
 final class ScenarioRun {
   private static final Duration CALM_LIMIT = Duration.ofMinutes(3);

@@ -7,9 +7,10 @@ import java.util.Optional;
 /**
  * The stored outcome of one scenario.
  *
- * @param verdict passed, disturbed, failed or skipped
+ * @param verdict passed, disturbed, failed or skipped. A disturbed run was safe but missed an
+ *     expectation, possibly because the machine was short of CPU time.
  * @param why why it did not pass or was skipped; empty if it passed
- * @param real the summary of the real run; empty if it was skipped or aborted
+ * @param real the summary of the run on real hosts; empty if it was skipped or aborted
  * @param probes further measurements; empty whenever {@code real} is
  */
 public record TrialRecord(
@@ -22,7 +23,8 @@ public record TrialRecord(
   static final String SKIPPED = "skipped";
 
   /**
-   * The probes' other measurements, in milliseconds; see {@link LabOutcome.Measures}.
+   * The outages of three test clients, the longest time for which the test process got no CPU, and
+   * the time to recover, all in milliseconds. {@link LabOutcome.Measures} defines each.
    *
    * @param redundantAfterMs empty if the cluster did not become redundant again
    */

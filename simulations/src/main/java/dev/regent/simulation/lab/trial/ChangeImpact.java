@@ -12,12 +12,15 @@ import java.util.stream.Stream;
  * @param order the command as it was typed
  * @param effect what it did to the servers
  * @param byVip the longest time without an acknowledged write through the VIP
- * @param byHosts the same for the client that knows all hosts
+ * @param byHosts the same for the client with a multi-host connection string
  * @param reads the longest time without a read
  */
 record ChangeImpact(
     String order, Effect effect, Duration took, Duration byVip, Duration byHosts, Duration reads) {
-  /** The longest pause that does not count as an outage. {@code Judge} uses the same limit. */
+  /**
+   * The longest pause between writes that does not count as an outage. The simulator's scenarios
+   * are judged with the same limit.
+   */
   private static final Duration UNNOTICED = Duration.ofMillis(500);
 
   /** The effect of a command on the servers, as far as writers notice it. */

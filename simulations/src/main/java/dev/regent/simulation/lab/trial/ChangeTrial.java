@@ -102,7 +102,10 @@ public final class ChangeTrial {
                 .isPresent());
   }
 
-  /** Checks that the restarts applied the new setting on every server. */
+  /**
+   * Checks that every server runs with the {@code max_connections} that the trial set before it
+   * restarted them.
+   */
   private void checkSetting() {
     Scene scene = Scene.of(cluster);
     Stream.concat(Stream.of(scene.primary()), scene.standbys().stream())

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * Gives a cluster one command after another while clients write. Every acknowledged write must
- * exist in the end, and clients may notice no more than each command's expected effect.
+ * exist in the end. A command may interrupt the writes only if it is expected to change the
+ * primary, and then only for a limited time.
  */
 final class CommandsUnderLoad {
   static final Duration LIMIT = Duration.ofMinutes(5);

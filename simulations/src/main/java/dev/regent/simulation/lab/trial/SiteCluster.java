@@ -145,7 +145,10 @@ record SiteCluster(LocalCluster cluster, LabHosts stage) {
         .toList();
   }
 
-  /** Counts the data nodes that have this file in the data directory kept by a reinitialization. */
+  /**
+   * Counts the data nodes whose previous data directory, which Regent kept when it reinitialized
+   * the node, contains this file.
+   */
   long keeping(String file) {
     return cluster.servers().stream()
         .map(server -> server.dataDirectory().resolveSibling("data.regent_kept").resolve(file))

@@ -197,7 +197,10 @@ public final class SitesTrial {
     return answer.status() == HttpURLConnection.HTTP_OK;
   }
 
-  /** Takes the primary role back from a second site whose daemons hang. No row may be lost. */
+  /**
+   * Starts a planned move to the second site while its daemons hang, and then takes the primary
+   * role back to the first site with a forced failover. No row may be lost.
+   */
   private Seen takeBack() {
     awaitMayMove(second);
     List<Long> daemons =
@@ -310,7 +313,10 @@ public final class SitesTrial {
         Optional.of(apart.arrived()));
   }
 
-  /** Shows what the manual warns about: both sites accept writes until the link is restored. */
+  /**
+   * Forces a failover to the second site while the first is cut off but still running. As the
+   * manual warns, both sites then accept writes until the link is restored.
+   */
   private Seen forceWhileServing(Probes probes) {
     Apart apart = writeApart(probes);
     force();

@@ -21,9 +21,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Injects random faults on real hosts while the {@link AppendClients} and a local writer on each
- * data node run. Then it repairs everything, requires the cluster to recover, and checks what those
- * clients wrote and read.
+ * Injects random faults on real hosts while clients work: the {@link AppendClients} append values
+ * to lists and read them, and a client on each data node inserts rows into the local server. Then
+ * it repairs everything, requires the cluster to recover, and checks what those clients wrote and
+ * read.
  */
 public final class Torture {
   private static final int WRITERS = 1_000;

@@ -80,7 +80,10 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
     drop(Traffic.ALL);
   }
 
-  /** Restores the link, except for the daemons' ports, which the sites must not need. */
+  /**
+   * Restores the link, except for the ports on which daemons and guards talk to each other. Those
+   * stay blocked, to prove that two sites do not need them between each other.
+   */
   void mendLink() {
     drop(Traffic.CONTROL);
   }
@@ -109,7 +112,8 @@ public record TwoSites(LabHosts stage, SiteCluster first, SiteCluster second) {
   Duration lagUnderLoad() {
     pgbench("--initialize");
     second.awaitFollowing(first);
-    // A thread started here inherits this host's network namespace, unlike a pool's thread.
+    // The caller runs in a client host's network namespace. A new thread inherits that namespace,
+    // whereas a pool's thread may be in another one.
     var load = CompletableFuture.runAsync(() -> pgbench("--time=10"), Thread.ofPlatform()::start);
     String query =
         "SELECT ceil(1000 * extract(epoch FROM max(replay_lag))) FROM pg_stat_replication"

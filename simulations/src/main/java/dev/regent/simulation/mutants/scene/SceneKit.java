@@ -10,7 +10,11 @@ import dev.regent.simulation.world.base.Nanos;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Helpers for the scenes: the usual clusters, and stepping one event at a time. */
+/**
+ * Helpers for the scenes, which are scripted simulations that detect deliberate bugs. They create
+ * the usual clusters, and advance a simulation one event at a time. A cluster is <em>settled</em>
+ * when it has one primary that every standby follows.
+ */
 public final class SceneKit {
   public static final NodeId A = new NodeId("a");
   public static final NodeId B = new NodeId("b");
@@ -27,7 +31,10 @@ public final class SceneKit {
     return settled(WorldSettings.usual(seed));
   }
 
-  /** Returns the usual cluster with keepers, so that the guard of a also renews the lease. */
+  /**
+   * Returns the usual cluster with keepers, so that the primary's lease is renewed by its guard as
+   * well as by its daemon.
+   */
   public static Cluster renewing(long seed) {
     return settled(WorldSettings.usual(seed).withGuardsRenewing());
   }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Three data nodes that run the real {@link AddressChoice}, and a client that reaches them all. */
+/**
+ * A model of three data nodes and of a client that can reach them all. The nodes run the real
+ * {@link AddressChoice}, which decides whether a node holds the pooler's address.
+ */
 final class ModelNetwork {
   private static final Duration STEP = Duration.ofMillis(50);
   private static final AddressView.Timings TIMINGS =
@@ -38,7 +41,7 @@ final class ModelNetwork {
   /** How often the clients were sent to another node. */
   int moves;
 
-  /** Returns a network at rest, in which the primary a holds the address. */
+  /** Returns a network at rest, in which node {@code a} is the primary and holds the address. */
   static ModelNetwork settled() {
     ModelNetwork network = new ModelNetwork();
     network.run(5).requireHolder(network.a, "the primary is the first holder");

@@ -24,7 +24,7 @@ final class ModelNode {
 
   /**
    * False while a daemon that has just started neither decides nor reports anything about the
-   * address.
+   * pooler's address.
    */
   boolean reportsAddress = true;
 
@@ -32,7 +32,12 @@ final class ModelNode {
   MonotonicTime expiry = MonotonicTime.ZERO;
   Told sent = new Told(Optional.empty(), Optional.empty(), MonotonicTime.ZERO);
 
-  /** A report, and when it was sent. */
+  /**
+   * What a node told the other nodes, and when.
+   *
+   * @param report the node's report on the pooler's address
+   * @param target the primary to which the node's pooler sends transactions
+   */
   record Told(Optional<AddressReport> report, Optional<NodeId> target, MonotonicTime at) {}
 
   ModelNode(NodeId id) {

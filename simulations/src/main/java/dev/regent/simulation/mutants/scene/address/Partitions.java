@@ -4,7 +4,10 @@ import dev.regent.protocol.pooler.PoolerVerdict;
 import dev.regent.simulation.mutants.Directed;
 import java.util.Optional;
 
-/** E1: the data nodes lose contact with each other, while the clients still reach them all. */
+/**
+ * E1: the data nodes lose contact with each other, while the clients still reach them all. The
+ * pooler's address must end up on one node, and must not move without need.
+ */
 public final class Partitions implements Directed {
   @Override
   public void play() {

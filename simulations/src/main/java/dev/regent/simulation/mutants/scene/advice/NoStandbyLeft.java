@@ -7,8 +7,9 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 
 /**
- * I14: the standby is off, so no refusal may advise a switchover. The scene has no assertion of its
- * own, and relies on the check of that invariant.
+ * I14: the only standby is powered off, so a switchover is impossible. When Regent refuses a
+ * command, its message must therefore not advise a switchover. This class asserts nothing itself,
+ * because the simulator checks that the coordinator would accept every command that it advises.
  */
 public final class NoStandbyLeft implements Directed {
   @Override

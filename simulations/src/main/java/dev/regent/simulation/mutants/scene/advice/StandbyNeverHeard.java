@@ -12,9 +12,10 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * I14, M17: in protection mode, the only standby is lost, and a new coordinator has never learned
- * which ledger formats that standby can read. A change to availability mode must still let commits
- * continue.
+ * I14, M17: in protection mode, the only standby is lost, so commits wait. A new coordinator has
+ * never learned which ledger formats that standby can read, and normally writes a newer format only
+ * when every voter is known to read it. It must still accept a change to availability mode, which
+ * lets commits continue.
  */
 public final class StandbyNeverHeard implements Directed {
   @Override

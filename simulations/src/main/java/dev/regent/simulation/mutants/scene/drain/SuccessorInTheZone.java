@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Z5: a switchover without a target stays in the primary's zone, although standbys in another zone
- * come first in order of name.
+ * Z5: a switchover without a target stays in the primary's zone. The standbys in the other zone
+ * have names that sort first, so one of them would be chosen if zones were ignored.
  */
 public final class SuccessorInTheZone implements Directed {
   @Override

@@ -1,4 +1,7 @@
-/** Scenes in which nodes and zones are drained, and in which work stays in its zone (Z5, Z6). */
+/**
+ * Scripted simulations in which nodes and zones are drained (Z6), or in which a switchover keeps
+ * the primary in its zone (Z5).
+ */
 @NullMarked
 package dev.regent.simulation.mutants.scene.drain;
 

@@ -5,8 +5,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * H3: the machine freezes for longer than its lease, after the guard has decided to promote
- * PostgreSQL and before it sends the signal (trace T7).
+ * H3: the machine freezes for longer than its lease, after the guard has accepted a request to
+ * promote PostgreSQL and before it sends the promotion signal. When the machine wakes up, the guard
+ * must check its deadline again and not promote (trace T7 in docs/internals/safety.md).
  */
 public final class FrozenBeforeTheSignal implements Directed {
   @Override
