@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Leaves large settings out of an entry when its receiver can restore them (M18).
+ * Leaves large PostgreSQL settings out of a ledger entry when its receiver can restore them (M18).
  *
- * <p>Every entry carries the whole state, but the settings rarely change and may be hundreds of
- * times larger than the rest. An abridged entry names the settings that it builds on. If it changes
- * them, its event says how. Entries with small settings are never abridged, so that the previous
- * release can read them.
+ * <p>Every entry carries the ledger's whole state, but the settings rarely change and may be
+ * hundreds of times larger than the rest. An abridged entry therefore contains only the revision of
+ * settings that the receiver already has. If the entry changes the settings, the receiver applies
+ * the change in the entry's event to its own copy. Entries with small settings are never abridged,
+ * so that a release that does not know the abridged form can read them.
  */
 public final class Abridgement {
   private Abridgement() {}

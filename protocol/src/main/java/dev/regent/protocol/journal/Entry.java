@@ -48,7 +48,10 @@ public record Entry(
     return state.scheduled().stream().filter(one -> receipt(one.key()).isEmpty()).toList();
   }
 
-  /** Returns the receipt of the command whose key has the same name as {@code key}. */
+  /**
+   * Returns the receipt of the command for which the client chose the same idempotency key as in
+   * {@code key}, even if the two requests differ.
+   */
   public Optional<Receipt> receipt(IdempotencyKey key) {
     return receipts.stream()
         .flatMap(List::stream)
@@ -68,9 +71,10 @@ public record Entry(
   }
 
   /**
-   * Returns whether this entry's history certainly lacks the given committed entry, because the
-   * leader of a later term continued from an earlier entry. That can happen only if a majority has
-   * lost the committed entry.
+   * Returns whether the given committed entry is certainly not among this entry's predecessors.
+   * That is the case if a leader whose term is above that of {@code committed} continued the ledger
+   * from an entry older than {@code committed}, which can happen only if a majority has lost the
+   * committed entry.
    */
   public boolean omits(Revision committed) {
     return revision.term().isAbove(committed.term())

@@ -49,8 +49,8 @@ public sealed interface JournalEvent {
   record VectorConfirmed(long exchange, List<Voter> vector) implements JournalEvent {}
 
   /**
-   * The leader reported that the entry which names this journal's incarnation is committed, so this
-   * voter may vote (L6).
+   * The leader reported that it has committed the ledger entry that lists this node as a voter with
+   * this journal's incarnation. The node may vote from then on (L6).
    */
   record Admitted() implements JournalEvent {}
 }

@@ -5,14 +5,17 @@ import dev.regent.protocol.text.Limit;
 import java.util.List;
 
 /**
- * The notifications that the coordinator has sent. A new coordinator sends the undelivered
- * messages, and announces every difference between this record and the current state.
+ * The ledger's record of the notifications that the coordinator has sent. A new coordinator sends
+ * the undelivered messages, and announces whatever has changed since this record was written, such
+ * as a new problem or a promotion.
  *
- * @param sequence increases with each record, and makes the IDs of later messages unique
+ * @param sequence a counter that increases each time this record is written. It is part of the IDs
+ *     of the messages that are sent afterward, so that those differ from earlier IDs.
  * @param timeline the timeline of the last promotion that was announced
- * @param open the messages that announced the problems that have not ended, the critical ones first
+ * @param open for each problem that has not ended, the message that announced it, with the critical
+ *     problems first
  * @param undelivered the newest messages that some receiver has not accepted
- * @param behind the names of those receivers
+ * @param behind the names of the receivers that have not accepted all their messages
  */
 public record Announced(
     long sequence,

@@ -35,7 +35,10 @@ public record Notifications(
   /** The coordinator records what it has announced. */
   public record Sent(Announced announced) implements Change {}
 
-  /** Returns the state from which notifications begin. Earlier promotions are not announced. */
+  /**
+   * Returns the initial state, which has no webhooks. The promotion that began {@code timeline}
+   * counts as announced, so only later promotions are.
+   */
   public static Notifications none(Revision now, TimelineId timeline) {
     return new Notifications(List.of(), Announced.nothing(now.index(), timeline));
   }

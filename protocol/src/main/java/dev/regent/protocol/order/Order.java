@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 })
 public sealed interface Order {
   /**
-   * What an order is about. The signatures of each subject are numbered separately, in increasing
-   * order.
+   * What an order is about. Each signature has a number, which increases separately for each
+   * subject, so that a data node can refuse an order that is older than the one that it has.
    */
   enum Subject {
     MODE,
@@ -41,8 +41,8 @@ public sealed interface Order {
   }
 
   /**
-   * The replication mode. {@code confirmations} is empty while the configuration files define that
-   * number.
+   * The replication mode, and the number of standbys that must confirm each commit. {@code
+   * confirmations} is empty while the configuration files define that number.
    */
   record Mode(ProtectionMode mode, Optional<Integer> confirmations) implements Order {}
 

@@ -7,7 +7,10 @@ import dev.regent.protocol.MonotonicTime;
  * first extension.
  */
 public record Extension(PermitTerms terms, MonotonicTime at) {
-  /** Returns the time before which the voter must not grant another token. */
+  /**
+   * Returns the time at which the extended grant expires. Until then, the voter must not grant the
+   * lease to another token.
+   */
   public MonotonicTime until() {
     return at.plus(terms.ttl());
   }

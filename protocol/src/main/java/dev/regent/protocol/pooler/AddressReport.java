@@ -8,9 +8,9 @@ import java.util.Optional;
  *
  * @param address the address that this report is about, with its prefix length
  * @param ready whether the node's pooler works, so that the node can take or keep the address
- * @param generation a number that orders the holders, present while the node holds the address. It
- *     is higher than that of every holder that the node knew of, or zero if the daemon found the
- *     address on the machine at its start.
+ * @param generation present while the node holds the address. If two nodes hold it, this number
+ *     shows which took it later: a node that takes the address chooses a higher number than any
+ *     that it knows of. It is zero if the daemon found the address on the machine at its start.
  * @param otherHolder another node that has recently told this one that it holds the address
  */
 public record AddressReport(

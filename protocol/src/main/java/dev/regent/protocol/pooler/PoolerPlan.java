@@ -24,7 +24,10 @@ public record PoolerPlan(int port, Optional<Integer> poolSize, Optional<String> 
     return address.map(text -> text.replaceFirst("/.*", ""));
   }
 
-  /** Returns the lowest {@link Format} in which this plan can be stored. */
+  /**
+   * Returns the lowest version number of the ledger's {@link Format} in which this plan can be
+   * stored.
+   */
   public int format() {
     return address.isPresent() ? Format.POOLER_ADDRESS : Format.POOLER;
   }

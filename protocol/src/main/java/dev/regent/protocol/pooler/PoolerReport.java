@@ -10,11 +10,12 @@ import java.util.Optional;
  *
  * @param admitsPoolers whether the node's PostgreSQL is set up for the logins of poolers
  * @param drainRequest present while the node is about to stop its PostgreSQL, and wants all poolers
- *     to finish their transactions there. Each request has a new number.
+ *     to finish their transactions on that server. Each request has a new number.
  * @param ports the node's PgBouncer processes that answer
- * @param machines if this node is the primary, the application machines, which run a pooler but are
- *     not nodes
- * @param verdict whether clients should use this pooler; empty from release 0.4.0 or older
+ * @param machines the poolers of the application machines, which are not nodes. Only the primary
+ *     reports them.
+ * @param verdict whether clients should use this pooler; empty if the node runs release 0.4.0 or
+ *     older
  * @param address whether this node holds, or can take, the pooler's virtual IP address (E1); empty
  *     if none is configured, or until the node's first check of it
  */

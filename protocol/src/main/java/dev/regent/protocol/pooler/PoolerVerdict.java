@@ -6,31 +6,43 @@ import java.util.Locale;
 public enum PoolerVerdict {
   SERVING,
 
-  /** The pooler holds statements until a switchover, a restart or a failover has finished. */
+  /**
+   * The pooler keeps its clients' statements waiting until a switchover, a restart or a failover
+   * has finished.
+   */
   WAITING,
 
   /** The daemon has just started, and has not yet checked PgBouncer, which may be serving. */
   STARTING,
 
-  /** The node is drained or shutting down. Its pooler serves until the end of a shutdown. */
+  /**
+   * The node is drained or shutting down, so clients should use another pooler. During a shutdown,
+   * this pooler still serves until it is stopped itself.
+   */
   STOPPING,
 
-  /** The node can reach neither a majority of the voters nor a primary, so the pooler is closed. */
+  /**
+   * The node can reach neither a majority of the voters nor a primary, so the pooler refuses
+   * connections.
+   */
   CUT_OFF,
 
   /**
-   * The majority of the voters keeps a primary that this node cannot reach, so the pooler is
-   * closed.
+   * This node cannot reach the primary, and the voters do not replace that primary, so the pooler
+   * refuses connections.
    */
   PRIMARY_UNREACHABLE,
 
-  /** There is no primary, and the pooler no longer holds statements. */
+  /** There is no primary, and clients get errors instead of being kept waiting. */
   NO_PRIMARY,
 
   /** PgBouncer does not answer, or cannot log in to PostgreSQL. */
   DOWN;
 
-  /** Returns whether the check {@code /pooler} passes. */
+  /**
+   * Returns whether clients should use the pooler, in which case the HTTP health check {@code
+   * /pooler} passes.
+   */
   public boolean takesClients() {
     return this == SERVING || this == WAITING;
   }

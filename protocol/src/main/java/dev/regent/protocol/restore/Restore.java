@@ -47,19 +47,23 @@ public record Restore(
   /** The copy has paused at the target, and serves read-only queries on this port. */
   public record Ready(RestorePoint point, int port) implements Stage {}
 
-  /** The node ends the copy's recovery on the reserved timeline. The primary still serves (B2). */
+  /**
+   * An operator has accepted the copy as the replacement of the live database. The node ends the
+   * copy's recovery on the new timeline {@code reserved}, which the ledger has set aside for it.
+   * The primary still serves (B2).
+   */
   public record Accepted(RestorePoint point, TimelineId reserved, String by) implements Stage {}
 
   /**
    * The primary is revoked, and the copy takes the place of the node's data directory (B3).
    *
-   * @param until when the copy was ready for promotion, which is recorded as the end of the
-   *     replaced timeline
+   * @param until the time at which the copy was ready for promotion. It is recorded as the time at
+   *     which the database's old history ended.
    */
   public record Switching(RestorePoint point, Instant until) implements Stage {}
 
   /**
-   * The switch to the copy was abandoned. The node is not a candidate until it has put its original
+   * The switch to the copy was abandoned. The node cannot be promoted until it has put its original
    * data directory back (B4).
    */
   public record Abandoned(@Limit(bytes = Limit.MESSAGE_BYTES) String why) implements Stage {}
@@ -72,7 +76,7 @@ public record Restore(
     return new Restore(id, node, target, timeline, next, revision, tablespaces);
   }
 
-  /** Returns whether the copy may be in the place of the node's data directory. */
+  /** Returns whether the node might have replaced its data directory with the copy. */
   public boolean mayBeInPlace() {
     return stage instanceof Switching || stage instanceof Abandoned;
   }

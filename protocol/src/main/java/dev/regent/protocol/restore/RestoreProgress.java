@@ -16,13 +16,18 @@ import java.time.Instant;
 public sealed interface RestoreProgress {
 
   /**
-   * The copy has paused at the target.
+   * The copy, which is the server that was restored from the backup, has paused its recovery at the
+   * target.
    *
-   * @param archived the highest timeline in the archive, which no promotion may use (S5)
+   * @param archived the highest timeline in the WAL archive. A later promotion must use a higher
+   *     one, so that timelines stay unique (S5).
    */
   record Paused(RestorePoint point, int port, TimelineId archived) implements RestoreProgress {}
 
-  /** The copy has ended its recovery on the reserved timeline, and has shut down cleanly. */
+  /**
+   * The copy has ended its recovery on the new timeline that the ledger reserved for it, and has
+   * shut down cleanly.
+   */
   record Prepared(Instant at) implements RestoreProgress {}
 
   /** The work cannot be done. */

@@ -60,8 +60,9 @@ public record RestoreTests(
   }
 
   /**
-   * Returns whether a whole interval has passed since the last test or, if there has been no test,
-   * since the start of the oldest restorable period.
+   * Returns whether the next test is due, because the time {@code every} has passed since the last
+   * one. Before the first test, that time counts from the earliest moment to which the existing
+   * backups can be restored.
    */
   public boolean isDue(BackupSummary existing, Instant now) {
     Optional<Instant> since =

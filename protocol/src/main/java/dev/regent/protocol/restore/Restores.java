@@ -51,8 +51,8 @@ public record Restores(
   }
 
   /**
-   * Returns the last timeline of the history that was live at the target's time, if a restore has
-   * since replaced that history.
+   * If the target is a time, and a restore has since replaced the history that was live at that
+   * time, returns the last timeline of that replaced history. Otherwise returns nothing.
    */
   public Optional<TimelineId> replacedAt(RestoreTarget target) {
     return target instanceof RestoreTarget.Time(Instant at)

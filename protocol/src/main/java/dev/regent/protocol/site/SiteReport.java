@@ -6,12 +6,15 @@ import dev.regent.protocol.WalPosition;
 import java.util.Optional;
 
 /**
- * A state that the other site's ledger has committed. It may be out of date (X2).
+ * What the other site reports about itself. That site's ledger has committed this state, but it may
+ * be out of date (X2).
  *
  * @param site the number of the reporting site
- * @param epoch says which site may have a primary (see {@link SiteState})
+ * @param epoch a counter that increases each time the primary role moves between the sites. Site 1
+ *     may have a primary if it is odd, and site 2 if it is even (see {@link SiteState}).
  * @param primary the reporting site's primary, if the report comes from that primary
- * @param handOver the end of that site's WAL, if it has stopped so that this site can take over
+ * @param handOver the end of the reporting site's WAL, if its primary has stopped so that the site
+ *     that receives the report can take over
  */
 public record SiteReport(
     int site,

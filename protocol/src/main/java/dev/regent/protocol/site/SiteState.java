@@ -7,14 +7,17 @@ import dev.regent.protocol.WalPosition;
 import java.util.Optional;
 
 /**
- * This site's knowledge of which of the two sites may have a primary (X1 to X4).
+ * This site's knowledge of which of the two sites may have a primary (X1 to X4). That site is
+ * called active, and the other one is the standby site.
  *
  * @param number the number of this site, 1 or 2
  * @param epoch increases each time the primary role moves to the other site. Odd epochs belong to
- *     site 1, even ones to site 2, and 0 to neither.
+ *     site 1, even ones to site 2, and 0 to neither. The site that owns the current epoch is
+ *     active.
  * @param upstream the other site's primary, which all data nodes here follow
- * @param handOver the end of the WAL at which this epoch was passed from one site to the other
- * @param timeline the newest timeline that is known to lead to the current primary
+ * @param handOver if one site stopped its primary so that the other could take over, the end of
+ *     that primary's WAL. The next primary must have the WAL up to that position.
+ * @param timeline the newest timeline that is known to be part of the current primary's history
  */
 public record SiteState(
     int number,
@@ -38,7 +41,11 @@ public record SiteState(
     return counter > 0 && counter % 2 == number % 2;
   }
 
-  /** Returns whether this site began the given timeline after the other site had taken over. */
+  /**
+   * Returns whether the given timeline is one of this site's, and is newer than {@link #timeline}.
+   * If the other site took over by force, this site began such a timeline afterward, so the
+   * timeline is not part of the history that the other site continued.
+   */
   public boolean isAbandoned(TimelineId other) {
     return owns(other.number())
         && !timeline.equals(TimelineId.NONE)
@@ -90,9 +97,11 @@ public record SiteState(
     if (!owns(other.epoch())) {
       return following(other);
     }
-    // The newer epoch belongs to this site. A standby site accepts it only with a handover. An
-    // active site accepts it only without one, which is how a cluster that was formed again learns
-    // its epoch.
+    // The other site reports a newer epoch that belongs to this site. If this is the standby site,
+    // it takes the epoch only if the report has the end of the other site's WAL, which shows that
+    // the other primary has stopped for a switchover. If this site is already active, it takes the
+    // epoch only from a report without such a position. That happens when this cluster was formed
+    // again, and so has forgotten which epoch it had reached.
     return other.handOver().isPresent() != isActive() ? at(other.epoch(), other.handOver()) : this;
   }
 

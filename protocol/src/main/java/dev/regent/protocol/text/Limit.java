@@ -16,7 +16,7 @@ public @interface Limit {
   /** Enough for any name or digest. */
   int NAME_BYTES = 512;
 
-  /** For a single word that programs compare. */
+  /** For an identifier that programs compare, such as the code of a problem. */
   int CODE_BYTES = 64;
 
   /** For an explanation, which may quote the end of a log. */

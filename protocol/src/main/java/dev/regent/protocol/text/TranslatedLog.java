@@ -6,11 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Hides the values in those entries of PostgreSQL's log that are not in English.
+ * Hides values that may be secrets, such as quoted text, in those entries of PostgreSQL's log that
+ * are not in English.
  *
  * <p>{@link Secrets} recognizes a command or a statement by the English words in front of it. In
- * other languages, an entry is cut off where its first value begins. An entry whose language is
- * uncertain counts as translated.
+ * other languages, a message is instead cut off at the first quotation mark, colon or similar
+ * character that can introduce a value. Error messages are exempt unless they may quote a command
+ * or a setting. An entry whose language is uncertain counts as translated.
  */
 final class TranslatedLog {
   /**

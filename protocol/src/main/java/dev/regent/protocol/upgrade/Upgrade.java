@@ -27,19 +27,28 @@ public record Upgrade(
     Optional<OnlineProgress> online) {
   /** How far an upgrade has come. */
   public enum Stage {
-    /** Online only: the data nodes build their copies, or connect them again. */
+    /**
+     * Online only: the data nodes build their copies. After a switch of versions or a canceled
+     * switch, the existing copies start to follow the primary again.
+     */
     SYNCHRONIZING,
     /** Online only: the copies follow the primary, and the operator can switch to them. */
     REPLICATING,
     /** The primary shuts down, and the standbys receive its last WAL. */
     STOPPING,
-    /** The source runs pg_upgrade on a copy of the catalogs. */
+    /**
+     * The node {@code source} runs pg_upgrade on a duplicate of the system catalogs, so the old
+     * data directory stays intact.
+     */
     CONVERTING,
     /** Each node builds a new data directory beside its old one. */
     LINKING,
     /** The change of version is committed, and a node with that version is to be promoted. */
     SWITCHING,
-    /** The final version serves, and its primary does the last steps. */
+    /**
+     * The version that will remain is serving, and its primary does the last steps. That is the old
+     * version if an online upgrade ends without a switch, or after a switch back.
+     */
     FINISHING,
     /** The upgrade is complete. */
     COMPLETED,
@@ -62,7 +71,10 @@ public record Upgrade(
     return stage != Stage.COMPLETED && stage != Stage.ABORTED;
   }
 
-  /** Returns whether the ledger has chosen the new version. Online, a switch back undoes that. */
+  /**
+   * Returns whether the ledger has chosen the new version. In an online upgrade, this becomes false
+   * again after a switch back to the old version.
+   */
   public boolean isCommitted() {
     return online
         .map(OnlineProgress::isOnNewVersion)
@@ -95,9 +107,10 @@ public record Upgrade(
   }
 
   /**
-   * Returns whether a node may have exchanged its data directory, and so may have the version that
-   * the ledger has not chosen. That is possible after any switch. It is also possible after an
-   * upgrade in place was aborted, because the abort may have undone a committed switch (U4).
+   * Returns whether a node may have replaced its data directory with that of the other version, and
+   * so may have the version that the ledger has not chosen. That is possible after any switch of
+   * versions. It is also possible after an upgrade in place was aborted, because the abort may have
+   * undone a committed switch (U4).
    */
   public boolean mayHaveSwitched() {
     return switches() > 0 || (online.isEmpty() && stage == Stage.ABORTED);
@@ -124,7 +137,10 @@ public record Upgrade(
     return stage == Stage.SYNCHRONIZING || stage == Stage.REPLICATING;
   }
 
-  /** Returns the ledger {@link Format} that a node must know to read this record (M17). */
+  /**
+   * Returns the version number of the ledger's {@link Format} that a node must know to read this
+   * record (M17).
+   */
   public int format() {
     return online.isPresent() ? Format.ONLINE_UPGRADES : Format.UPGRADES;
   }

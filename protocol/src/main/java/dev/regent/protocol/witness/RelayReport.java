@@ -8,8 +8,9 @@ import java.util.Optional;
  * What a primary reports about its relay, which streams its WAL to the witness's WAL store.
  *
  * @param store present once the store has all WAL that existed when the relay connected
- * @param start where the store's WAL began when the relay connected. A standby that lacks earlier
- *     WAL cannot take over from the store. Only the status uses this value.
+ * @param start where the store's WAL began when the relay connected. A standby whose own WAL ends
+ *     before that position cannot catch up from the store in a failover. Only the status uses this
+ *     value.
  */
 public record RelayReport(
     Optional<StoreMark> store, Standbys standbys, Optional<Usage> usage, Optional<Lsn> start) {
@@ -17,8 +18,8 @@ public record RelayReport(
   /** How reliably the data nodes in the synchronous set confirm commits (N2). */
   public enum Standbys {
     /**
-     * WAL is waiting for confirmation, and no data node in the synchronous set has confirmed any
-     * WAL recently.
+     * No data node in the synchronous set is connected, or none has recently confirmed any WAL
+     * although WAL is waiting for confirmation.
      */
     SILENT,
     /**

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Offers the {@link EngineModel} through the daemon's blocking interface. Only a {@link Strand} may
- * call it.
+ * Offers the {@link EngineModel}, which simulates the agent's jobs on PostgreSQL, through the
+ * daemon's blocking interface. Only a simulated thread ({@link Strand}) may call it.
  */
 final class BlockingEngine implements Engine {
   private final DaemonProcess process;

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Offers a simulated guard through the daemon's blocking interface. As in the real client, a guard
- * that does not answer in time counts as lost. Only a {@link Strand} may call it.
+ * Offers a simulated guard through the daemon's blocking interface. As in the daemon's real
+ * connection to its guard, a guard that does not answer in time counts as lost. Only a simulated
+ * thread ({@link Strand}) may call this class.
  */
 final class BlockingGuard extends CommandedGuard {
   private final DaemonProcess process;
@@ -25,7 +26,7 @@ final class BlockingGuard extends CommandedGuard {
   private final Holding holding;
   private Runnable gone = () -> {};
 
-  /** Takes over the guard. */
+  /** Connects to the guard as its new daemon, which disconnects the previous daemon. */
   BlockingGuard(DaemonProcess process, Strands strands, GuardHost guard) {
     this.process = process;
     this.strands = strands;

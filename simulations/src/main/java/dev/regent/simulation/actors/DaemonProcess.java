@@ -43,7 +43,10 @@ final class DaemonProcess extends Setup {
     return new DaemonProcess(parts, failuresPerMille, Runnable::run);
   }
 
-  /** Returns a process whose actors may block, because each task runs on a {@link Strand}. */
+  /**
+   * Returns a process whose actors may block, because each task runs on a simulated thread ({@link
+   * Strand}).
+   */
   static DaemonProcess blocking(Parts parts, Strands strands) {
     return new DaemonProcess(parts, 0, strands::run);
   }

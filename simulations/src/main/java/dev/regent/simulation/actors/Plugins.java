@@ -15,7 +15,10 @@ final class Plugins {
     return process.disk().file(StoredJournal.class, StoredJournal::new);
   }
 
-  /** Makes the pending write durable, and reports its events to the invariant checks. */
+  /**
+   * Makes the journal write that is in progress durable, and reports its events to the invariant
+   * checks.
+   */
   static void keep(DaemonProcess process) {
     journal(process)
         .keep()
@@ -28,7 +31,7 @@ final class Plugins {
                 }));
   }
 
-  /** Decides at random whether the pending write reaches the disk. */
+  /** Decides at random whether the journal write that is in progress reaches the disk. */
   static void leaveToChance(DaemonProcess process) {
     boolean reached = process.sim().random().percent(50);
     if (reached && process.disk().volume().takesWrites()) {

@@ -65,7 +65,10 @@ final class Strand {
     }
   }
 
-  /** Unwinds the strand as SIGKILL would, without effect on other processes. */
+  /**
+   * Ends the strand, because its process was killed. The call in which the strand is blocked throws
+   * {@link Killed}, which unwinds its stack.
+   */
   void kill() {
     killed = true;
     go();

@@ -85,7 +85,10 @@ final class Strands implements Workers {
     self.block();
   }
 
-  /** Blocks the calling strand until the answer arrives. */
+  /**
+   * Calls {@code question} with a callback, and blocks the calling strand until that callback has
+   * received the answer.
+   */
   <T> T await(Consumer<Consumer<T>> question) {
     Box<T> box = new Box<>(Strand.current());
     question.accept(box::fill);
@@ -93,7 +96,10 @@ final class Strands implements Workers {
     return box.content().orElseThrow();
   }
 
-  /** Blocks the calling strand until the answer arrives or the limit has passed. */
+  /**
+   * Calls {@code question} with a callback, and blocks the calling strand until that callback has
+   * received the answer. Returns nothing if the limit passes first.
+   */
   <T> Optional<T> await(Duration limit, Consumer<Consumer<T>> question) {
     Box<T> box = new Box<>(Strand.current());
     question.accept(box::fill);

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The executor of a simulated daemon's dispatchers. It has no threads, and passes tasks to the
- * {@link DaemonProcess}.
+ * The executor of a simulated daemon's Akka dispatchers. It has no threads, and passes tasks to the
+ * {@link DaemonProcess}, which runs them as events of the simulator.
  */
 public final class VirtualExecutor extends ExecutorServiceConfigurator {
   private final DaemonProcess process;

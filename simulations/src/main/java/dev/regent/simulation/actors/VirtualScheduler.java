@@ -12,8 +12,8 @@ import scala.concurrent.duration.FiniteDuration;
 /** A simulated daemon's timers, in virtual time and at the pace of its machine's clock. */
 public final class VirtualScheduler extends AbstractScheduler {
   /**
-   * Passes the process to the constructor, because Akka gives a scheduler no access to the {@code
-   * ActorSystemSetup} that holds the process.
+   * Passes the daemon's simulated process to the constructor, because Akka gives a scheduler no
+   * access to the {@code ActorSystemSetup} that holds the process.
    */
   static final ScopedValue<DaemonProcess> OWNER = ScopedValue.newInstance();
 

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 /**
  * Runs the real event-sourced {@link DatabaseActor} in an actor system of its own.
  *
- * <p>It checks the actor's guarantees: every published state has exactly the ledger that the
- * journal holds, no message is sent before its events are durable, and only a failed write ends the
- * actor.
+ * <p>It checks the actor's guarantees: whenever the actor publishes its state, the ledger in that
+ * state equals what a replay of the journal would give; no message is sent before the journal
+ * events that it depends on are durable; and only a failed write ends the actor.
  */
 final class VoterActor implements VoterHost {
   private final DaemonProcess process;

@@ -19,9 +19,12 @@ import java.util.List;
 
 /**
  * Wraps the real voter logic inside the real actor. It writes inputs and outputs to the
- * simulation's trace, and records which journal events each message must wait for. A step's
- * messages must not be sent before that step's events are durable. The exception is the messages in
- * {@link VoterStep#early}, which wait only for the events of earlier steps.
+ * simulation's trace, and records which journal events each message must wait for.
+ *
+ * <p>For each input, the logic returns a step, which lists events to store and messages to send.
+ * The messages must not be sent before that step's events are durable. The exception is a leader's
+ * proposals to the other voters ({@link VoterStep#early}), which wait only for the events of
+ * earlier steps.
  */
 final class WatchedCore implements VoterLogic {
   private final NodeId self;

@@ -32,8 +32,8 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   }
 
   /**
-   * Reads a command line. The default is all faults without load, against both other products, with
-   * default settings and synchronous replication.
+   * Reads a command line. The default is to inject all faults without load into Regent, Patroni and
+   * pg_auto_failover, with default settings and synchronous replication.
    */
   static BenchPlan of(CommandWords words) throws CommandWords.Wrong {
     long runs = words.between("--runs", RUNS, 1, RUNS_MAX);
@@ -48,8 +48,9 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   }
 
   /**
-   * Returns the faults that {@code --only} names, in the order of {@link BenchFaults#names}. An
-   * empty list selects all faults.
+   * Returns the faults that {@code --only} names, in the order of {@link BenchFaults#names}.
+   * Without that option, the comma-separated names in {@code otherwise} are used. An empty list
+   * selects all faults.
    */
   static List<String> faults(CommandWords words, String otherwise) throws CommandWords.Wrong {
     List<String> wanted =

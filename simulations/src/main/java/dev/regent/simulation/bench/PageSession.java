@@ -83,8 +83,9 @@ final class PageSession {
 
   /**
    * Returns the faults to inject into one system, in order. A system with shortened timings gets
-   * only the faults in {@link #TIMED_OUT}. To keep the benchmark short, a fault that lasts a minute
-   * is repeated only for Regent, and only in the rows of {@link #REPEATED}.
+   * only the faults in {@link #TIMED_OUT}. Each fault is normally injected {@code runs} times. To
+   * keep the benchmark short, a fault that lasts a minute is injected only once, unless the system
+   * is Regent and {@link #REPEATED} lists that fault with those timings.
    */
   static List<FaultUnderLoad> strikes(ComparedSystem system, List<String> faults, long runs) {
     boolean shortest = system.level() != Level.DEFAULT;

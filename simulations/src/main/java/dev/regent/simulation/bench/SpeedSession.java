@@ -29,7 +29,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * {@code regent bench speed}: one run that compares two packages with Patroni and plain PostgreSQL.
+ * {@code regent bench speed}: one run that compares two releases of Regent, given as Debian
+ * packages, with Patroni and plain PostgreSQL.
  */
 final class SpeedSession {
   private final BenchPlace desk;

@@ -194,7 +194,10 @@ final class AutoFailoverPair implements Contender {
     }
   }
 
-  /** Connects to the monitor, which trusts the lab's hosts because it serves no others. */
+  /**
+   * Connects to the monitor. It accepts logins from the benchmark's hosts without checking a
+   * password, which is harmless because no other host uses it.
+   */
   private Sql monitor() throws SQLException {
     Endpoint endpoint = new Endpoint(stage.address(stage.witness()), Hosts.POSTGRES);
     Login login = new Login("postgres", password, "pg_auto_failover");
@@ -223,7 +226,8 @@ final class AutoFailoverPair implements Contender {
 
   @Override
   public void hold(NodeId node) {
-    // Killing all of the host's processes also kills pg_autoctl's supervisor.
+    // There is nothing to do. Only pg_autoctl's own supervisor restarts processes, and it is killed
+    // together with the host's other processes.
   }
 
   @Override

@@ -31,7 +31,10 @@ public sealed interface Contender
   /** Returns the servers of the two data nodes. */
   List<Server> servers();
 
-  /** Returns an ordinary user and the database that the writers fill. */
+  /**
+   * Returns the login of an ordinary user for the database into which the benchmark's clients
+   * insert rows.
+   */
   Login client();
 
   /** Returns a superuser for monitoring queries. */
@@ -49,7 +52,10 @@ public sealed interface Contender
    */
   void switchover(NodeId from, NodeId to);
 
-  /** Tells a system without a controller that the primary has crashed. */
+  /**
+   * Tells a system without an HA controller that the primary has crashed, so that it promotes the
+   * standby. The other systems must notice the crash themselves.
+   */
   default void crashed(NodeId primary, NodeId standby) {}
 
   /** In a system without a controller, turns the former primary into a standby. */

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The configuration of HAProxy and keepalived. HAProxy follows Patroni's own example, with a check
- * every 3 s, three failures and two successes. keepalived advertises every second, its default.
+ * The configuration of HAProxy and keepalived. HAProxy follows Patroni's own example: it checks
+ * each server every 3 s, marks it as down after three failed checks, and as up after two successful
+ * ones. keepalived advertises every second, its default.
  *
  * @param home the directory of the files
  */

@@ -8,7 +8,10 @@ import java.util.Locale;
 public enum Level {
   /** The product's defaults. */
   DEFAULT,
-  /** The fastest settings that the product allows and works with. */
+  /**
+   * Regent's profile {@code fast}. The other products use the fastest settings that they allow and
+   * work with.
+   */
   FAST,
   /**
    * Regent's profile {@code lan}. The other products have no equivalent, and use the same settings

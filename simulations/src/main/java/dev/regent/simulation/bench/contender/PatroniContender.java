@@ -139,7 +139,8 @@ final class PatroniContender implements Contender {
     try {
       RestClient.Answer answer =
           RestClient.post(url(from, "/switchover"), MAPPER.writeValueAsString(request));
-      // Patroni stops waiting after 20 s, while a switchover with a long checkpoint continues.
+      // Patroni answers "status unknown" if the switchover takes more than 20 s, as it can with a
+      // long checkpoint. The switchover continues, so that answer is no failure.
       if (answer.status() != RestClient.OK && !answer.body().contains("status unknown")) {
         throw new DrillFailed("the switchover was answered %s".formatted(answer));
       }

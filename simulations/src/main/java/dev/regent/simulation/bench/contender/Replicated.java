@@ -6,7 +6,10 @@ import java.util.Locale;
 public enum Replicated {
   /** Regent's availability mode, Patroni's synchronous_mode, and pg_auto_failover's default. */
   SYNC,
-  /** Regent's performance mode, Patroni's default, and pg_auto_failover without a quorum. */
+  /**
+   * Regent's performance mode, Patroni's default, and pg_auto_failover with {@code
+   * --replication-quorum false}.
+   */
   ASYNC;
 
   /** Returns the name on the command line. */

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** Formats a witness's usage with many database clusters as Markdown, and checks the targets. */
+/**
+ * Formats a witness's resource usage with many database clusters as Markdown, and compares it with
+ * the project's targets for memory, CPU and failover time.
+ */
 final class FleetTable {
   static final int TARGET_DATABASES = 1000;
   private static final long TARGET_RSS_KIB = 512 * 1024;
@@ -102,7 +105,8 @@ final class FleetTable {
 
   /**
    * Returns the table row for one target. The target is met only if every run meets it. The row is
-   * marked if a run was disturbed, because such a run's figures are unreliable.
+   * marked as disturbed if the measuring process or the simulated nodes stalled in any run, because
+   * such a run's figures are unreliable.
    */
   private static String target(String title, List<FleetCost> fleets, Judge judge) {
     List<FleetCost.Measured> measured =

@@ -18,7 +18,8 @@ public record FleetCost(
   }
 
   /**
-   * The measurements.
+   * The measurements. The witness is first observed while idle. Then the host that runs all the
+   * primaries fails, so that every database cluster has to fail over.
    *
    * @param readyMs the time from the start until every database cluster was redundant
    * @param rest the usage of the idle witness
@@ -27,7 +28,7 @@ public record FleetCost(
    * @param witnessCpuMs the witness's CPU time from the host's failure until the last failover
    * @param rssAfterKib the witness's resident memory after the failovers
    * @param standstillMs the longest time for which the measuring process got no CPU
-   * @param lagMs how far the simulated nodes fell behind real time, after they were ready
+   * @param lagMs how far the simulated data nodes fell behind real time, after they were ready
    */
   public record Measured(
       long readyMs,
@@ -54,7 +55,9 @@ public record FleetCost(
     }
   }
 
-  /** The times from the host's failure until the new primaries acknowledged a write. */
+  /**
+   * The times from the failure of the primaries' host until the new primaries acknowledged a write.
+   */
   public record Failover(long firstMs, long medianMs, long lastMs) {
     /** Returns the time between the first and the last failover. */
     public long spreadMs() {

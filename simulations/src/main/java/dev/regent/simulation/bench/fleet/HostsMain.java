@@ -9,8 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * The main class of {@link SimulatedHosts}. It prints a {@link FleetProgress} every second. The
- * line {@code strike} on standard input powers off node a. The process exits when its input ends.
+ * The main class of the process that simulates the data nodes a and b ({@link SimulatedHosts}). It
+ * prints a line of {@link FleetProgress} every second. The line {@code strike} on standard input
+ * powers off node a. The process exits when its input ends.
  */
 public final class HostsMain {
   static final String STRIKE = "strike";

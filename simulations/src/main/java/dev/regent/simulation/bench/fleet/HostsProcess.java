@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A running {@link HostsMain} process and its latest progress. */
+/**
+ * The running process that simulates the data nodes ({@link HostsMain}), and the progress that it
+ * last printed.
+ */
 final class HostsProcess implements AutoCloseable {
   private final Process process;
   private final AtomicReference<Optional<FleetProgress>> latest =

@@ -97,12 +97,18 @@ final class NodePair {
     node(node).hint(view);
   }
 
-  /** Returns whether this node is the ledger's leader, and so may start a new Akka cluster. */
+  /**
+   * Returns whether this node is the ledger's leader. The caller uses this to decide whether the
+   * node may form a new Akka cluster when it finds none to join.
+   */
   boolean isLeading(NodeId node) {
     return node(node).voter().flatMap(VoterHost::state).filter(VoterState::isLeading).isPresent();
   }
 
-  /** Returns whether the preferred node is primary, with the other as its synchronous standby. */
+  /**
+   * Returns whether node a, which the configuration prefers, is the primary, with node b as its
+   * synchronous standby.
+   */
   boolean isReady() {
     return server(PREFERRED).isOpenPrimary()
         && state()

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Simulates the data nodes a and b of all database clusters. The real decision code of voters,
  * agents and guards runs on the simulator's PostgreSQL, disks and clocks, which follow real time.
- * Messages between a and b stay in this process. Messages to the witness go through Artery, from
- * the addresses of a and b.
+ * Messages between a and b stay in this process. Messages to the witness go over the network
+ * through Artery, Akka's remoting, from the addresses of a and b.
  *
  * <p>One thread does all the work, so no locks are needed. Other threads only queue tasks for it.
  */

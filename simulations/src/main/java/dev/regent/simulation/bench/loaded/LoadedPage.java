@@ -25,7 +25,7 @@ public record LoadedPage(
     rounds = List.copyOf(rounds);
   }
 
-  /** Returns the page with these rounds added. */
+  /** Returns the page with these results added. Each is the result of one fault on one system. */
   public LoadedPage with(List<LoadedRound> more) {
     List<LoadedRound> all = new ArrayList<>(rounds);
     all.addAll(more);

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of one fault under load.
+ * The result of one round, in which one fault is injected into one system under load.
  *
- * @param run the run's number, from 1
+ * @param run which repetition of this fault it is, from 1
  * @param figures the measurements; empty if the round did not end in a redundant cluster
  * @param problems what went wrong, including missing rows and two writable servers
  */

@@ -13,9 +13,9 @@ public enum Rejoining {
   }
 
   /**
-   * Determines how the server rejoined from its file {@code backup_label.old}, which works the same
-   * for every system. pg_rewind and every base backup write a new {@code backup_label}, which
-   * PostgreSQL renames to that file when it starts.
+   * Determines how the server rejoined, by comparing the text of its file {@code backup_label.old}
+   * before and after the fault. This works for every system, because pg_rewind and every base
+   * backup write a new {@code backup_label}, which PostgreSQL renames to that file when it starts.
    *
    * @param before the file's text before the fault, which is empty if there was no such file
    */

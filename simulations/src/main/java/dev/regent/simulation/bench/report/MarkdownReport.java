@@ -145,7 +145,10 @@ public final class MarkdownReport {
     return measured.stream().mapToLong(RunOutcome.Measured::bothWritableMs).max().orElse(0);
   }
 
-  /** Returns the highest loss, or -1 if any run was not checked, which counts as worse. */
+  /**
+   * Returns the highest number of acknowledged rows that any run lost. Returns -1 if the rows of
+   * any run could not be checked, because that counts as worse than a known loss.
+   */
   private static int lost(List<RunOutcome.Measured> measured) {
     boolean isUnknown = measured.stream().anyMatch(one -> one.lost() < 0);
     return isUnknown ? -1 : measured.stream().mapToInt(RunOutcome.Measured::lost).max().orElse(0);

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * One run of one fault on one system. Times are in milliseconds, on the monotonic clock that all
- * probes share.
+ * measuring clients share.
  *
  * @param system the product's name. Like {@code settings} and {@code mode}, it is spelled as on the
  *     command line.
@@ -26,7 +26,10 @@ public record RunOutcome(
   /** The system that the outages of the others are compared with. */
   static final String REGENT = "regent";
 
-  /** The name of the empty load, with which only the measuring writers run. */
+  /**
+   * The name that stands for no background load. Only the clients that measure the fault's effect
+   * write then.
+   */
   public static final String NO_LOAD = "none";
 
   public RunOutcome {
@@ -34,9 +37,10 @@ public record RunOutcome(
   }
 
   /**
-   * The probes' measurements.
+   * What the measuring clients observed. Each of these writers inserts rows: one runs on each data
+   * node, and another tries both data nodes to find the writable one.
    *
-   * @param outageMs the longest time in which the client that knows both hosts could not write
+   * @param outageMs the longest time in which the writer that tries both data nodes could not write
    * @param bothWritableMs how long both data nodes acknowledged commits
    * @param lost the number of acknowledged rows missing at the end; -1 if they could not be checked
    * @param acknowledged the number of acknowledged rows of all writers

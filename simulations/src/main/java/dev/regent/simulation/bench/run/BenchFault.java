@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * A fault that is injected into every system.
  *
- * @param name the fault's name, which must never change
+ * @param name the fault's name. It must never change, because command lines and saved results use
+ *     it.
  * @param lasts the time until it is healed; if zero, it is healed as soon as clients write again
  */
 record BenchFault(String name, Duration lasts, Preparation preparation) {

@@ -74,7 +74,10 @@ public final class BenchFaults {
     return ALL.stream().filter(trouble -> trouble.name().equals(name)).findFirst().orElseThrow();
   }
 
-  /** Returns the loss of a primary's machine whose last commit has not reached the standby. */
+  /**
+   * Returns a fault that kills all processes on the primary's machine while its last commit has not
+   * reached the standby.
+   */
   static BenchFault machineLost() {
     return new BenchFault(
         "machine-lost",

@@ -38,7 +38,10 @@ public final class BenchRound {
   private static final Duration CALM_LIMIT = Duration.ofMinutes(5);
   private static final Duration SERVICE_LIMIT = Duration.ofMinutes(2);
 
-  /** A base backup may have to wait this long for a spread checkpoint. */
+  /**
+   * How long the system may take to become redundant again. It is long because a base backup may
+   * have to wait for a spread checkpoint.
+   */
   private static final Duration REDUNDANCY_LIMIT = Duration.ofMinutes(5);
 
   /**
@@ -68,7 +71,8 @@ public final class BenchRound {
   /**
    * The parameters of a round.
    *
-   * @param number the round's number, which must not be used twice with the same database
+   * @param number the round's number. It must not be used twice with the same database, because the
+   *     IDs of the clients, which identify their rows, are derived from it.
    */
   record Plan(BenchFault trouble, Load load, Level level, int number) {}
 
@@ -96,9 +100,11 @@ public final class BenchRound {
   }
 
   /**
-   * Runs a round at once, while the caller keeps the system under load.
+   * Runs a round without first waiting for the system to be ready and idle, while the caller keeps
+   * the system under load.
    *
-   * @param promised the rows of earlier rounds, to which this round adds its own
+   * @param promised the rows that were acknowledged in earlier rounds. This round adds its own, and
+   *     counts how many of them all are missing at its end.
    */
   static Result runUnderLoad(
       RolesBeforeFault roles, Plan plan, AcknowledgedRows promised, Duration redundancyLimit) {
@@ -167,7 +173,10 @@ public final class BenchRound {
         contender.servers(), contender.client(), stage.clientThreads(), stage::threads, BEAT);
   }
 
-  /** Starts the probes or the load, and undoes the fault's preparation if that fails. */
+  /**
+   * Starts the measuring clients or the background load, and undoes the fault's preparation if that
+   * fails.
+   */
   private <T> T started(BenchFault.Ready ready, Beginning<T> beginning) {
     try {
       return beginning.begin();

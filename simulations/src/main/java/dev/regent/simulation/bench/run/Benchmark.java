@@ -25,8 +25,9 @@ import java.util.function.Consumer;
  */
 public final class Benchmark {
   /**
-   * The most starts of a system for each fault of a run. A system is set up and started again for
-   * the remaining faults whenever a fault has left it broken.
+   * Limits how often a system is started in one run, to this number times the number of faults. A
+   * system is set up and started again for the remaining faults whenever a fault has left it
+   * broken.
    */
   private static final int STARTS_MAX_PER_FAULT = 2;
 
