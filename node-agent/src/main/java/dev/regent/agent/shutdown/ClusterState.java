@@ -63,7 +63,10 @@ record ClusterState(
     return others().anyMatch(NodeReport::announcesStop);
   }
 
-  /** Whether another node's last report is recent enough to count, but arrived before this time. */
+  /**
+   * Whether some other node has not reported since this time. A node whose last report is too old
+   * for it to count as running is ignored.
+   */
   boolean isAnotherNodeSilentSince(MonotonicTime time) {
     return heardFromOthers().anyMatch(heard -> heard.at().isBefore(time));
   }

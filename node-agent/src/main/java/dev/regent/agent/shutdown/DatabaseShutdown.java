@@ -41,9 +41,9 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
    * renews the lease. The guard begins to do that only once the server admits clients (G4).
    */
   void prepareExit() throws InterruptedException {
-    // Wait until all other nodes have reported again. A node whose daemon has just exited still
-    // counts as a switchover target, and a switchover to it would stop this server until the
-    // coordinator gives up.
+    // Wait until all other nodes have reported again, or their last reports have expired. Until
+    // then, a node whose daemon has just exited still counts as a switchover target, and a
+    // switchover to it would keep this server stopped until the coordinator gives up.
     MonotonicTime begun = cluster.now();
     waitWhile(
         () -> cluster.isPrimary() && cluster.isAnotherNodeSilentSince(begun),
@@ -93,7 +93,10 @@ record DatabaseShutdown(ClusterState cluster, Optional<StoppableServer> server) 
     return stopServer(server.orElseThrow());
   }
 
-  /** Takes this node out of service, and returns whether its PostgreSQL was stopped. */
+  /**
+   * Takes this node out of service, and returns whether its PostgreSQL was stopped. While the
+   * database cluster is paused, PostgreSQL is left running.
+   */
   boolean stop() throws InterruptedException {
     MonotonicTime begun = cluster.now();
     boolean stopped = isManaged() && leave(server.orElseThrow());

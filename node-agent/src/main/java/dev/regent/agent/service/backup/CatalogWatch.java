@@ -43,7 +43,10 @@ final class CatalogWatch implements AutoCloseable {
   record Reading(
       String repository, Catalog catalog, Instant at, Optional<Tenure> by, boolean isSettled) {}
 
-  /** What the second repository holds, or why that is unknown. Both are empty without one. */
+  /**
+   * What the second repository holds, or why that is unknown. Both fields are empty if there is no
+   * second repository.
+   */
   record Second(Optional<Catalog> catalog, Optional<String> trouble) {
     boolean lacksBackup(TimelineId timeline) {
       return catalog.filter(known -> known.summary(timeline).openPeriod().isEmpty()).isPresent();
@@ -95,7 +98,10 @@ final class CatalogWatch implements AutoCloseable {
     return requests.get() > answered;
   }
 
-  /** Returns the catalogs of the major versions before an upgrade, oldest first. */
+  /**
+   * Returns what the repository holds for each major version that the cluster ran before an
+   * upgrade, oldest first.
+   */
   List<Catalog> earlier() {
     return earlier;
   }
@@ -113,7 +119,7 @@ final class CatalogWatch implements AutoCloseable {
     return trouble;
   }
 
-  /** Begins a reading if one is due. Only the service's thread calls this. */
+  /** Begins a reading if one is due. Only the thread of {@link BackupService} calls this. */
   void readIfDue(PgBackRest tool, Optional<Tenure> primary) {
     Optional<Tenure> settled = primary.filter(this::isSettled);
     Duration pause = trouble.isPresent() ? RETRY : INTERVAL;
@@ -181,9 +187,10 @@ final class CatalogWatch implements AutoCloseable {
 
   /**
    * Returns whether the cluster was rebuilt from a backup that was taken before a major upgrade.
-   * The cluster's system identifier is then one that the stanza had before that upgrade, and its
-   * timeline is far above the highest one in the archive. Only {@code regent setup --from-backup}
-   * produces that combination.
+   * The cluster's system identifier is then one that the stanza had before that upgrade. Its
+   * timeline is also far above the highest one in the archive, because {@code regent setup
+   * --from-backup} skips the timelines that the lost nodes may have used. Nothing else produces
+   * that combination.
    */
   private boolean isRebuiltFromEarlier(PgBackRest tool, Catalog catalog, Tenure primary)
       throws BackupFailed {
@@ -192,7 +199,10 @@ final class CatalogWatch implements AutoCloseable {
         && tool.info().earlier().stream().anyMatch(one -> one.systemId().equals(own));
   }
 
-  /** Reads the second repository, if there is one. Its failure does not hide the first one. */
+  /**
+   * Reads the second repository, if there is one. A failure is returned and not thrown, so that the
+   * reading of the first repository still succeeds.
+   */
   synchronized Second readSecond(PgBackRest tool, Optional<Tenure> primary) {
     Optional<Catalog> found = Optional.empty();
     Optional<String> failure = Optional.empty();

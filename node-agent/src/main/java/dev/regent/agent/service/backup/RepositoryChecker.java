@@ -29,8 +29,9 @@ import java.util.regex.Pattern;
 /** Checks a new backup repository from this node, before the cluster is told to use it. */
 record RepositoryChecker(ServerContext server, RepositoryStore store) {
   /**
-   * The time limit of each pgBackRest call. The HTTP request must be answered within 20 s, and the
-   * first call that fails ends the check.
+   * The time limit of each pgBackRest call. The HTTP request that asks for the check must be
+   * answered within 20 s. The first call that fails ends the check, so at most one call can time
+   * out.
    */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

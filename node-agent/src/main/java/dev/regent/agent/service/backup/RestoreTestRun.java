@@ -28,9 +28,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One restore test. It restores to a restore point that it has just created, because only reaching
- * a recovery target proves that the archive has no gap. A recovery without a target silently ends
- * at the first gap.
+ * One restore test, which restores a backup beside a standby's data directory to prove that the
+ * backups are usable. It restores to a restore point that it has just created, because only
+ * reaching a recovery target proves that the archive has no gap. A recovery without a target
+ * silently ends at the first gap.
  *
  * @param tool empty while the repository is not configured on this node
  */

@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One data node's part in restore tests. The primary orders a test when it is due, and the standby
+ * One data node's part in restore tests, which restore a backup on a standby to prove that the
+ * backups are usable. When a test is due, the primary asks the coordinator to order it. The standby
  * that the order names carries it out, on a thread of its own.
  *
  * <p>A change of the primary cancels a test without a result, and the test then starts again.
@@ -42,7 +43,10 @@ final class RestoreTester {
     this.server = server;
   }
 
-  /** Compares the ledger with what runs here, and returns the command that is due. */
+  /**
+   * Starts or cancels this node's test as the ledger requires. Returns the command to send to the
+   * coordinator, if any: the primary's request for a test, or a standby's result.
+   */
   Optional<Command> step(DatabaseState state, Optional<PgBackRest> tool, boolean isShortOfSpace) {
     NodeId self = server.settings().node();
     Backups backups = state.backups().orElseThrow();

@@ -143,7 +143,10 @@ public final class HealthService implements Service, HealthAccess {
     return paused && configured == Autonomy.ON ? Autonomy.SUSPENDED : configured;
   }
 
-  /** Returns this node's report if its server answers. */
+  /**
+   * Returns this node's report if its server answers, and no rewind or replacement of its data
+   * directory is unfinished.
+   */
   private Optional<NodeReport> answering() {
     return context
         .report()
@@ -188,9 +191,9 @@ public final class HealthService implements Service, HealthAccess {
             .filter(other -> other.impairment().isEmpty())
             .map(this::probed)
             .toList();
-    // Try a login again, because a faulty setting that all nodes share may have been corrected
-    // since the last attempt. A standby that works now would then wrongly suggest that the fault is
-    // this node's own.
+    // Try a login on this node again, after the logins on the standbys. A faulty setting that all
+    // nodes share may have been corrected since the last attempt. An old failure here together with
+    // a new success on a standby would wrongly suggest that the fault is this node's own.
     if (sessions.hasFault()) {
       sessions.probe();
     }
@@ -248,7 +251,9 @@ public final class HealthService implements Service, HealthAccess {
   @Override
   public SortedMap<String, Long> keptFiles(Optional<String> delete, String by) throws IOException {
     if (delete.isPresent()) {
-      // A full disk may keep the journal from catching up, so this does not wait for a commit.
+      // Use the newest state in the journal, even if it is not known to be committed. On a full
+      // disk the journal may be unable to catch up, and the operator must still be able to free
+      // space.
       Optional<DatabaseState> state = context.accepted();
       if (state.isEmpty()) {
         throw new IOException(

@@ -30,7 +30,10 @@ final class SessionProbe {
   private static final Duration STANDBY_PACE = Duration.ofSeconds(30);
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
-  /** A busy server may need longer for a login than Regent's other sessions allow it. */
+  /**
+   * The time limit of a test login on this node. It is longer than that of Regent's other sessions,
+   * because a busy server can be slow to accept a login.
+   */
   private static final Duration LOGIN_LIMIT = Duration.ofSeconds(5);
 
   private static final Duration STANDBY_LOGIN_LIMIT = Duration.ofSeconds(1);
@@ -131,8 +134,10 @@ final class SessionProbe {
   }
 
   /**
-   * Clears the failures while the server is down or changing its role, which the status shows
-   * anyway. A proven fault is kept, because it may persist after a restart.
+   * Clears the failures while the server is down or changing its role, because {@code regent
+   * status} already shows those states. The failures are kept if they have proven a fault, which
+   * takes several errors in a row that the load cannot explain. Such a fault may persist after a
+   * restart.
    */
   private void forgetUnlessProven() {
     if (!hasFault()) {

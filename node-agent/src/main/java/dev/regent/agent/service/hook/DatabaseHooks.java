@@ -104,8 +104,8 @@ public final class DatabaseHooks implements Service {
   }
 
   /**
-   * Returns a consumer that queues results until the coordinator can record them in the history. It
-   * never blocks.
+   * Returns a consumer that queues the results of hooks and other events of this node, until the
+   * coordinator can record them in the ledger for {@code regent history}. It never blocks.
    */
   public Consumer<HookResult> history() {
     return history;

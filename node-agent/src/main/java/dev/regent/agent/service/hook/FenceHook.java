@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs the operator's fence program against a revoked primary while this node is the leader. It
- * runs once for each fencing token for which {@link FenceRules} asks for it.
+ * Runs the operator's fence program, which powers off a revoked primary's machine, while this node
+ * is the leader. The program runs only if that machine is silent and another node can take over
+ * (see {@link FenceRules}), and at most once for each revoked fencing token.
  */
 final class FenceHook {
   private final HookProgram program;
@@ -78,8 +79,9 @@ final class FenceHook {
               Map.of(
                   "REGENT_OLD_PRIMARY", node, "REGENT_FENCING_TOKEN", revoked.token().toString()));
       if (result.succeeded()) {
-        // The leader refuses this if the old primary's lease has expired meanwhile. That is
-        // harmless, because an expired lease also lets the failover proceed.
+        // Tell the leader that the old primary is fenced. The leader refuses the command if the old
+        // primary's lease has expired meanwhile. That is harmless, because an expired lease also
+        // lets the failover proceed.
         var _ =
             leader.apply(
                 new Command.RecordFence(revoked.token(), "the fence program of " + program.self()));

@@ -24,7 +24,12 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
   private final BlockingQueue<HookResult> waiting = new ArrayBlockingQueue<>(WAITING_MOST);
   private final Function<Command, Optional<CommandResult>> leader;
 
-  /** Creates a history. {@code leader} returns empty if the outcome of a command is unknown. */
+  /**
+   * Creates a history.
+   *
+   * @param leader sends a command to the leader, and returns the answer, or empty if the outcome is
+   *     unknown
+   */
   HookHistory(Function<Command, Optional<CommandResult>> leader) {
     this.leader = leader;
   }
@@ -58,7 +63,8 @@ final class HookHistory implements Consumer<HookResult>, Runnable {
       return false;
     }
     // Drop an event that a node of an older release cannot read. A retry would record it as soon as
-    // the last node is upgraded, and so prevent a downgrade.
+    // the last node is upgraded. The ledger would then hold an entry that the older release cannot
+    // read, which would prevent a downgrade.
     if (refused.kind() == CommandResult.Kind.UNFIT) {
       LOG.warn("the history lacks an event: {}: {}", result.outcome(), refused.message());
       return false;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * hook runs as root only if root alone can change it and the directories above it.
  *
  * @param variables the environment variables of that user's login
- * @param warning why the hook runs without any rights
+ * @param warning why the hook runs as the unprivileged user {@code nobody}, if it does
  */
 public record HookUser(
     String name, Account account, Map<String, String> variables, Optional<String> warning) {

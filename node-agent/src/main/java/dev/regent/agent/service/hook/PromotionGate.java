@@ -15,11 +15,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the {@code pre-promote} program before this node takes over from another node.
+ * Runs the operator's {@code pre-promote} program, which can veto the promotion, before this node
+ * takes over from another node.
  *
- * <p>The program runs while this node holds the lease and its server is still in recovery. It is
- * part of a job, so fencing does not wait for it. It is not run on the node that was the primary
- * last, which can therefore always resume.
+ * <p>The program runs while this node holds the lease and its server is still in recovery. It runs
+ * in the background as part of the promotion job, so a slow program does not delay fencing. It is
+ * skipped if the local journal shows that this node was the last primary, or that there was none,
+ * so the program cannot keep the last primary from resuming its role.
  */
 final class PromotionGate {
   private final HookProgram program;
@@ -28,8 +30,8 @@ final class PromotionGate {
   private Optional<Token> passed = Optional.empty();
 
   /**
-   * The fencing token of the previous primary, as of the last time that the program refused a
-   * promotion.
+   * The fencing token of the primary that this node was to replace when the program last refused.
+   * It identifies a repeated refusal to replace the same primary.
    */
   private Optional<Token> refusedAfter = Optional.empty();
 
@@ -57,9 +59,11 @@ final class PromotionGate {
   }
 
   /**
-   * Runs the program. After its first refusal, this node loses the primary role, so that another
-   * node can be promoted. If this node is chosen again, later refusals are retried under the same
-   * fencing token, because each new grant of the role uses up a timeline (S5).
+   * Runs the program. Its first refusal is a final failure, so this node loses the primary role and
+   * another node can be promoted. If this node is chosen again to replace the same primary, a
+   * further refusal is a temporary failure: the node keeps its fencing token and runs the program
+   * again. Otherwise the role would be granted again and again, and each grant uses up a timeline
+   * (S5).
    */
   private Optional<JobResult> ask(Token token, Optional<Promotion> last) {
     Token after = last.map(Promotion::token).orElse(new Token(Revision.NONE));

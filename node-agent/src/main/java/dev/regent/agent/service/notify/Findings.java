@@ -21,15 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Turns the status's alerts into findings, which are problems together with their cause: a fault,
- * or planned work such as a switchover.
+ * Turns the alerts that {@code regent status} shows into findings, which are problems together with
+ * their cause: a fault, or planned work such as a switchover.
  */
 final class Findings {
   private final AtomicReference<PlannedWork> work = new AtomicReference<>(PlannedWork.NONE);
 
   /**
-   * Updates the planned work from a state of the voter. Call this for every state, because a
-   * switchover can be over within a second.
+   * Notes which nodes are undergoing planned work. Call this for every new state of the voter,
+   * because a switchover can be over within a second.
    */
   void observe(VoterState voter, MonotonicTime now) {
     voter

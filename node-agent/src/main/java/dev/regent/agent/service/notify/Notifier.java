@@ -37,9 +37,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Sends the notifications of one database cluster. The coordinator reports the cluster's problems
- * and promotions. Any other node reports only that it cannot reach a majority. No thread runs until
- * there is a receiver.
+ * Sends the notifications of one database cluster to the receivers, which are the webhooks and this
+ * node's notification program. The coordinator reports the cluster's problems and promotions. Any
+ * other node sends a notification only when it cannot reach a majority. No thread runs until there
+ * is a receiver.
  */
 public final class Notifier implements Service {
   private static final Duration PACE = Duration.ofSeconds(1);
@@ -108,8 +109,9 @@ public final class Notifier implements Service {
   }
 
   /**
-   * Returns whether a webhook has a valid signature. A node without the certificate authority
-   * cannot check that, and accepts every webhook.
+   * Returns whether a data node has signed a webhook with the cluster's certificate authority. The
+   * signature keeps a witness from making a data node call an address of the witness's choice. A
+   * node without the certificate authority cannot check it, and accepts every webhook.
    */
   private boolean isGenuine(Webhook webhook) {
     return context
@@ -231,8 +233,9 @@ public final class Notifier implements Service {
   }
 
   /**
-   * Asks the ledger to record which notifications have been sent, and returns whether a new record
-   * was written (Q11).
+   * Asks the coordinator to record in the ledger which notifications have been sent, so that its
+   * successor can continue from there (Q11). Returns whether a new record was written. None is
+   * requested if the ledger is up to date, or if {@link #BEFORE_RECORD} has not passed yet.
    */
   private boolean isRecorded(Announcer announcer, DatabaseState state, MonotonicTime now) {
     Announced next = announcer.toRecord(receivers.waiting());
@@ -255,8 +258,9 @@ public final class Notifier implements Service {
   }
 
   /**
-   * Once a minute, sends a heartbeat if a primary is serving. Alertmanager also gets the open
-   * problems again, or it would resolve them.
+   * Once a minute, sends a message to the heartbeat webhooks if a primary is serving. Alertmanager
+   * also gets the unresolved problems again, because it takes an alert that is not repeated for
+   * resolved.
    */
   private void repeat(boolean serves, MonotonicTime now) {
     if (!serves) {

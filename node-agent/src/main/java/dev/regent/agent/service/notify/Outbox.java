@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers messages to one receiver in order, and repeats each until it is accepted. A message that
- * the receiver refuses holds back only the later messages about the same subject.
+ * Delivers messages to one receiver in order, and repeats each until it is accepted. If the queue
+ * is full, the oldest message is dropped. A message that the receiver refuses holds back only the
+ * later messages with the same subject, which are those about the same occurrence of a problem.
  */
 final class Outbox implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -126,7 +127,10 @@ final class Outbox implements AutoCloseable {
     }
   }
 
-  /** Tries each waiting message once, and returns the last error. */
+  /**
+   * Tries the waiting messages in order, and returns the last error. After a refusal, the other
+   * messages with that subject are skipped. Any other failure ends the pass.
+   */
   private Optional<String> deliverAll() throws InterruptedException {
     Set<String> refused = new HashSet<>();
     Optional<String> last = Optional.empty();

@@ -53,7 +53,10 @@ final class PromotionNews {
             .formatted(promotion.node(), promotion.timeline(), why));
   }
 
-  /** Returns the events since the previous primary last served, the newest first. */
+  /**
+   * Returns the events that led to the promotion, from the time when the previous primary last
+   * served. The newest comes first.
+   */
   private static List<LedgerEvent> eventsBefore(
       Promotion promotion, Revision newest, History history) {
     try (history) {

@@ -17,7 +17,10 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The outboxes of the cluster's webhooks and of this node's notification program. */
+/**
+ * The receivers of notifications: the cluster's webhooks and this node's notification program. Each
+ * has an {@link Outbox}, which queues and delivers its messages.
+ */
 final class Receivers {
   private static final Duration LIMIT = Duration.ofSeconds(8);
   private static final String UNSIGNED =
@@ -39,8 +42,9 @@ final class Receivers {
   }
 
   /**
-   * Runs the notification program. Every failure counts as a refusal of this message, because the
-   * exit code does not tell whether the message was the cause.
+   * Runs the notification program. The exit code does not tell whether the message caused a
+   * failure. Every failure therefore counts as a refusal of this one message, so that messages
+   * about other problems are still tried.
    */
   private static Optional<Outbox.Undelivered> run(
       DatabaseHooks.NotifyProgram hook, OutgoingMessage message) throws InterruptedException {
@@ -72,7 +76,10 @@ final class Receivers {
         .map(Map.Entry::getValue);
   }
 
-  /** Returns all outboxes but those of heartbeats. */
+  /**
+   * Returns the outboxes that get messages about problems and promotions. That excludes the
+   * heartbeat webhooks, which only get a periodic sign that the cluster is serving.
+   */
   Stream<Outbox> ofNews() {
     return Stream.concat(
         of(Webhook.Kind.JSON, Webhook.Kind.SLACK, Webhook.Kind.ALERTMANAGER), program.stream());

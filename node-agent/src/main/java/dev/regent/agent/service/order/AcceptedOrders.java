@@ -13,11 +13,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The orders that one data node obeys, even if the ledger has others (W3). An order is a setting
- * that needs a data node's signature, such as the replication mode or the webhooks.
+ * The orders that one data node obeys (W3). An order is a setting that needs a data node's
+ * signature, such as the replication mode or the webhooks. If the ledger holds an unsigned or an
+ * older order, which a witness could have put there, the node refuses it and keeps its own.
  *
- * @param orders one for each subject
- * @param protecting whether the accepted mode is protection, and has come into force
+ * @param orders one for each subject, which is the setting that an order concerns
+ * @param protecting whether the accepted replication mode is {@code protection}, and the ledger has
+ *     completed the change to that mode
  */
 public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
   /**
@@ -89,7 +91,10 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
         .toList();
   }
 
-  /** Returns the state with the accepted webhooks, pooler and retention. */
+  /**
+   * Returns the ledger's state with its webhooks, pooler settings and backup retention replaced by
+   * those that this node has accepted.
+   */
   public DatabaseState appliedTo(DatabaseState state) {
     DatabaseState result = state;
     for (Numbered one : orders) {
@@ -105,9 +110,11 @@ public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
   }
 
   /**
-   * Returns whether the primary may run this synchronous rule. In {@code availability} mode, the
-   * coordinator may let it commit without a standby, unless that results from an order that this
-   * node has refused.
+   * Returns whether the primary may use this rule for its synchronous standbys. If the accepted
+   * mode is synchronous, and the ledger has a weaker mode or fewer synchronous standbys, this node
+   * has refused that order. The rule must then require at least the accepted number of standbys.
+   * Otherwise every rule is allowed, except one that requires no standby while {@code protection}
+   * mode is in force.
    *
    * @param configured the number of synchronous standbys in the configuration file
    */

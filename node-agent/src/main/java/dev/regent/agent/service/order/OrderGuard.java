@@ -30,8 +30,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes one data node obey only the orders that it has accepted (W3). An order is a setting that
- * needs a data node's signature; see {@link AcceptedOrders}. In a cluster without a certificate
- * authority, the ledger's orders apply unchecked. This class is thread-safe.
+ * needs a data node's signature, such as the replication mode, so that a witness cannot forge it.
+ * The node accepts an order from the ledger if its signature is valid and newer than the last one;
+ * see {@link AcceptedOrders}. In a cluster without a certificate authority, the ledger's orders
+ * apply unchecked. This class is thread-safe.
  */
 public final class OrderGuard implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
@@ -140,7 +142,10 @@ public final class OrderGuard implements Service {
     return orders.flatMap(own -> own.accepted(context.accepted()));
   }
 
-  /** Returns the state with the accepted webhooks, pooler and retention. It never blocks. */
+  /**
+   * Returns the ledger's state with its webhooks, pooler settings and backup retention replaced by
+   * those that this node has accepted. It never blocks.
+   */
   public DatabaseState inForce(DatabaseState state) {
     return orders
         .flatMap(own -> own.accepted(Optional.of(state)))
@@ -149,8 +154,10 @@ public final class OrderGuard implements Service {
   }
 
   /**
-   * Returns whether the agent may obey a message. It never blocks. An Instruction that arrives
-   * before its signed order is refused, and obeyed a moment later when the coordinator repeats it.
+   * Returns whether the agent may obey a message. It never blocks. It refuses only an Instruction
+   * that lets the primary commit with fewer synchronous standbys than the accepted replication mode
+   * permits. If such an Instruction arrives before the signed order that permits it, it is obeyed a
+   * moment later, when the coordinator repeats it.
    */
   public boolean allows(Message message) {
     return !(message instanceof Instruction instruction

@@ -19,14 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Signs the order that results from applying a command to this node's {@link AcceptedOrders}. It
- * never starts from the ledger's orders, which may be unsigned.
+ * Signs commands that change an order, which is a setting that needs a data node's signature, such
+ * as the replication mode. The signature covers the setting's new value. That value results from
+ * applying the command to the orders that this node has accepted ({@link AcceptedOrders}), and
+ * never to the ledger's orders, which may be unsigned.
  */
 record OrderSigner(
     DatabaseSettings database, Authority authority, AcceptedOrders accepted, DatabaseState ledger) {
   /**
-   * The placeholder for a dry run, which gets no real signature because a witness could keep it and
-   * use it later.
+   * The placeholder for the signature of a dry run. A witness could keep a real signature, and use
+   * it later to make the change that the operator only wanted to try.
    */
   private static final ServerSettings.Signature DRY_RUN = new ServerSettings.Signature(0, "");
 
@@ -42,8 +44,8 @@ record OrderSigner(
       case Command.Once(var wanted, var key) -> new Command.Once(signed(wanted, time), key);
       case Command.Try(var wanted) -> new Command.Try(signed(wanted, Optional.empty()));
       case Command.Schedule(var wanted, var at) -> {
-        // The signature's number is the due time, so that the order outranks those given until
-        // then.
+        // Each signature has a number, and the order with the highest number wins. Use the due time
+        // as that number, so that the scheduled order replaces any that is given before then.
         Command change = completed(wanted);
         SignedOrder order = sign(result(change), time.map(_ -> at));
         yield new Command.Schedule(new OrderCommand.Signed(change, order, Optional.empty()), at);
@@ -53,9 +55,9 @@ record OrderSigner(
   }
 
   /**
-   * Signs a command that takes effect at once. If the resulting order equals one that is already in
-   * the ledger but that this node has refused, the command becomes an {@link OrderCommand.Restate},
-   * which only adds the signature.
+   * Signs a command that takes effect at once. The ledger may already hold the resulting order,
+   * which this node has refused for lack of a valid and newer signature. The command then becomes
+   * an {@link OrderCommand.Restate}, which only adds the signature.
    */
   private Command immediate(Command change, Optional<Instant> time) {
     SignedOrder signed = sign(result(change), time);

@@ -23,10 +23,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Signs orders, which are the settings that need a data node's signature. It keeps the {@link
- * AcceptedOrders} in a file, so that a witness cannot bring back older ones (W3). Until that file
- * exists, the ledger's orders apply unchecked. This class is thread-safe, and only the methods that
- * declare {@link IOException} use the disk.
+ * Signs orders, which are the settings that need a data node's signature, such as the replication
+ * mode. It stores the newest orders that this node has accepted ({@link AcceptedOrders}) in a file,
+ * so that a witness cannot bring back older signed ones (W3). Until that file exists, the ledger's
+ * orders apply unchecked. This class is thread-safe, and only the methods that declare {@link
+ * IOException} use the disk.
  */
 public final class SignedOrders {
   private static final String FILE = "accepted-orders";
@@ -38,7 +39,10 @@ public final class SignedOrders {
   private volatile Optional<AcceptedOrders> kept = Optional.empty();
   private volatile Optional<Judged> latest = Optional.empty();
 
-  /** The last result of {@link #accepted}, which may have had to verify a signature. */
+  /**
+   * The inputs and the result of the last update of the accepted orders. They are cached, because
+   * an update may have to verify a signature.
+   */
   private record Judged(AcceptedOrders before, DatabaseState state, AcceptedOrders after) {}
 
   /** Reads the accepted orders from the database's state directory. */
@@ -90,7 +94,10 @@ public final class SignedOrders {
   }
 
   /**
-   * Updates the accepted orders from a committed state, and stores them.
+   * Updates the accepted orders from a committed state, and stores them. The first orders are
+   * stored only when all nodes run a release that signs, or the ledger has a signature, and only
+   * while no unsigned order is scheduled. If a data node runs an older release and nothing has been
+   * signed yet, the stored orders are deleted.
    *
    * @param releases the Regent releases that the database cluster's nodes run
    */

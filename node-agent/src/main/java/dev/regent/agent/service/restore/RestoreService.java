@@ -196,7 +196,7 @@ public final class RestoreService implements Service {
   }
 
   /**
-   * Has the primary archive its current WAL, and returns whether that timed out. The result is
+   * Asks the primary to archive its current WAL, and returns whether that timed out. The result is
    * false if the primary cannot be asked.
    */
   private boolean isBehindAfterFlush(NodeId primary) {

@@ -24,8 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link SilenceLog} in a text file across restarts. The file is replaced atomically and
- * never forced to disk, because it holds only statistics.
+ * Keeps a {@link SilenceLog} in a text file across restarts. That log lists this node's silences,
+ * which are the times in which it was the primary but did not renew its lease, or its PostgreSQL
+ * did not answer. The file is replaced atomically and never forced to disk, because it holds only
+ * statistics.
  */
 public final class SilenceFile {
 
@@ -35,7 +37,10 @@ public final class SilenceFile {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceFile.class);
   private static final int MOST_BYTES = 64 * 1024;
 
-  /** Without a new silence, the file is written only after this much more time as the primary. */
+  /**
+   * The log also counts this node's time as the primary. If only that time has changed, the file is
+   * written once this much of it is unsaved.
+   */
   private static final Duration UNSAVED = Duration.ofMinutes(10);
 
   private static final Pattern DAY = Pattern.compile("primary day=(\\d{1,7}) ms=(\\d{1,12})");

@@ -35,7 +35,12 @@ public final class SilenceLog {
   private final SortedMap<Long, Long> millisByDay = new TreeMap<>();
   private Optional<SilenceSummary.RoundTrip> farthest = Optional.empty();
 
-  /** What is stored across restarts. A day is counted from the epoch. */
+  /**
+   * What is stored across restarts.
+   *
+   * @param millisByDay how long this node was the primary on each day, keyed by the number of days
+   *     since 1970
+   */
   record Content(List<Silence> silences, Map<Long, Long> millisByDay) {}
 
   public SilenceLog(InstantSource wall) {
@@ -50,7 +55,10 @@ public final class SilenceLog {
     farthest = voter;
   }
 
-  /** Records a time between two renewals that the guard has measured. */
+  /**
+   * Records a silence that the guard has measured: an unusually long time between two lease
+   * renewals.
+   */
   public void renewalWasLate(Duration length) {
     silent(length, false, false);
   }

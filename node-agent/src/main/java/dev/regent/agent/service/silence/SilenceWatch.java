@@ -17,19 +17,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches the steps of an agent for silences of the primary: gaps between lease renewals, and times
- * in which PostgreSQL hangs. It only reads the steps, on the agent's thread, and touches no file.
+ * Detects silences of the primary: gaps between lease renewals, and times in which PostgreSQL
+ * hangs. It sees each step of the agent, which is the handling of one input. It runs on the agent's
+ * thread, changes nothing in the agent, and touches no file.
  *
  * <p>A gap is measured as the primary measures it when it decides to fence itself: from the sending
  * of one renewal that a majority acknowledged until a majority acknowledges the next. If the lease
- * is lost first, the silence lasts until the node hears a leader again. If the guard renews too, it
- * sees the renewals of both processes, so the guard measures the gaps that do not end the lease.
+ * is lost first, the silence lasts until the node hears a leader again. While the guard renews the
+ * lease too, only the guard sees the renewals of both processes. The guard then measures the gaps,
+ * and this class records only a gap in which the lease was lost.
  */
 public final class SilenceWatch {
 
   /**
-   * A shorter gap between renewals is recorded only if it exceeds the renew interval by {@link
-   * RenewalGaps#UNUSUAL}. A shorter hang of PostgreSQL is never recorded.
+   * A silence of at least this length is always recorded. A shorter gap between renewals is
+   * recorded only if it exceeds the renew interval by {@link RenewalGaps#UNUSUAL}. A shorter hang
+   * of PostgreSQL is never recorded.
    */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 

@@ -25,13 +25,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Collects one node's configuration, findings and recent logs. Secrets are removed before the texts
- * leave the node.
+ * Collects one node's configuration, its recent logs and the output of {@code regent doctor}, for a
+ * support bundle. Secrets are removed before the texts leave the node.
  *
  * @param file the node's configuration file
  */
 public record Diagnostics(Path file, LoadResult.Loaded settings) {
-  /** All logs together must fit into one response. */
+  /** The size limit of all logs together, which must fit into one HTTP response. */
   private static final int LOG_BYTES = 1536 << 10;
 
   private static final int FILE_BYTES = 128 << 10;
@@ -58,8 +58,9 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
       } catch (IOException failed) {
         text = "This could not be read: %s%n".formatted(Failure.describe(failed));
       }
-      // Skip the secret patterns for configuration files. Their secret values are already hidden,
-      // and the patterns would garble their lines.
+      // Remove the known secret values from every text. Secrets.hide also hides whatever looks like
+      // a secret, but skip it for configuration files: their secret values are already hidden, and
+      // it would garble their lines.
       String known = secrets.removeFrom(text);
       files.put(source.getKey(), source.getKey().endsWith(".conf") ? known : Secrets.hide(known));
     }
@@ -118,7 +119,10 @@ public record Diagnostics(Path file, LoadResult.Loaded settings) {
         DOCTOR_LIMIT);
   }
 
-  /** Without systemd, the log can be read only if the daemon writes it to a file. */
+  /**
+   * Returns the end of the daemon's log, normally from journalctl. Without systemd, the log can be
+   * read only if the daemon's output goes to a file.
+   */
   private static String daemonLog(int bytes) throws IOException {
     Path output = Path.of("/proc/self/fd/1");
     if (!Files.isDirectory(Path.of("/run/systemd/system")) && Files.isRegularFile(output)) {

@@ -17,7 +17,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The secret values that a node knows. They are removed even where no pattern would find them. */
+/**
+ * The secret values that a node knows, such as its passwords. They are removed from diagnostic
+ * texts by their exact value, so they are found even where nothing marks them as a secret.
+ */
 final class KnownSecrets {
   /**
    * The minimum length of a secret, except for the passwords in Regent's own files. A shorter text
@@ -26,8 +29,9 @@ final class KnownSecrets {
   private static final int SHORTEST_SECRET = 6;
 
   /**
-   * The minimum length for a setting whose name does not suggest a secret. Most settings of
-   * extensions have ordinary words as values, such as a database's name.
+   * The minimum length at which a value counts as a secret if its setting may hold one, but has a
+   * name that does not suggest it. Most settings of extensions have ordinary words as values, such
+   * as a database's name.
    */
   private static final int SHORTEST_OTHER_VALUE = 16;
 

@@ -17,9 +17,11 @@ import java.util.Optional;
 /**
  * Prepares a running PostgreSQL server on this machine to be managed by the daemon.
  *
- * <p>Nothing is changed while there is an obstacle. If the adoption is interrupted at any step, the
- * server keeps running, and whatever started it before can still start it. Every step can be
- * repeated. The node is durably paused before Regent owns its data directory (H6).
+ * <p>{@link #survey} changes nothing. Call {@link #adopt} only if the survey has found no obstacle.
+ * If the adoption is interrupted at any step, the server keeps running, and whatever started it
+ * before can still start it. Every step can be repeated. A pause is stored on this node's disk
+ * before the data directory is marked as Regent's, so that the daemon leaves the running server
+ * alone (H6).
  */
 public final class Adopter implements Takeover {
   private static final String SYNCHRONOUS = "synchronous_standby_names";
@@ -119,8 +121,8 @@ public final class Adopter implements Takeover {
     }
     adoption.prepare(facts.ownFiles(), !facts.standby());
     if (altered) {
-      // A value from ALTER SYSTEM would override Regent's, so commits would wait for a standby
-      // while Regent restarts it.
+      // A value from ALTER SYSTEM would override the one that Regent writes. Regent could then not
+      // stop commits from waiting for a standby, for example while it restarts that standby.
       sql.rows("ALTER SYSTEM RESET " + SYNCHRONOUS);
     }
     reload();

@@ -28,13 +28,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Replaces a container that starts PostgreSQL, and perhaps repmgrd, with one that only sleeps. The
- * old container's entry point and restart policy would act as a second manager.
+ * Replaces a container that starts PostgreSQL, and perhaps repmgrd, with one that only runs {@code
+ * sleep}, in which Regent starts PostgreSQL itself. The old container's entry point and restart
+ * policy would otherwise compete with Regent for control of the server.
  *
- * <p>The new container is created, and has read the data directory, before the server is stopped.
- * The old container's files are kept as an image, its volumes pass to the new one, and its
- * description is saved to a file. The server restarts in the same role and with the same settings.
- * An interrupted replacement can be repeated.
+ * <p>Before the server is stopped, the new container is created and tested for access to the data
+ * directory. The old container's files are kept as an image, its volumes pass to the new one, and
+ * its description (the output of {@code inspect}) is saved to a file. The server restarts in the
+ * same role and with the same settings. An interrupted replacement can be repeated.
  */
 public final class ContainerReplacement {
   /** The superuser in the common PostgreSQL images. */
@@ -187,8 +188,8 @@ public final class ContainerReplacement {
 
   /**
    * Stops the old container. Its entry point may not forward signals, so the server is also
-   * signaled directly. That signal is delayed, because the restart policy is suspended only after
-   * the container has been told to stop.
+   * signaled directly. That signal is sent a second after the command to stop the container. If the
+   * server exited before that command, the container's restart policy would start it again.
    */
   private void stopOld() throws IOException {
     Account account = settings.account();

@@ -3,7 +3,8 @@ package dev.regent.agent.tool.adopt;
 import java.util.Optional;
 
 /**
- * One line of the report that {@link Takeover#survey} gives before a takeover.
+ * One line of the report that {@link Takeover#survey} gives before a takeover, in which Regent
+ * begins to manage an existing server.
  *
  * @param command the command or advice that resolves the finding, if there is any
  */

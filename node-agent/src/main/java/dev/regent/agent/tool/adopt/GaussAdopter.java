@@ -35,7 +35,9 @@ record GaussAdopter(GaussAdoption server, GuardFiles guard) implements Takeover 
     server.own();
   }
 
-  /** Returns nothing, because {@link #survey} has already tested the agent's login. */
+  /**
+   * Never reports a refused login, because {@link #survey} has already tested the agent's login.
+   */
   @Override
   public Optional<String> refusal() {
     return Optional.empty();

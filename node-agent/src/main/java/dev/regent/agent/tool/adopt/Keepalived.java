@@ -24,7 +24,10 @@ final class Keepalived {
       Pattern.compile("(?m)^\\s*include[a-z]?\\s+\"?([^\\s\"]+)");
   private static final Pattern SCRIPT = Pattern.compile("(/[^\\s\"'\u201c\u201d;]+)");
 
-  /** Matches common commands that promote or stop a server. Signal 0 is only a check. */
+  /**
+   * Matches common commands that promote or stop a server. {@code kill -0} does not match, because
+   * it only checks that a process exists.
+   */
   private static final Pattern PROMOTES =
       Pattern.compile(
           String.join(

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The major upgrade of PostgreSQL that is to follow a takeover.
+ * The major upgrade of PostgreSQL that is to follow once Regent has taken over an existing server.
  *
  * @param to the new major version
  * @param binaries the directory of the new binaries, if the operator has named one

@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The facts that a running server reports about itself.
+ * The facts that a running server reports about itself before Regent takes over its management.
  *
- * @param settings the settings that matter for a takeover, by name
+ * @param settings the settings that matter for that takeover, by name
  * @param slots the name, type and activity of each replication slot
  * @param standbys the name, address, state, sync_state and replay lag in bytes of each standby
- * @param upstream on a standby, the sender's address, the receiver's state and the replay lag
+ * @param upstream on a standby, the WAL sender's address, the WAL receiver's state and the replay
+ *     lag
  * @param tablespaces the name and location of each tablespace
- * @param files the files from which its settings come
+ * @param files the files from which the server's settings come
  * @param altered the names of the settings that were made with ALTER SYSTEM
  */
 record ServerFacts(

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 
 /**
  * The test logins that have failed in a row. Any lasting failure is reported (Q12), but only a
- * fault that is specific to this server may lead to a switchover (Q10).
+ * fault that is specific to this server may lead to a switchover (Q10). Such a fault counts as
+ * proven once {@link #FAILURES_THAT_PROVE} failures in a row have pointed to it.
  *
  * @param since when the first of these logins began
  * @param proofs how many of the latest failures in a row pointed to a fault of this server
@@ -44,8 +45,9 @@ public record LoginFailures(Optional<MonotonicTime> since, int proofs, boolean h
   }
 
   /**
-   * Returns whether logins have been failing for too long without proving a fault. Failures that
-   * all point to a fault do not count, because they will soon prove it.
+   * Returns whether logins have been failing for too long without proving a fault of this server.
+   * The result is false while every failure has pointed to such a fault, because it will then soon
+   * be proven, and has a warning of its own.
    */
   public boolean areLasting(MonotonicTime now) {
     return hasOthers && !proveFault() && duration(now).compareTo(TOLERATED) >= 0;

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node knows about the pages of one data directory (Q1, Q2).
+ * What a node knows about damaged pages in one data directory, from PostgreSQL's checksum failures
+ * and from Regent's scans, which verify the checksums of all tables and indexes (Q1, Q2).
  *
  * @param directory identifies the data directory, so that a new copy starts with a new record
  * @param dueAt when the next weekly scan should begin
- * @param lastFailure the last checksum failure that PostgreSQL has reported
+ * @param lastFailure when the last checksum failure that PostgreSQL has reported occurred
  * @param damage what is damaged, as part of a sentence
- * @param clean when the last clean scan began
+ * @param clean when the last scan that found no damage began
  */
 public record PageRecord(
     String directory,

@@ -46,8 +46,8 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
     }
 
     /**
-     * Returns the cause of a switchover if the actions that {@link SpaceRules} has chosen include
-     * one.
+     * Returns the cause for a switchover, or empty if none of the actions that the disk space rules
+     * have chosen is a switchover.
      */
     public static Optional<Cause> of(List<SpaceRules.Action> due) {
       return due.contains(SpaceRules.Action.MOVE_WRITES)
@@ -103,8 +103,9 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
   }
 
   /**
-   * Returns whether a failover may follow an accepted switchover. A server that cannot open
-   * sessions may be unable to complete a switchover, and it serves no new clients anyway.
+   * Returns whether this node may ask for a failover, because it is still the primary some time
+   * after the coordinator accepted its request for a switchover. A server that cannot open sessions
+   * may be unable to complete a switchover, and it serves no new clients anyway.
    */
   private boolean mayForce(Situation found, MonotonicTime now) {
     return found.cause() == Cause.SESSIONS

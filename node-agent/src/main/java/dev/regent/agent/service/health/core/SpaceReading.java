@@ -22,8 +22,8 @@ public record SpaceReading(
   }
 
   /**
-   * Returns the free bytes that the rules count. The space of a released reserve file is left out,
-   * so that ordinary writes do not use it up (F3).
+   * Returns the free bytes on which decisions, such as stopping writes, are based. The space of a
+   * released reserve file is left out, so that ordinary writes do not use it up (F3).
    */
   long room() {
     return reserve == Reserve.RELEASED ? free - reserveBytes : free;

@@ -26,8 +26,9 @@ public final class SpaceRules {
   private static final Duration BRAKING_TIME = Duration.ofSeconds(15);
 
   /**
-   * A warning must have named a replication slot for this long before Regent limits the WAL that
-   * slots may retain.
+   * The disk space warning must have named a replication slot as the cause for this long before
+   * Regent limits the WAL that slots may retain. The limit can invalidate the slot, so its consumer
+   * first gets time to catch up.
    */
   private static final Duration SLOT_NOTICE = Duration.ofSeconds(30);
 
@@ -258,8 +259,9 @@ public final class SpaceRules {
   }
 
   /**
-   * Returns whether a switchover would leave the cause behind. Temporary files, WAL for slots and
-   * unarchived WAL would build up on the new primary too, so there must be little of them.
+   * Returns whether the cause of the lack of space would stay on this machine after a switchover.
+   * Temporary files, WAL for slots and unarchived WAL would build up on the new primary too, so
+   * there must be little of them.
    */
   private boolean staysBehind(SpaceUsage usage) {
     long following = Math.max(usage.unarchived(), usage.slotBytes()) + usage.temporary();

@@ -5,11 +5,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What {@link SpaceRules} remembers of one volume.
+ * What the disk space rules ({@link SpaceRules}) remember of one volume between measurements.
  *
- * @param low whether the volume has a warning (F2)
+ * @param low whether the volume has a warning about its free space (F2)
  * @param saving whether Regent frees space by giving up data that can be recreated (F4)
- * @param slotNamedAt since when the warning names a slot that is about to be lost
+ * @param slotNamedAt since when the warning has named a replication slot that Regent may give up to
+ *     free its WAL
  * @param slotLimit the lowered {@code max_slot_wal_keep_size}, in bytes
  * @param stop present while writes are stopped (F6)
  */

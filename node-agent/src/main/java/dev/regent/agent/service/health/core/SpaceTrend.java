@@ -12,7 +12,9 @@ import java.util.Optional;
  *
  * @param seconds a sample for each recent second, the oldest first
  * @param minutes the same for each recent minute
- * @param burstRate the rate of the present burst, in bytes per second
+ * @param burstRate the rate of the present burst of writes, in bytes per second. It is measured
+ *     over a few seconds.
+ * @param burstAt when {@code burstRate} was measured
  */
 public record SpaceTrend(
     List<Sample> seconds, List<Sample> minutes, long burstRate, MonotonicTime burstAt) {

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a {@link PageRecord} in a file next to the data directory, so that a base backup or a
- * rewind does not copy it to another node.
+ * Stores what this node knows about damaged pages, a {@link PageRecord}, in a file. The file is
+ * next to the data directory and not in it, so that a base backup or a rewind does not copy it to
+ * another node.
  */
 record PageRecordFile(Layout layout) {
   private static final Logger LOG = LoggerFactory.getLogger(PageRecordFile.class);

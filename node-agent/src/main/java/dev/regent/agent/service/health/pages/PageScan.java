@@ -52,7 +52,7 @@ final class PageScan {
   private final List<Page> suspects = new ArrayList<>();
   private final SortedSet<Path> damaged = new TreeSet<>();
 
-  /** Waits as long as the reading of some bytes should take. */
+  /** Limits the speed of a scan by pausing after each read. */
   interface Throttle {
     void afterReading(int bytes) throws JobFailed;
   }
@@ -71,7 +71,10 @@ final class PageScan {
     this.checksum = new PageChecksum(pageBytes);
   }
 
-  /** Returns the files that have a damaged page. */
+  /**
+   * Returns the files that have a damaged page. Once {@link #MOST_DAMAGED_FILES} are known, the
+   * remaining files are skipped.
+   */
   SortedSet<Path> run() throws JobFailed, IOException {
     scanDirectory(server.layout().data().resolve("global"));
     for (Path tablespace : RelationDirectories.tablespaces(server.layout())) {

@@ -83,8 +83,9 @@ public final class PageWatch {
   }
 
   /**
-   * Makes the weekly scan due at the time when damage was suspected. Nothing changes if a scan that
-   * began later has finished, or if the damage is already known.
+   * Brings the weekly scan forward, because there was a sign of damage at the given time, such as a
+   * page error in a backup. Nothing changes if a scan that began later has finished, or if damage
+   * is already known.
    */
   public synchronized void suspect(Instant at) {
     if (Stream.of(scanned, known.flatMap(PageRecord::clean))

@@ -62,8 +62,9 @@ final class ReserveFile {
   }
 
   /**
-   * Allocates the file. Some file systems do not support that; it is then not tried again, and the
-   * other rules work without a reserve.
+   * Allocates the file. After any failure, as on a file system that does not support preallocation,
+   * this object does not try again. The other protections against a full disk work without a
+   * reserve.
    */
   void allocate() throws IOException {
     if (hasFailed) {

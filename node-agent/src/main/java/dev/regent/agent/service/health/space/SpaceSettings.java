@@ -19,8 +19,9 @@ final class SpaceSettings {
   private static final String READ_ONLY = "default_transaction_read_only";
 
   /**
-   * Tells the commit library that transactions are read-only by default for lack of disk space.
-   * Without the library, the setting has no effect.
+   * Tells the commit library that transactions are read-only by default for lack of disk space. The
+   * library then also keeps {@code BEGIN READ WRITE} from overriding that default (F6). Without the
+   * library, the setting has no effect.
    */
   private static final String STOP_WRITES = "regent.stop_writes";
 
@@ -57,8 +58,9 @@ final class SpaceSettings {
   }
 
   /**
-   * Writes the settings that the volumes need, and reloads PostgreSQL if they have changed. The
-   * file is kept even when it is empty, because PostgreSQL may be about to include it.
+   * Writes the settings that the volumes need into a file of their own, and reloads PostgreSQL if
+   * they have changed. The file is kept even when it is empty, because Regent's main settings file
+   * includes it, and PostgreSQL may be reading that file at this moment.
    */
   void apply(List<WatchedVolume.Result> volumes) throws IOException {
     SortedMap<String, String> wanted = wanted(volumes);

@@ -28,7 +28,10 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Measures a server's volumes, and does what {@link SpaceRules} decides. It needs no majority. */
+/**
+ * Measures a server's volumes, and takes the actions against a full disk that {@link SpaceRules}
+ * chooses, such as stopping writes. It works without a majority of the voters.
+ */
 public final class SpaceWatch {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceWatch.class);
   private static final Duration PACE = Duration.ofSeconds(1);
@@ -79,7 +82,10 @@ public final class SpaceWatch {
     return latest.stream().flatMap(one -> one.step().actions().stream()).toList();
   }
 
-  /** Checks that PostgreSQL has taken the setting that stops writes. */
+  /**
+   * If writes should be stopped, checks whether PostgreSQL has applied the setting that stops them.
+   * If it has not, the warning about stopped writes says so.
+   */
   public void verify(SqlSession session) throws JobFailed {
     settings.verify(session);
   }

@@ -18,7 +18,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One volume of a server, with the state that {@link SpaceRules} keeps for it. */
+/**
+ * One volume of a server. This class measures its free space, applies the disk space rules ({@link
+ * SpaceRules}), and keeps their state. While space is low, it also runs surveys in the background,
+ * which find out what occupies the space.
+ */
 final class WatchedVolume {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedVolume.class);
 
@@ -72,7 +76,10 @@ final class WatchedVolume {
     return survey.volume();
   }
 
-  /** Returns nothing for a file system that does not tell its size. */
+  /**
+   * Measures the volume and decides what to do about it. The result is empty for a file system that
+   * does not report its size.
+   */
   Optional<Result> measure(Optional<ReserveFile> reserve, Autonomy autonomy, boolean wasStopped) {
     return VolumeState.of(path())
         .filter(now -> now.usedBytes() + now.freeBytes() > 0)

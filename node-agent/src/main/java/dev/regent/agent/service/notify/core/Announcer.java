@@ -15,8 +15,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Decides which problems and promotions must be announced to the receivers (Q11). It starts from
- * the ledger's record, so it repeats whatever an earlier coordinator may have failed to deliver.
+ * Decides which problems and promotions must be announced to the webhooks and the notification
+ * program (Q11). The ledger has a record of what has been announced and what is still undelivered.
+ * A new coordinator starts from that record, so it repeats whatever an earlier coordinator may have
+ * failed to deliver.
  */
 public final class Announcer {
   private static final int MOST_PROBLEMS = 1000;
@@ -161,8 +163,9 @@ public final class Announcer {
   }
 
   /**
-   * Returns whether message IDs have been used since the last ledger record. The next coordinator
-   * would reuse them unless another record is written.
+   * Returns whether the beginning of a problem has been announced since the last ledger record. The
+   * ID of such a message is derived from that record's sequence number, so the next coordinator
+   * would reuse the ID unless another record is written.
    */
   public boolean hasUsedIds() {
     return tracks.values().stream().anyMatch(track -> track.unrecorded() > 0);

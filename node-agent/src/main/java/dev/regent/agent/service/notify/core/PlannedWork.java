@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Distinguishes faults from the expected effects of planned work. An expected effect is announced
- * only if it lasts much longer than such work takes.
+ * Distinguishes faults from the expected effects of planned work, such as a switchover or a
+ * restart. A notification about an expected effect is sent only if it lasts much longer than such
+ * work takes.
  *
  * @param seenAt when each node was last seen to be the subject of planned work
  */
@@ -52,8 +53,9 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
   }
 
   /**
-   * Returns the planned work after another observation. A planned role change counts as work on all
-   * data nodes. A failover clears the record, so that earlier work no longer excuses any problem.
+   * Returns this record, updated with the work that is under way now. A planned role change counts
+   * as work on all data nodes. A failover clears the record, so that earlier work no longer excuses
+   * any problem.
    *
    * @param workedOn the nodes that are being restarted, reinitialized, removed, maintained or shut
    *     down
@@ -71,7 +73,10 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
     return new PlannedWork(Collections.unmodifiableNavigableMap(next));
   }
 
-  /** Returns a problem other than the lack of redundancy, with its cause. */
+  /**
+   * Decides whether a problem is a fault or an effect of planned work, and returns it with that
+   * cause. For a lack of redundancy, use {@link #explain(Trouble, String)}.
+   */
   public Finding explain(Problem problem, String text, Phase phase) {
     String code = problem.code();
     Cause cause = Cause.FAULT;
@@ -87,8 +92,8 @@ public record PlannedWork(NavigableMap<NodeId, MonotonicTime> seenAt) {
 
   /**
    * Returns the finding for a lack of redundancy, with its cause. If planned work explains it
-   * fully, the problem names the node that is being worked on. It is then tracked separately, so a
-   * later fault still gets its own message.
+   * fully, the problem names the node that is being worked on, and otherwise it names no node. The
+   * two count as different problems, so a fault during the work still gets its own message.
    */
   public Finding explain(Trouble trouble, String text) {
     Optional<NodeId> node =

@@ -83,8 +83,10 @@ record ProblemTrack(
   }
 
   /**
-   * Returns whether the problem is flapping. Only repetitions of the same fault count, so that
-   * planned work or other faults cannot suppress its messages.
+   * Returns whether the problem is flapping: it has begun at least {@link #FLAPS} times recently.
+   * Its end is then announced only after it has been gone for {@link #QUIET}, so its returns cause
+   * no messages. Only repetitions of the same fault count, so that planned work or other faults
+   * cannot suppress those messages.
    */
   private boolean isFlapping() {
     return beginnings.stream()
