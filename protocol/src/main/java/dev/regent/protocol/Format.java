@@ -18,7 +18,10 @@ public final class Format {
   /** Changes of the members and the voters (M1, M8). */
   public static final int MEMBERS = 3;
 
-  /** Tags and tasks of members, and PostgreSQL's settings for all nodes (M14). */
+  /**
+   * The operator's restrictions on a node ({@link NodeTags}), one-time operations on its server
+   * ({@link NodeTask}), and PostgreSQL's settings for all nodes (M14).
+   */
   public static final int SETTINGS = 4;
 
   /** Cascading and delayed standbys, on which no commit may depend (S1, S2). */
@@ -28,8 +31,8 @@ public final class Format {
   public static final int SCHEDULE = 6;
 
   /**
-   * Settings and pg_hba.conf rules of more than 8,192 characters, and the abridged form in which a
-   * ledger entry only refers to them (M18).
+   * Settings and pg_hba.conf rules of more than 8,192 characters. A ledger entry may refer to such
+   * settings by their revision instead of repeating them (M18).
    */
   public static final int LARGE_SETTINGS = 7;
 
@@ -55,13 +58,14 @@ public final class Format {
   public static final int LAN_PROFILE = 12;
 
   /**
-   * A restore that maps tablespaces, and the undoing of an upgrade's switch. Older releases can
-   * read these entries but would not carry them out. The number therefore only decides whether
-   * these commands are allowed, and no journal is written in this format.
+   * A restore that puts tablespaces into other directories, and the undoing of a major upgrade's
+   * switch to the new version. Older releases can read these entries but would not carry them out.
+   * This number is therefore used only to refuse the two commands while a node is known to run such
+   * a release, and no journal is written in this format.
    */
   public static final int VOLUMES = 13;
 
-  /** Webhooks, and the record of what was sent. */
+  /** Webhooks, and the record of the notifications that were sent to them. */
   public static final int NOTIFICATIONS = 14;
 
   /** A witness that keeps WAL. */

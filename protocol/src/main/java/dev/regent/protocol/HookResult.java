@@ -23,14 +23,19 @@ public record HookResult(
     outcome = MessageText.forReaders(outcome);
   }
 
-  /** Records a step that Regent took on its own. Older releases show it like a hook's result. */
+  /**
+   * Records something that Regent did on its own to avert an outage, such as canceling a query or
+   * stopping writes. No hook ran, but using this record lets older releases show the action too, as
+   * if it were a hook's result.
+   */
   public static HookResult protectiveAction(NodeId node, String text) {
     return new HookResult(node, PROTECTIVE_ACTION, true, text);
   }
 
   /**
    * Records a command that has changed the trust list, which holds a secured cluster's keys and
-   * tokens. Older releases show it like a hook's result.
+   * tokens. No hook ran, but using this record lets older releases show the change too, as if it
+   * were a hook's result.
    */
   public static HookResult accessChanged(NodeId node, String text) {
     return new HookResult(node, ACCESS_CHANGED, true, text);

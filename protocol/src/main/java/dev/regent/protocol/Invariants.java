@@ -21,7 +21,8 @@ public final class Invariants {
   }
 
   /**
-   * Requires that a name matches a pattern. This runs for every name in every message that is read.
+   * Requires that a name matches a pattern. The error message is built only on failure, because
+   * this check runs for every name in every message that is read.
    *
    * @throws InvariantViolation if the name does not match
    */

@@ -9,26 +9,29 @@ package dev.regent.protocol;
 public enum Milestone {
   /** The leader considers the primary lost, and proposes to revoke it. */
   SUSPECTED,
-  /** {@code SwitchoverStarted} is committed. */
+  /** The ledger event {@code SwitchoverStarted}, which allows the primary to stop, is committed. */
   SWITCHOVER_STARTED,
   /** The old primary has finished its orderly shutdown. */
   STOPPED,
-  /** {@code RestartPlanned} is committed. */
+  /**
+   * The ledger event {@code RestartPlanned} is committed, which precedes a restart of the primary
+   * on the same node.
+   */
   RESTART_PLANNED,
-  /** {@code PrimaryRevoked} is committed. */
+  /** The ledger event {@code PrimaryRevoked}, which withdraws the primary role, is committed. */
   REVOKED,
   /**
-   * No majority grants the lease under the old fencing token any longer, and the leader asks the
-   * candidates to report.
+   * The old primary can no longer hold a lease at a majority of the voters, and the leader asks the
+   * candidates for promotion to report their WAL positions.
    */
   SLOTS_FREE,
-  /** {@code PrimaryGranted} is committed. */
+  /** The ledger event {@code PrimaryGranted}, which names the next primary, is committed. */
   GRANTED,
   /** The new holder has its lease, and its guard is armed. */
   LEASED,
   /** PostgreSQL has left recovery. */
   LEFT_RECOVERY,
-  /** {@code Promoted} is committed. */
+  /** The ledger event {@code Promoted}, which records the completed promotion, is committed. */
   PROMOTED,
   /** PostgreSQL admits clients. */
   OPENED,

@@ -5,7 +5,9 @@ import java.time.Duration;
 /**
  * A reading of CLOCK_BOOTTIME, which neither jumps nor stops while the machine sleeps.
  *
- * <p>A reading is never stored in the journal, and leaves its machine only as a {@link Round}.
+ * <p>A reading has meaning only on its own machine, until the next boot. It is therefore never
+ * stored in the journal, and other machines receive it only as the identifier of a request, such as
+ * a lease request's {@link Round}.
  */
 public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
   public static final MonotonicTime ZERO = new MonotonicTime(0);

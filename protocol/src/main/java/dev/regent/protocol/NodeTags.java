@@ -8,8 +8,8 @@ import java.util.Optional;
  * The operator's restrictions on what a node may do.
  *
  * @param neverPrimary the node is never a candidate for promotion. It is not a synchronous standby
- *     either, because a commit that only it had confirmed would keep all other nodes from taking
- *     over (S2).
+ *     either: if it alone had confirmed a commit, no other node could be promoted without losing
+ *     that commit (S2).
  * @param neverSynchronous the node is never a synchronous standby, and is therefore not a candidate
  *     in the synchronous modes
  * @param noReaders load balancers send no readers to the node
@@ -18,8 +18,8 @@ import java.util.Optional;
  *     from the primary. The primary does not learn the position of a cascading standby, so no
  *     commit waits for one.
  * @param delay the delay before the node applies WAL, at least 1 ms; empty for no delay. A delayed
- *     standby does not replay up to a required position in time (S1), so it is neither a
- *     synchronous standby nor a candidate.
+ *     standby is neither a synchronous standby nor a candidate, because both roles require it to
+ *     replay the primary's recent WAL promptly (S1).
  * @param drain present while the node is drained. It changes none of the other tags (Z6).
  */
 public record NodeTags(
@@ -31,7 +31,10 @@ public record NodeTags(
     Optional<Duration> delay,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Drain> drain) {
 
-  /** The stages of a drain. Each drain causes at most one switchover, which may be aborted. */
+  /**
+   * The stages of a drain. They make sure that each drain causes at most one switchover, so that an
+   * aborted switchover is not tried again and again.
+   */
   public enum Drain {
     /** If the node is or becomes the primary, the leader starts a switchover. */
     ORDERED,
@@ -52,7 +55,10 @@ public record NodeTags(
     return mayLead() && !neverSynchronous && follows.isEmpty();
   }
 
-  /** Returns whether the node may become the primary when replication is asynchronous. */
+  /**
+   * Returns whether the node may become the primary when replication is asynchronous. In the
+   * synchronous modes, it must also be allowed as a synchronous standby ({@link #mayConfirm}).
+   */
   public boolean mayLead() {
     return !neverPrimary && !maintenance && delay.isEmpty();
   }

@@ -5,19 +5,22 @@ import java.util.Optional;
 /**
  * A one-time operation on the PostgreSQL server of a data node.
  *
- * @param ordered the revision of the entry that ordered the task, which the node reports when it is
- *     done
- * @param source the node to copy from; if empty, the primary
+ * @param ordered the revision of the ledger entry that ordered the task. The node reports this
+ *     revision to say that it has completed the task.
+ * @param source the node to copy from in a reinitialization; if empty, the primary
  */
 public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
-  /** Returns whether a restore has ordered the task, and not an operator. */
+  /**
+   * Returns whether the task is a step of a point-in-time restore, and not one that an operator has
+   * ordered directly.
+   */
   public boolean isOfRestore() {
     return kind == Kind.ARCHIVE_LAST_WAL || kind == Kind.USE_RESTORE || kind == Kind.UNDO_RESTORE;
   }
 
   /** The kinds of task. */
   public enum Kind {
-    /** Restart the server. A standby restarts only when no commit depends on it. */
+    /** Restart the server. A standby restarts only when commits do not need its confirmation. */
     RESTART,
     /** Reinitialize the server. The existing data directory is kept aside (D1). */
     COPY,
@@ -26,8 +29,8 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
     /** Reload the server's configuration files. */
     RELOAD,
     /**
-     * Archive the last WAL of the revoked primary, whose WAL history a point-in-time restore is
-     * about to replace (B3).
+     * Archive the last WAL segment of the revoked primary, before a point-in-time restore replaces
+     * the database with an earlier state (B3).
      */
     ARCHIVE_LAST_WAL,
     /**
@@ -35,7 +38,7 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
      * place (B3).
      */
     USE_RESTORE,
-    /** Put the data directory back that was set aside for a restored copy (B4). */
+    /** Undo {@link #USE_RESTORE}, by putting the original data directory back in place (B4). */
     UNDO_RESTORE;
 
     /** Returns whether the task reinitializes a standby. */
@@ -43,7 +46,10 @@ public record NodeTask(Kind kind, Revision ordered, Optional<NodeId> source) {
       return this == COPY || this == COPY_IN_PLACE;
     }
 
-    /** Returns the lowest {@link Format} in which an operator's task can be read (M17). */
+    /**
+     * Returns the lowest version of the ledger's record {@link Format} in which an operator can
+     * order this kind of task (M17).
+     */
     public int format() {
       return this == COPY_IN_PLACE ? Format.COPY_IN_PLACE : Format.SETTINGS;
     }

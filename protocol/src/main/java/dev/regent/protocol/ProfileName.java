@@ -10,7 +10,10 @@ public enum ProfileName {
   DEFAULT,
   RELAXED;
 
-  /** Returns the format that a reader of this name must know (M17). */
+  /**
+   * Returns the version of the ledger's record {@link Format} that a node must support to read an
+   * entry with this profile name (M17).
+   */
   public int format() {
     return this == LAN ? Format.LAN_PROFILE : Format.PROFILES;
   }

@@ -13,9 +13,11 @@ import java.util.regex.Pattern;
  * own configuration may override the settings on that node.
  *
  * <p>{@linkplain #isLarge Large} settings are <em>abridged</em> in messages and in the journal when
- * the receiver already has them (M18). The receiver restores them before it decides anything.
+ * the receiver already has them: their content is replaced by a reference to their revision (M18).
+ * The receiver fills the content in again before it decides anything.
  *
- * @param since the entry that changed them last, which also identifies their content
+ * @param since the revision of the ledger entry that changed them last, which also identifies their
+ *     content
  * @param parameters by name, as they are written in postgresql.conf but without quotes
  * @param accessRules lines as in pg_hba.conf; without them each node uses its own file
  * @param signature a data node's signature, in a cluster with a certificate authority
@@ -38,7 +40,10 @@ public record ServerSettings(
   /** The size limit of all parameters, as lines of postgresql.conf in UTF-8. */
   public static final int MAX_PARAMETERS_BYTES = 128 * 1024;
 
-  /** The limit of parameters and rules together before {@link Format#LARGE_SETTINGS}. */
+  /**
+   * The most characters of parameters and rules together that a release accepts if it cannot read
+   * {@link Format#LARGE_SETTINGS}.
+   */
   public static final int MAX_SMALL_CHARACTERS = 8 * 1024;
 
   private static final int LINE_SYNTAX_BYTES = " = ''\n".length();
@@ -132,7 +137,10 @@ public record ServerSettings(
     return SECRET.matcher(name).find();
   }
 
-  /** Returns a setting's value with its possible secrets hidden, for users with the reader role. */
+  /**
+   * Returns a setting's value with its possible secrets hidden, for users who have only read access
+   * to Regent's API.
+   */
   public static String shown(String name, String value) {
     return mayHoldSecret(name) ? Secrets.HIDDEN : Secrets.hide(value);
   }

@@ -28,8 +28,8 @@ public record SyncSet(List<NodeId> members, int confirmations) {
   }
 
   /**
-   * Returns the rule that PostgreSQL uses for this set, unless a change to a stricter set is under
-   * way.
+   * Returns the {@code synchronous_standby_names} rule for this set. While a change to a stricter
+   * set is under way, PostgreSQL may already use a stricter rule (S1).
    */
   public SyncRule rule() {
     return new SyncRule(confirmations, confirmations == 0 ? List.of() : members);
@@ -37,9 +37,12 @@ public record SyncSet(List<NodeId> members, int confirmations) {
 
   /**
    * Returns the promise that still holds without the given members. All of them may be among the k
-   * members that have a write, so k falls by their number. The result {@linkplain #admits admits}
-   * every rule that this set admits: the number of the rule's standbys that are outside the set
-   * grows by at most as much as k falls.
+   * members that have a write, so k falls by their number. If k would not stay above 0, the result
+   * is {@link #ALONE}.
+   *
+   * <p>Any other result {@linkplain #admits admits} every rule that this set admits. Each removed
+   * member lowers k by one, and adds at most one to the number of the rule's standbys that are
+   * outside the set, so the sum of the two does not grow.
    */
   public SyncSet without(List<NodeId> leaving) {
     List<NodeId> staying = members.stream().filter(node -> !leaving.contains(node)).toList();
@@ -55,8 +58,10 @@ public record SyncSet(List<NodeId> members, int confirmations) {
   }
 
   /**
-   * Returns whether PostgreSQL keeps this set's promise under the given rule (S1). The condition is
-   * {@code k + |P \ S| <= j}, where the rule requires j confirmations from the standbys P.
+   * Returns whether the given {@code synchronous_standby_names} rule enforces this set's promise
+   * (S1). The rule requires j confirmations from the standbys P. At worst, all standbys of P that
+   * are outside S are among those that confirm, and k of the confirmations must still come from S.
+   * The condition is therefore {@code k + |P \ S| <= j}, which is applied even if k is 0.
    */
   public boolean admits(SyncRule rule) {
     long outside = rule.standbys().stream().filter(node -> !members.contains(node)).count();

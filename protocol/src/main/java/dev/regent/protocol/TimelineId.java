@@ -5,8 +5,9 @@ public record TimelineId(int number) implements Comparable<TimelineId> {
   public static final TimelineId NONE = new TimelineId(0);
 
   /**
-   * The assumed maximum number of timelines that lost nodes may have reserved without the surviving
-   * node or the backup recording it (L9).
+   * The number of timelines that a disaster recovery skips (L9). The ledger reserves a new timeline
+   * number for each promotion, and the lost nodes may have reserved some that neither the surviving
+   * node nor the backup has recorded. Regent assumes that there are at most this many.
    */
   public static final int UNSEEN = 10;
 

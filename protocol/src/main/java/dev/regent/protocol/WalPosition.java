@@ -2,7 +2,10 @@ package dev.regent.protocol;
 
 import java.util.Comparator;
 
-/** A position on a timeline. Positions are ordered by timeline first, as candidates are (S2). */
+/**
+ * A position on a timeline. Positions are ordered by timeline first and then by LSN, which is also
+ * how a failover ranks the candidates for promotion (S2).
+ */
 public record WalPosition(TimelineId timeline, Lsn lsn) implements Comparable<WalPosition> {
   public static final WalPosition NONE = new WalPosition(TimelineId.NONE, Lsn.ZERO);
 

@@ -29,8 +29,8 @@ public record Zone(String name) implements Comparable<Zone> {
 
   /**
    * Returns whether the names differ only in case, punctuation or leading zeros, as dc-1 and DC01
-   * do. Regent would treat two such names as separate zones, and wrongly report that commits
-   * survive the loss of a zone.
+   * do. If both names meant the same place, Regent would still count two zones. It would then
+   * wrongly report that commits stored in both survive the loss of a zone.
    */
   public boolean isOtherSpellingOf(Zone other) {
     return !equals(other) && essence().equals(other.essence());

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the primary last found in the repository. The lists are limited, because every ledger entry
- * contains this summary.
+ * What the primary last found in the backup repository. The lists are limited, because every ledger
+ * entry contains this summary.
  *
- * @param count the number of backups from which the cluster's current history can be restored
+ * @param count the number of usable backups in the history of the current timeline
  * @param recent the newest of those backups, oldest first
  * @param newestFull when the newest full backup finished
- * @param periods the newest restorable periods, oldest first
+ * @param periods the newest spans of time within which any moment can be restored, oldest first
  */
 public record BackupSummary(
     int count,
@@ -35,7 +35,7 @@ public record BackupSummary(
     return periods.stream().filter(period -> period.missing().isEmpty()).findFirst();
   }
 
-  /** The first missing WAL segment of each gap. */
+  /** The first missing WAL segment of each gap in the WAL archive. */
   public List<String> gaps() {
     return periods.stream().flatMap(period -> period.missing().stream()).toList();
   }

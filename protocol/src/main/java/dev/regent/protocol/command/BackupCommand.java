@@ -8,7 +8,10 @@ import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.restore.RestoreTests;
 import java.time.Duration;
 
-/** Configures and orders backups and restore tests, and records their results. */
+/**
+ * Configures and orders backups and restore tests, and records their results. A restore test checks
+ * the newest backup by restoring it on a standby's machine.
+ */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = BackupCommand.ConfigureBackups.class, name = "configure-backups"),
   @JsonSubTypes.Type(value = BackupCommand.StartBackup.class, name = "start-backup"),
@@ -24,7 +27,7 @@ public sealed interface BackupCommand extends ServiceCommand {
   /** Sets the repository and the schedule. */
   record ConfigureBackups(BackupPlan plan, String by) implements BackupCommand {}
 
-  /** Orders a backup from the primary. */
+  /** Tells the primary to take a backup. */
   record StartBackup(BackupType type, String by) implements BackupCommand {}
 
   /** The primary's daemon reports the end of a backup. */
@@ -35,7 +38,10 @@ public sealed interface BackupCommand extends ServiceCommand {
     }
   }
 
-  /** The primary's daemon reports what is in the repository of the plan {@code id}. */
+  /**
+   * The primary's daemon reports what is in the backup repository. {@code id} is the ID of the
+   * {@link BackupPlan} that names this repository.
+   */
   record RecordRepository(String id, BackupSummary summary, String by) implements BackupCommand {}
 
   /** A command about restore tests. */
@@ -44,7 +50,7 @@ public sealed interface BackupCommand extends ServiceCommand {
   /** Sets the time between restore tests; zero turns the schedule off. */
   record ScheduleRestoreTests(Duration every, String by) implements OfRestoreTests {}
 
-  /** Orders a restore test from a standby. */
+  /** Tells a standby to run a restore test. */
   record StartRestoreTest(String by) implements OfRestoreTests {}
 
   /** The standby's daemon reports the end of a restore test. */

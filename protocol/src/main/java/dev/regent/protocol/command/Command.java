@@ -66,7 +66,10 @@ import java.util.SortedMap;
 public sealed interface Command {
   String by();
 
-  /** Returns the format that a node must know to read this command's event (M17). */
+  /**
+   * Returns the version of the ledger's record format that a node must support to read the event
+   * that this command causes (M17).
+   */
   default int format() {
     return CommandFormat.of(this);
   }
@@ -95,12 +98,16 @@ public sealed interface Command {
   record Resume(String by) implements Command {}
 
   /**
-   * Confirms that a primary's machine is off. That primary has either been revoked, or been told to
-   * take the lease again at the end of a pause (V1, H6).
+   * An operator confirms that a node's machine is off, so that the cluster need not wait for that
+   * node any longer. The node is either a revoked primary for whose lease a failover has to wait
+   * (V1), or the primary that was told to take the lease again at the end of a pause (H6).
    */
   record ConfirmFenced(NodeId node, String by) implements Command {}
 
-  /** Confirms that a voter's old journal is permanently lost (L6). */
+  /**
+   * An operator confirms that a voter's old journal is permanently lost, so that the node may vote
+   * again with a new journal on another machine (L6).
+   */
   record ConfirmVoterGone(NodeId node, String by) implements Command {}
 
   /** Changes the replication mode (M12). An absent value stays as it is. */
@@ -111,8 +118,9 @@ public sealed interface Command {
   record SetProfile(ProfileName profile, String by) implements Command {}
 
   /**
-   * Enables the managed pooler, or disables it if there is no plan. A plan without a virtual IP
-   * address keeps the current address, unless {@code removesAddress} is true.
+   * Enables the managed pooler with the settings in {@code plan}, or disables it if {@code plan} is
+   * empty. A plan without a virtual IP address keeps the current address, unless {@code
+   * removesAddress} is true.
    */
   record SetPooler(Optional<PoolerPlan> plan, Optional<Boolean> removesAddress, String by)
       implements ServiceCommand {
@@ -121,7 +129,7 @@ public sealed interface Command {
     }
   }
 
-  /** Tells a witness to keep WAL, or to stop if there is no plan. */
+  /** Tells a witness to keep WAL, or to stop keeping it if {@code plan} is empty. */
   record SetWitnessWal(Optional<WitnessPlan> plan, String by) implements ServiceCommand {}
 
   /** Changes the webhooks, or records what was sent to them. */
@@ -133,7 +141,7 @@ public sealed interface Command {
   }
 
   /**
-   * Adds a node that has announced itself with a hello message (M8).
+   * Adds a node whose daemon is already running and has introduced itself to the leader (M8).
    *
    * @param votes whether the node also gets a vote; a witness always does
    * @param zone overrides the zone in the node's configuration file
@@ -152,7 +160,8 @@ public sealed interface Command {
   record SetVote(NodeId node, boolean votes, String by) implements OfMembers {}
 
   /**
-   * Changes a data node's priority and tags. An absent value stays as it is.
+   * Changes a data node's priority and its tags, which restrict what the node may do. An absent
+   * value stays as it is.
    *
    * @param follows the upstream standby, or {@link #PRIMARY} for whichever node is the primary
    * @param delay the apply delay, or zero for none
@@ -231,8 +240,8 @@ public sealed interface Command {
   /**
    * A change of settings, together with all the resulting settings, signed by a data node.
    *
-   * @param after the result, whose {@code since} is the revision of the settings that the signer
-   *     saw
+   * @param after the settings after the change. Their {@code since} field is the revision of the
+   *     settings to which the signer applied the change.
    */
   record Signed(OfSettings change, ServerSettings after) implements Command {
     @Override
@@ -252,7 +261,10 @@ public sealed interface Command {
     }
   }
 
-  /** Cancels the command that the entry {@code operation} scheduled. */
+  /**
+   * Cancels the scheduled command that the ledger entry with the revision {@code operation}
+   * recorded.
+   */
   record Cancel(Revision operation, String by) implements Command {}
 
   /** A daemon reports the result of a hook, for the history. */
@@ -264,12 +276,16 @@ public sealed interface Command {
   }
 
   /**
-   * Reports that the fence program has powered off the holder of this fencing token. The report
-   * does not apply to any later token (V1).
+   * Reports that the operator's fence hook has powered off the holder of this fencing token, so
+   * that a failover need not wait for that lease to expire. The report does not apply to any later
+   * token (V1).
    */
   record RecordFence(Token token, String by) implements Command {}
 
-  /** A daemon that is configured with a second site forwards that site's report, if it has one. */
+  /**
+   * A daemon that is configured with a second site passes on the state that the other site has
+   * reported. Without a report, the command only has the ledger record that there are two sites.
+   */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 
   /** A command about a restore. */
@@ -296,14 +312,18 @@ public sealed interface Command {
   /**
    * Makes the restored copy the primary, and so discards all writes after the restore target (S3).
    *
-   * @param restore the ID of the restore whose copy the operator has inspected
+   * @param restore the ID of the restore whose copy the operator has inspected. If the target has
+   *     been changed since, the ID differs and the command is refused.
    */
   record AcceptRestore(Optional<Revision> restore, String by) implements OfRestore {}
 
   /** Ends the restore, and deletes its copy. */
   record DiscardRestore(String by) implements OfRestore {}
 
-  /** The restoring node reports on the stage that began at the revision {@code stage}. */
+  /**
+   * The restoring node reports the outcome of one stage of the restore. {@code stage} is the
+   * revision at which that stage began.
+   */
   record RecordRestore(Revision stage, RestoreProgress progress, String by) implements OfRestore {}
 
   /** The commands of a major upgrade, which are declared in {@link MajorUpgradeCommand}. */

@@ -23,8 +23,8 @@ public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
   record StartUpgrade(UpgradePlan plan, String by) implements MajorUpgradeCommand {}
 
   /**
-   * Ends an upgrade and keeps the old version. It is refused once the upgrade can no longer be
-   * undone (U4).
+   * Ends an upgrade and keeps the old version. It is refused once a server of the new version may
+   * have changed the data, because the upgrade can then no longer be undone (U4).
    */
   record AbortUpgrade(String by) implements MajorUpgradeCommand {}
 
@@ -40,9 +40,9 @@ public sealed interface MajorUpgradeCommand extends Command.OfUpgrade {
   record StartOnlineUpgrade(UpgradePlan plan, String by) implements OfOnlineUpgrade {}
 
   /**
-   * Switches an online upgrade over to the copies, which must have the major version {@code to}. A
-   * copy is the second PostgreSQL server on a data node, which runs the version that clients are
-   * not using.
+   * Moves the clients of an online upgrade to the copies, which must have the major version {@code
+   * to}. A copy is the second PostgreSQL server on a data node, which runs the version that clients
+   * are not using. The same command therefore also switches back to the old version.
    */
   record SwitchUpgrade(int to, String by) implements OfOnlineUpgrade {}
 

@@ -7,15 +7,19 @@ import dev.regent.protocol.order.SignedOrder;
 import java.util.Optional;
 
 /**
- * A command with a data node's signature of an {@link Order}, so that a witness cannot forge it
- * (W3).
+ * A command that changes a setting which a witness must not be able to forge, such as the
+ * replication mode (W3). It carries the setting's new value, called an {@link Order}, with a data
+ * node's signature.
  */
 @JsonSubTypes({
   @JsonSubTypes.Type(value = OrderCommand.Signed.class, name = "signed-order"),
   @JsonSubTypes.Type(value = OrderCommand.Restate.class, name = "restate-order")
 })
 public sealed interface OrderCommand extends Command.OfOrders {
-  /** Returns the subject of a command, if the command needs a signature. */
+  /**
+   * Returns the subject of a command, that is, the signed setting that it changes. Returns nothing
+   * if the command needs no signed order.
+   */
   static Optional<Order.Subject> subjectOf(Command command) {
     return switch (command) {
       case Command.Once once -> subjectOf(once.command());
@@ -34,12 +38,13 @@ public sealed interface OrderCommand extends Command.OfOrders {
   SignedOrder signed();
 
   /**
-   * Returns the number of the ledger's latest signature on this subject, as the signer saw it. The
-   * leader refuses the command if that number has changed. It is empty in a scheduled command.
+   * Returns the sequence number of the ledger's latest signature for this setting, as the signer
+   * saw it. The leader refuses the command if that number has changed, because the command would
+   * then undo another change. It is empty in a scheduled command.
    */
   Optional<Long> seen();
 
-  /** An administrator's command, with the order that results from it. */
+  /** An administrator's command, with the signed value that the setting has after it. */
   record Signed(Command change, SignedOrder signed, Optional<Long> seen) implements OrderCommand {
     @Override
     public String by() {
@@ -47,6 +52,9 @@ public sealed interface OrderCommand extends Command.OfOrders {
     }
   }
 
-  /** Signs an order again without changing its value. */
+  /**
+   * Gives a setting a new signature without changing its value, for example after the certificate
+   * authority has been replaced.
+   */
   record Restate(SignedOrder signed, Optional<Long> seen, String by) implements OrderCommand {}
 }

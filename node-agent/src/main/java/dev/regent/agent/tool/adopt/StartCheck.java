@@ -45,8 +45,9 @@ final class StartCheck {
   }
 
   /**
-   * Returns warnings about the environment variables and unit settings that would be lost. Regent
-   * does not copy the server's variables, because root would then run programs with them.
+   * Returns warnings about the environment variables and systemd unit settings that would be lost.
+   * Regent does not copy the server's variables into its own service, because the daemon runs as
+   * root, and the programs that it starts would inherit them.
    */
   static List<Finding> ofMachine(Postmaster server) throws IOException {
     List<String> variables =

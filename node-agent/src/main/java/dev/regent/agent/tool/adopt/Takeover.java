@@ -8,10 +8,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Prepares a running server on this machine to be managed by the daemon. */
+/**
+ * Prepares a running server on this machine to be managed by the daemon. This is the work of {@code
+ * regent adopt}, and is called a takeover.
+ */
 public sealed interface Takeover permits Adopter, GaussAdopter {
   /**
-   * Returns the takeover for the configured engine.
+   * Returns the takeover for the configured kind of server, PostgreSQL or openGauss.
    *
    * @param role a PostgreSQL superuser that can log in through the Unix socket
    */
@@ -38,6 +41,9 @@ public sealed interface Takeover permits Adopter, GaussAdopter {
    */
   void adopt() throws IOException;
 
-  /** Returns why the agent could not log in, or nothing if it could. */
+  /**
+   * Returns why Regent's agent would be unable to log in to the server, or nothing if it can log
+   * in.
+   */
   Optional<String> refusal();
 }

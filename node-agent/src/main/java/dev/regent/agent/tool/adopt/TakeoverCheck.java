@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Derives the findings for a takeover from a running server's facts. Its only I/O is to inspect
- * paths.
+ * Works out what {@code regent adopt} reports before Regent takes over a running server: the
+ * server's state, the planned changes, warnings, and obstacles that prevent the takeover. The only
+ * I/O of this class is to inspect paths.
  *
  * @param wanted the server's settings according to the node's configuration
  */
 record TakeoverCheck(
     Postmaster server, ServerFacts facts, PostgresSettings wanted, boolean willUpgrade) {
-  /** A standby with more lag is an obstacle, because it could not take over until it catches up. */
+  /**
+   * A standby with more replication lag is an obstacle to adopting the server, because the standby
+   * could not replace the primary until it has caught up.
+   */
   private static final long MOST_LAG_BYTES = 16L << 20;
 
   List<Finding> findings() {

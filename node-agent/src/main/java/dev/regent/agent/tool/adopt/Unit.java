@@ -89,7 +89,7 @@ record Unit(String name, Path directory) {
         + "\n";
   }
 
-  /** Adds the condition to the unit, and reloads systemd. */
+  /** Adds the {@link #condition} to the unit in a drop-in file, and reloads systemd. */
   void yieldTo(Path data) throws IOException {
     AtomicFile.of(dropIn()).write(condition(data) + ORDER, Durability.DURABLE);
     reload();

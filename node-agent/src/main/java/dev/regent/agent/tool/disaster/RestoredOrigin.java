@@ -68,8 +68,8 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
   private static final String NAME = "from_backup";
 
   /**
-   * The old cluster's archiving settings, which are removed. They would make the new cluster use
-   * the archive without Regent's knowledge.
+   * The old cluster's archiving settings, which are removed from the restored database. If they
+   * were kept, the new cluster would use the old WAL archive without Regent's knowledge.
    */
   private static final List<String> ARCHIVE_PROGRAMS =
       List.of("archive_command", "archive_library", "archive_cleanup_command", "restore_command");
@@ -247,9 +247,9 @@ public final class RestoredOrigin implements Origin, AutoCloseable {
   }
 
   /**
-   * Returns the pooler that the old cluster had, which the new one runs too. Its address is left
-   * out, because the old cluster's clients must not reach the restored database unless the operator
-   * says so.
+   * Returns the settings of the old cluster's pooler, which the new cluster runs too. The pooler's
+   * virtual IP address is left out, because the old cluster's clients must not reach the restored
+   * database unless the operator says so.
    */
   public Optional<PoolerPlan> pooler() {
     return record

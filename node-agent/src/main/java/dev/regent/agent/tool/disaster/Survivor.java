@@ -34,8 +34,8 @@ import java.util.Optional;
 /**
  * The data node that is left when a majority of the voters is permanently lost (L9).
  *
- * <p><b>Guarantees.</b> {@link #recover} deletes nothing, and takes effect in one transaction of
- * the journal. It can be repeated after an interruption.
+ * <p><b>Guarantees.</b> {@link #recover} deletes nothing, and changes the ledger in a single
+ * transaction on this node's journal. It can be repeated after an interruption.
  */
 public final class Survivor {
 
@@ -100,7 +100,8 @@ public final class Survivor {
 
   /**
    * Refuses a recovery if another node still accepts connections, if the cluster has a second site,
-   * if this node was removed, or if its data directory is not complete.
+   * if this node was removed, if a restore may have replaced its data directory, or if that
+   * directory is not complete.
    */
   public void requireFit() throws Refused, IOException {
     if (state().site().isPresent() || server.database().site().isPresent()) {

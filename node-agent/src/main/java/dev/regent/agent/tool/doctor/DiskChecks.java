@@ -79,8 +79,9 @@ final class DiskChecks {
   }
 
   /**
-   * Reports whether a reinitialization would fit beside the data directory or would have to work in
-   * place, and about how long it would take (D1).
+   * Reports about how long a reinitialization would take, and whether the new base backup would fit
+   * beside the present data directory. If it would not, the present directory has to be deleted or
+   * overwritten (D1).
    */
   static Diagnosis room(PostgresFiles files, Path data, boolean hasBackups) {
     try {
@@ -114,8 +115,9 @@ final class DiskChecks {
   }
 
   /**
-   * Warns of a file system on which allocating the reserve file does not guarantee the space.
-   * Regent deletes that file to make room for WAL when the volume is nearly full (F3).
+   * Warns of a file system on which allocating a file does not guarantee its space. Regent relies
+   * on such an allocation: it keeps a reserve file, which it deletes to make room for WAL when the
+   * volume is nearly full (F3).
    */
   static Optional<Diagnosis> reserve(Path data) {
     Path wal = data.resolve("pg_wal");

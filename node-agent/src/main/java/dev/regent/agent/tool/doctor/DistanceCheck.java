@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Compares the round trip to the farthest running node with what the timings allow. */
+/**
+ * Checks that the network round trip to the farthest running node is short enough for the
+ * configured timings of coordinator elections.
+ */
 final class DistanceCheck {
   private static final String ABOUT = "round trip";
   private static final Duration PATIENCE = Duration.ofSeconds(2);

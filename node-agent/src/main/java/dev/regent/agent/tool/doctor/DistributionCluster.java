@@ -24,7 +24,10 @@ public sealed interface DistributionCluster permits DebianCluster, RedHatCluster
   /** Returns the systemd service that starts it. */
   String service();
 
-  /** Stops the server, and keeps it from starting at boot. Its data and other servers stay. */
+  /**
+   * Stops the server, and keeps it from starting at boot. Its data is kept, and the machine's other
+   * PostgreSQL servers keep running.
+   */
   void switchOff() throws IOException;
 
   /** Undoes {@link #switchOff}. A server that was not switched off stays as it is. */

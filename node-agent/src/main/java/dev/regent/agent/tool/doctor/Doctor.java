@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Examines the machine on which a node is to run, without changing it or disturbing the node. */
+/**
+ * Examines the machine on which a node is to run, for {@code regent doctor}. The checks leave no
+ * changes behind, and do not disturb a running node.
+ */
 public final class Doctor {
   private final LoadResult.Loaded settings;
   private final Path root;

@@ -52,7 +52,11 @@ record OtherNodes(Map<NodeId, String> metrics) {
     }
   }
 
-  /** Warns of equal machine IDs. A clone that replaces a lost machine is mistaken for it (L6). */
+  /**
+   * Warns if other nodes have this machine's {@code /etc/machine-id}, as cloned virtual machines
+   * do. If a clone with the same ID replaces a lost machine, the cluster takes it for that machine,
+   * and gives it the vote without an operator's confirmation (L6).
+   */
   Optional<Diagnosis> clones(String machineId) {
     List<String> same =
         metrics.entrySet().stream()
@@ -71,7 +75,10 @@ record OtherNodes(Map<NodeId, String> metrics) {
                     .formatted(String.join(" and ", same))));
   }
 
-  /** Probes the network for the VIP, unless another node is the primary. */
+  /**
+   * Warns if some machine on the network already answers for the VIP. The check is skipped if
+   * another node is the primary, because that node is expected to hold the VIP.
+   */
   Optional<Diagnosis> vipInUse(DatabaseName database, VipSettings vip) {
     String primary = "regent_primary{database=\"%s\",".formatted(database);
     if (metrics.values().stream()

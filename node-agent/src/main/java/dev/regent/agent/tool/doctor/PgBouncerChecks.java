@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Warns of the releases of PgBouncer that the pooler accepts although they have known faults. */
+/**
+ * Warns of PgBouncer releases that have known security faults, but that Regent still agrees to run
+ * as its pooler.
+ */
 final class PgBouncerChecks {
   private static final Pattern FAULTY =
       Pattern.compile("PgBouncer (1\\.(24\\.1|25\\.\\d+|26\\.0))\\b");

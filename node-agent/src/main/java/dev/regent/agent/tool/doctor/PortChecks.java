@@ -86,8 +86,8 @@ final class PortChecks {
   }
 
   /**
-   * Returns the pooler's plan as the daemon last published it. The pooler's ports are in no
-   * configuration file, so they are unknown until the daemon has run.
+   * Returns the pooler's settings from the file to which the daemon last wrote them. The pooler's
+   * ports are in no configuration file, so they are unknown until the daemon has run.
    */
   private static Optional<PoolerPlan> pooler(LoadResult.Loaded settings, LocalPostgres postgres) {
     Path run = Path.of(settings.local().runDirectory(), postgres.database().name(), "postgres");

@@ -14,13 +14,15 @@ public final class RunningNode {
   private RunningNode() {}
 
   /**
-   * Returns the PID of the process that has the daemon's lock file open. Trying the lock instead
-   * could make a starting daemon fail.
+   * Returns the PID of the process that has the daemon's lock file open. This method searches
+   * {@code /proc} and does not try to take the lock, because a daemon that started at that moment
+   * would find the lock taken and fail.
    */
   public static Optional<Long> daemon(Path state, Path root) {
     try (DirectoryStream<Path> processes =
         Files.newDirectoryStream(root.resolve("proc"), "[0-9]*")) {
-      // The kernel shows an open file without symbolic links in its path.
+      // The links in /proc/PID/fd show paths with all symbolic links resolved, so resolve this path
+      // too.
       Path lock = state.toRealPath().resolve(LOCK);
       for (Path process : processes) {
         if (isJava(process) && hasOpen(process, lock)) {

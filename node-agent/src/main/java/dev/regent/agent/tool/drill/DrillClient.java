@@ -84,8 +84,9 @@ public final class DrillClient implements AutoCloseable {
       try {
         return DriverManager.getConnection(Quote.jdbcUrl(server, login.database()), properties);
       } catch (SQLException failed) {
-        // Keep the first error that a server has sent. It is more informative than a failed
-        // connection or a skipped standby.
+        // Keep the first error that a server has sent, such as a wrong password. It is more
+        // informative than the driver's own errors (SQLSTATE class 08), which only say that a
+        // server was unreachable or was not the primary.
         boolean isFromServer = !String.valueOf(failure.getSQLState()).matches("null|08...");
         failure = isFromServer ? failure : failed;
       }
@@ -111,7 +112,8 @@ public final class DrillClient implements AutoCloseable {
 
   /**
    * Inserts one row. Like a typical application, the client cancels a slow statement and ignores
-   * warnings (S6).
+   * warnings. If a canceled commit reported success before the standby had it (see S6), the row
+   * would therefore count as acknowledged, and the drill would notice its loss.
    */
   private void insert(PreparedStatement insert) throws SQLException {
     insert.setQueryTimeout(1);

@@ -109,7 +109,8 @@ record ConfigurationText(
     add(node, "watchdog.device", member.file().text("watchdog.device"));
     add(node, "pre-promote", member.program(PatroniMember.PRE_PROMOTE));
     add(node, "on-role-change", member.program(PatroniMember.ON_ROLE_CHANGE));
-    // The user postgres can usually edit Patroni's file, so its programs must not run as root.
+    // Run the hooks as the user postgres. That user can usually edit Patroni's file, and could
+    // otherwise name a program there that would run as root.
     boolean hasHook =
         member.program(PatroniMember.PRE_PROMOTE).isPresent()
             || member.program(PatroniMember.ON_ROLE_CHANGE).isPresent();

@@ -1,7 +1,8 @@
 package dev.regent.agent.tool.importer;
 
 /**
- * One line of the import report: what became of a key. It never holds a value that may be secret.
+ * One line of the report of {@code regent import}, which says what became of one key of Patroni's
+ * configuration. It never holds a value that may be secret.
  */
 public record KeyMapping(String path, Kind kind, String text) {
   /** The outcome. */

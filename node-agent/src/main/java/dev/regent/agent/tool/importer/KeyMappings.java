@@ -10,8 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What becomes of each Patroni key, whatever its value. A key is looked up by the longest known
- * prefix of its dotted path.
+ * The table of what {@code regent import} does with each key of Patroni's configuration, as far as
+ * that does not depend on the key's value. A key is looked up by the longest known prefix of its
+ * dotted path.
  */
 final class KeyMappings {
   private static final String DCS = PatroniFile.DCS + ".";
@@ -30,7 +31,7 @@ final class KeyMappings {
   private KeyMappings() {}
 
   static KeyMapping of(String path) {
-    // The postgresql section means the same in the dynamic configuration.
+    // A key under bootstrap.dcs.postgresql has the same meaning as that key under postgresql.
     String key = path.startsWith(DCS + "postgresql.") ? path.substring(DCS.length()) : path;
     for (String prefix = key; !prefix.isEmpty(); prefix = parent(prefix)) {
       KeyMapping known = KNOWN.get(prefix);

@@ -66,8 +66,9 @@ final class MemberReport {
   }
 
   /**
-   * Returns the key that supplies the value of a path. If that is the member's own key, the one in
-   * the dynamic configuration is noted as ignored.
+   * Returns the key that supplies the value of a path. That is either the member's own key, or the
+   * same key under {@code bootstrap.dcs}, Patroni's cluster-wide configuration. In the first case,
+   * the cluster-wide key is noted as ignored.
    */
   private String noteOverridden(String path) {
     String source = member.file().source(path);

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One member's configuration: a {@code patroni.yml}, or a directory of such files. */
+/**
+ * The configuration of one Patroni member: a {@code patroni.yml}, or a directory of such files. Its
+ * section {@code bootstrap.dcs} holds the settings for all members, which Patroni calls the dynamic
+ * configuration.
+ */
 record PatroniFile(Path file, YamlValue root) {
   static final String DCS = "bootstrap.dcs";
 
@@ -43,8 +47,9 @@ record PatroniFile(Path file, YamlValue root) {
   }
 
   /**
-   * Returns this file with the given dynamic configuration in place of its own. A cluster has only
-   * one, whichever member's file supplied it.
+   * Returns this file with the given dynamic configuration in place of its own. A Patroni cluster
+   * has a single dynamic configuration, which applies to all members even if only one member's file
+   * contains it.
    */
   PatroniFile withDynamicConfiguration(YamlValue dcs) {
     YamlValue without = root.patchedWith(bootstrap(new YamlValue.Null()));

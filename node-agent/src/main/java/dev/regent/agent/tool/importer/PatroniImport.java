@@ -111,15 +111,17 @@ public final class PatroniImport {
   }
 
   /**
-   * Returns the name of a node's file. A node named "cell" or "cluster" gets a longer suffix,
-   * because cell.conf and cluster.conf are the two possible names of the shared file.
+   * Returns the name of a node's configuration file. A node named "cell" or "cluster" gets a longer
+   * suffix, because cell.conf and cluster.conf are the two possible names of the file that all
+   * nodes share.
    */
   private static String fileOf(String node) {
     return node + (List.of("cell", "cluster").contains(node) ? ".node.conf" : ".conf");
   }
 
   /**
-   * Returns what became of each key, file by file. A line that several files share appears once.
+   * Returns what became of each key of Patroni's configuration, file by file. An outcome that is
+   * the same for several files appears once.
    */
   public List<KeyMapping> fates() {
     return fates;

@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The PostgreSQL settings that Patroni gives one member, and what became of each parameter.
+ * The PostgreSQL settings that Patroni gives one member, and what became of each parameter. They
+ * come from the member's own section and from Patroni's cluster-wide "dynamic configuration",
+ * {@code bootstrap.dcs}.
  *
  * <p>The rules are those of {@code _process_postgresql_parameters} and {@code CMDLINE_OPTIONS} in
  * Patroni 4.

@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The replication mode that Patroni derives from its dynamic configuration.
+ * The replication mode that corresponds to Patroni's cluster-wide settings in {@code
+ * bootstrap.dcs}.
  *
  * @param maxLag in bytes
- * @param fates the keys that need the operator's attention
+ * @param fates the lines of the import report for the keys that need the operator's attention
  */
 record PatroniReplication(
     ProtectionMode mode, long confirmations, Optional<Long> maxLag, List<KeyMapping> fates) {

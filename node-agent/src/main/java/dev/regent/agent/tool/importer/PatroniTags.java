@@ -26,8 +26,8 @@ record PatroniTags(String node, YamlValue tags) {
   }
 
   /**
-   * Returns the report's lines for the tags. Regent keeps such properties in the ledger and not in
-   * files, so the operator must run a command for each tag that is on.
+   * Returns the lines of the import report for the tags. Regent keeps such properties in the ledger
+   * and not in files, so the operator must run a command for each tag that is on.
    */
   List<KeyMapping> fates() {
     List<KeyMapping> fates = new ArrayList<>();

@@ -26,9 +26,10 @@ record ClusterDraft(DatabaseName database, Optional<String> vip, List<ClusterMac
   }
 
   /**
-   * Returns why the other machine's zone does not fit. In the draft of a cluster that is already
-   * running, the first machine's PostgreSQL version is given as 0. Such a draft does not require a
-   * zone, because the cluster checks that itself when it adds the node.
+   * Returns why the other machine's zone does not fit: either all machines of a new cluster have a
+   * zone or none has, and a zone's name must not look like another spelling of a known one. The
+   * first rule is skipped for a cluster that is already running, which checks the zones itself when
+   * it adds the node. The draft of such a cluster is recognized by the PostgreSQL version 0.
    */
   private Optional<String> wrongZone(ClusterMachine another) {
     ClusterMachine first = machines.getFirst();

@@ -133,7 +133,10 @@ public record FirstMachine(
         : Optional.of("on %s: %s".formatted(own.name(), String.join("\n", problems)));
   }
 
-  /** Sends an offer and returns the machine's answer. A witness receives no secrets. */
+  /**
+   * Sends a machine its configuration and secrets, and returns its answer: a problem, or {@link
+   * JoinConnection#READY}. A witness receives no secrets.
+   */
   static String answer(JoinConnection guest, Offer offer) {
     boolean isWitness = guest.machine().role() == NodeRole.WITNESS;
     try {

@@ -56,9 +56,11 @@ public record InvitingMachine(
   /**
    * The role in the cluster that the invited machine is to fill.
    *
-   * @param replaced the node whose name the machine gets
-   * @param absent the listed nodes whose names and addresses the machine may reuse
-   * @param requirements empty for a witness
+   * @param replaced the node that the machine replaces, and whose name it gets
+   * @param absent the nodes of the configuration whose names and addresses the machine may reuse:
+   *     the replaced node, or those that an interrupted invitation has left behind
+   * @param requirements what the machine needs in order to run the database cluster; empty for a
+   *     witness
    */
   public record Vacancy(
       Optional<NodeId> replaced,
@@ -148,8 +150,8 @@ public record InvitingMachine(
   }
 
   /**
-   * Returns an offer of the shared file, with the passwords and the certificate authority. A
-   * witness gets no secrets.
+   * Returns what the invited machine receives: the configuration file that all nodes share, the
+   * passwords and the certificate authority. A witness gets only the file.
    */
   private Offer offer(NodeRole role, String sharedFile) throws SetupRefused {
     if (role == NodeRole.WITNESS) {
@@ -192,9 +194,10 @@ public record InvitingMachine(
   }
 
   /**
-   * Sends the machine its {@link Terms} and its {@link Offer}, and waits until it has written its
-   * files. The configuration is read again, because it may have changed while the invitation was
-   * open.
+   * Sends the machine its name, the trust list and the cluster's requirements ({@link Terms}), and
+   * then the configuration and secrets ({@link Offer}). Returns when the machine has written its
+   * files. This node's configuration is read again, because it may have changed while the
+   * invitation was open.
    */
   private void prepare(
       JoinConnection guest, InvitedMachine invited, Vacancy vacancy, ClusterFile shared)
@@ -205,8 +208,9 @@ public record InvitingMachine(
           case LoadResult.Loaded loaded -> loaded.cluster();
         };
     TrustList list = TrustFile.read(TrustFile.of(settings.local()));
-    // Give these entries the lowest possible sequence number. The daemon adds the same entries when
-    // it admits the machine, and its higher number then wins when the lists are merged.
+    // Give the new machine's entries in the trust list the lowest possible sequence number. The
+    // daemon adds the same entries with a higher number when it admits the machine, so the daemon's
+    // version wins when the nodes merge their lists.
     TrustList next =
         list.with(invited.entries(new TrustOverlay(files, list, self().id())), Instant.EPOCH);
     Offer offer = offer(vacancy.role(), SharedFileName.beside(node).toOffered(shared.text()));
@@ -218,9 +222,10 @@ public record InvitingMachine(
   }
 
   /**
-   * Adds the new node to this machine's shared file. The cluster does not need that, but operators
-   * who distribute the file rely on it. The Ansible role of release 0.3.0 waits for the words "Copy
-   * this file to".
+   * Adds the new node to this machine's copy of the configuration file that all nodes share. The
+   * cluster does not need that, but operators who distribute the file rely on it. Keep the words
+   * "Copy this file to" in the message, because the Ansible role of release 0.3.0 waits for them in
+   * the output.
    */
   private void keep(ClusterFile grown) {
     try {

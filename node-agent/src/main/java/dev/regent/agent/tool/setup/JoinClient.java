@@ -18,7 +18,8 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * The client of a {@link JoinServer}.
+ * The joining machine's side of the exchange with a {@link JoinServer}, which sends it its
+ * configuration and secrets.
  *
  * <p><b>Guarantees.</b> It sends its join token only to the machine that issued it. If the setup
  * fails or the connection is lost before all machines are ready, it removes the files that it
@@ -35,7 +36,10 @@ record JoinClient(Part part, Consumer<String> say) {
     /** Writes the machine's files, and returns a problem or {@link JoinConnection#READY}. */
     String prepare(Offer offer);
 
-    /** Like {@link #prepare(Offer)}, for a machine that a running cluster has invited. */
+    /**
+     * Like {@link #prepare(Offer)}, for a machine that a running cluster has invited. The default
+     * implementation refuses the invitation.
+     */
     default String prepare(Offer offer, Terms terms) {
       return "this token is for regent setup --join";
     }
@@ -65,7 +69,8 @@ record JoinClient(Part part, Consumer<String> say) {
       if (!objection.equals(JoinConnection.READY)) {
         throw new SetupRefused(objection);
       }
-      // The Ansible role of release 0.3.0 waits for the word "waiting".
+      // Keep the word "waiting", because the Ansible role of release 0.3.0 looks for it in the
+      // output.
       say.accept("waiting until %s has heard from every machine that it expects".formatted(first));
       follow(in, out);
     }

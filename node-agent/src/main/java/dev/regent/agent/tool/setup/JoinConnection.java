@@ -39,9 +39,15 @@ record JoinConnection(
   enum Told {
     /** Asks the machine to confirm that it is still connected. */
     PING,
-    /** The {@link Terms} of a running cluster follow. The machine does not answer them. */
+    /**
+     * The machine's name, the trust list and the requirements of a running cluster follow ({@link
+     * Terms}). The machine does not answer.
+     */
     TERMS,
-    /** An {@link Offer} follows. The machine writes its files, and answers with any problem. */
+    /**
+     * The configuration and secrets follow ({@link Offer}). The machine writes its files, and
+     * answers with any problem.
+     */
     PREPARE,
     /** All machines are ready, and may start. */
     START,
@@ -109,7 +115,10 @@ record JoinConnection(
     }
   }
 
-  /** Sends an offer, and returns what keeps the machine from starting, or {@link #READY}. */
+  /**
+   * Has the machine write its files from this configuration and these secrets. Returns what keeps
+   * the machine from starting, or {@link #READY}.
+   */
   String prepare(Offer offer) throws IOException {
     socket.setSoTimeout(
         (int) (offer.running() ? InvitingMachine.LIFETIME.plus(WORK) : WORK).toMillis());

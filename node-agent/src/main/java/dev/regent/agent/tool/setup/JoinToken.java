@@ -12,8 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A token that lets one machine join in a given role (J1). It names the key of the issuing machine,
- * so an impostor of that machine never receives the secret.
+ * A token that lets one machine join in a given role (J1). It contains the digest of the issuing
+ * machine's public key. The joining machine checks that key in the TLS handshake, so it never sends
+ * the secret to an impostor.
  *
  * @param secret 32 hexadecimal digits
  */

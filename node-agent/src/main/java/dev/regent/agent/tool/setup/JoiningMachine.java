@@ -119,8 +119,9 @@ public record JoiningMachine(MachineDefaults own, SetupFiles files, Consumer<Str
   }
 
   /**
-   * Waits until the running nodes admit this machine. In a cluster of release 0.3.0, the operator
-   * must first copy the shared file to them.
+   * Waits until the running nodes admit this machine. This is needed when a cluster of release
+   * 0.3.0 has invited it: the nodes of that release learn of a new machine only when the operator
+   * copies the updated shared configuration file to them.
    */
   private void awaitIntroduction(LoadResult.Loaded draft)
       throws SetupRefused, InterruptedException {

@@ -17,7 +17,11 @@ public record MachineService(Path root) {
     return run(List.of("systemctl", "enable", "--now", "regent"));
   }
 
-  /** Starts the pooler of an application machine with its present key, now and at each boot. */
+  /**
+   * Enables the pooler's service on an application machine, so that it starts at each boot. The
+   * service is also restarted, so that a pooler that is already running loads the machine's current
+   * key.
+   */
   public void startPooler() throws IOException {
     run(List.of("systemctl", "enable", "regent-pooler"));
     run(List.of("systemctl", "restart", "regent-pooler"));

@@ -11,7 +11,9 @@ import java.util.Optional;
 /**
  * The configuration and secrets that a joining machine receives.
  *
- * @param cluster the shared file, in the form of {@link SharedFileName#toOffered}
+ * @param cluster the text of the configuration file that all nodes share, in the form of {@link
+ *     SharedFileName#toOffered}. When an existing cluster is being secured, it is only the section
+ *     to append to that file.
  * @param passwords the passwords of Regent's roles, or empty if the machine already has them or
  *     must not know them
  * @param authority the cluster's certificate authority, if it has one

@@ -48,7 +48,11 @@ public record Securing(Path node, LoadResult.Loaded settings, Consumer<String> s
         .run(first, token, Optional.of(InetAddress.getByName(own.self().host())));
   }
 
-  /** Directs the procedure from one data node. Its daemon must be restarted afterwards. */
+  /**
+   * Secures the whole cluster from this data node: it issues the join tokens, waits until every
+   * other node has run {@link #join}, and has all nodes write their files. This node's daemon must
+   * be restarted afterwards.
+   */
   public void lead(BiConsumer<NodeId, JoinToken> show, Pause pause)
       throws SetupRefused, IOException, InterruptedException {
     UnsecuredNode own = new UnsecuredNode(node, settings);

@@ -181,8 +181,9 @@ public record SetupFiles(Path node, Path state, Path root, List<DistributionClus
   }
 
   /**
-   * Returns the problems that the doctor finds. With {@code alone}, only this machine is checked,
-   * because a running cluster can be joined even while some of its nodes are down.
+   * Returns the fatal problems that the checks of {@code regent doctor} find. With {@code alone},
+   * only this machine is checked, because a running cluster can be joined even while some of its
+   * nodes are down.
    */
   private List<String> problems(boolean alone) {
     return switch (ConfigLoader.load(node.toAbsolutePath())) {

@@ -12,12 +12,15 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * What a running cluster tells an invited machine before its {@link Offer}.
+ * What a running cluster tells an invited machine before it sends the configuration and secrets
+ * ({@link Offer}).
  *
- * @param name the machine's name in the cluster, which a replacement takes from the old machine
+ * @param name the machine's name in the cluster. A machine that replaces a node gets that node's
+ *     name.
  * @param trustList the text of the {@link TrustList} as it will be once the machine has been
  *     admitted
- * @param requirements empty for a witness
+ * @param requirements what the machine needs in order to run the database cluster; empty for a
+ *     witness
  */
 record Terms(NodeId name, String trustList, Optional<Requirements> requirements) {
   private static final int MAX_BYTES = 4 * TrustList.MAX_CHARACTERS;

@@ -77,9 +77,10 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
   }
 
   /**
-   * Returns the directories in which to look for libraries or extensions. They come from pg_config
-   * if it is installed, and from {@code usual} otherwise, because some distributions ship pg_config
-   * only with the development files.
+   * Returns the directories in which to look for libraries or extensions: PostgreSQL's own, and
+   * those of the cluster's search path. PostgreSQL's own come from pg_config if it is installed,
+   * and from {@code usual} otherwise, because some distributions ship pg_config only with the
+   * development files.
    */
   private List<Path> places(String option, String... usual) throws IOException {
     Stream<String> own = Stream.of(usual);
@@ -112,8 +113,9 @@ public record MachineCheck(Requirements wanted, PostgresSettings server) {
     List<String> found = new ArrayList<>();
     Map<Path, Long> sizes = new LinkedHashMap<>(Map.of(server.dataDirectory(), wanted.dataBytes()));
     for (Map.Entry<String, Long> tablespace : wanted.tablespaces().entrySet()) {
-      // Check the tablespace's original location, without any suffix that Regent has added on the
-      // other node. This node's copy goes beside that location.
+      // On the other node, Regent may have moved the tablespace to a sibling directory with a
+      // .regent_ suffix. Check the location without that suffix, because this node's copy of the
+      // tablespace is put beside it.
       Path place = RelocatedDirectories.origin(server.files(), Path.of(tablespace.getKey()));
       sizes.put(place, tablespace.getValue());
       if (!run(

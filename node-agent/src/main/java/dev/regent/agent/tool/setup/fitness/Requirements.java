@@ -94,8 +94,9 @@ public record Requirements(
   }
 
   /**
-   * Returns whether a tablespace needs its own location on the new node. Any other tablespace is
-   * copied into or next to the data directory.
+   * Returns whether a tablespace needs its own location on the new node. It does not if it is
+   * inside the data directory, or if a restore has put it beside the data directory, because it
+   * then goes to the same place on the new node.
    */
   private static boolean hasOwnPlace(String location) {
     return location.startsWith("/") && !location.contains(".regent_" + Layout.TABLESPACES);
