@@ -1,9 +1,10 @@
 /**
  * Tools that test Regent: a deterministic simulator, and a harness for clusters of real processes.
  *
- * <p>The simulator runs in virtual time. Start at {@code world}; {@code command} is {@code regent
- * simulate}. The harness is in {@code harness}, and {@code demo}, {@code drill}, {@code lab} and
- * {@code bench} run on it. The simulator never depends on the harness.
+ * <p>The simulator runs in virtual time. Start at the package {@code world}; the package {@code
+ * command} implements {@code regent simulate}. The harness is in {@code harness}, and the packages
+ * {@code demo}, {@code drill}, {@code lab} and {@code bench} use it. The simulator never depends on
+ * the harness.
  */
 @NullMarked
 package dev.regent.simulation;

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 
 /** Finds the most important periods of a run, which a reader should see first. */
 final class Headline {
-  /** The longest pause that does not count as an outage, because a slow disk can cause it. */
+  /**
+   * The longest gap between acknowledged writes that does not count as an outage, because a slow
+   * disk can cause it.
+   */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
   private Headline() {}

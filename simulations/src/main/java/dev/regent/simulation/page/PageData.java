@@ -7,8 +7,8 @@ import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 
 /**
- * The data with which a page's script shows the state at any time. Times are in milliseconds, and
- * nodes are indexes into the panel's list.
+ * The data with which a page's script shows the state at any time. There is one panel for each run.
+ * Times are in milliseconds, and a node is given as its index in that panel's list of nodes.
  */
 final class PageData {
   private static final ObjectMapper JSON = new ObjectMapper();

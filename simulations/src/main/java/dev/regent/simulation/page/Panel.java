@@ -5,12 +5,13 @@ import dev.regent.simulation.scenario.Recording;
 import java.util.List;
 
 /**
- * One run on a page.
+ * One run of a scenario, as it is shown on a page.
  *
- * @param name what controlled the cluster in this run: Regent, or the model of another deployment
+ * @param name what controlled the cluster in this run: Regent, or the model of another deployment,
+ *     such as Patroni
  * @param verdict the verdict in a few words
  * @param good whether the run went as expected
- * @param findings one finding for each expectation
+ * @param findings for each of the scenario's expectations, whether the run met it
  * @param troubles other problems, each as lines of text
  */
 public record Panel(

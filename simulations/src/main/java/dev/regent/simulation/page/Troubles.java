@@ -89,7 +89,10 @@ final class Troubles {
         .collect(Collectors.joining(" "));
   }
 
-  /** Returns the affected nodes. A pause affects all nodes, whichever one received the command. */
+  /**
+   * Returns the nodes that a step affects, or an empty list if it affects all of them. A pause
+   * affects all nodes, whichever one received the command.
+   */
   private List<String> nodes(String words, String text) {
     boolean isEverybodys = words.equals("pause") || words.equals("resume");
     return Stream.of(text.split(" "))

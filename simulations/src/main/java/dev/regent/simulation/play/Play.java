@@ -59,7 +59,11 @@ public final class Play {
     }
   }
 
-  /** Runs and judges the scenario. It throws only if the simulator itself has a defect. */
+  /**
+   * Runs and judges the scenario. A violated invariant or an unmet expectation is part of the
+   * outcome. An exception means that the simulator itself has a defect, or that a step names a role
+   * for which the cluster has no node, such as {@code standby2}.
+   */
   public static Outcome run(Scenario scenario) {
     return new Play(scenario).run();
   }

@@ -135,8 +135,9 @@ final class Recorder implements Inspector {
   }
 
   /**
-   * Marks the newly committed ledger entries as decisions. This runs after {@link
-   * LinearLedgerCheck} has recorded them.
+   * Adds the newly committed ledger entries to the timeline as decisions. The simulator calls this
+   * when a leader announces that the ledger is committed up to a revision, after {@link
+   * LinearLedgerCheck} has collected the entries up to that revision.
    */
   @Override
   public void claimed(NodeId from, Revision revision) {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Shrinks the steps of a failing scenario until it would pass if any one were left out (delta
- * debugging; Zeller and Hildebrandt, 2002).
+ * Removes steps from a failing scenario until leaving out any further step would make it pass
+ * (delta debugging; Zeller and Hildebrandt, 2002).
  */
 public final class Shrinking {
   private int runs;
@@ -21,7 +21,10 @@ public final class Shrinking {
    */
   public record Result(Scenario scenario, Play.Outcome outcome, int runs) {}
 
-  /** Shrinks a failing scenario. A scenario that passes is returned unchanged. */
+  /**
+   * Shrinks a scenario, which should be one that fails. This is not checked: a passing scenario
+   * also loses steps if it fails without them.
+   */
   public static Result of(Scenario scenario) {
     return new Shrinking().shrink(scenario);
   }

@@ -6,7 +6,9 @@ import java.util.List;
 /**
  * One expected outcome of a scenario.
  *
- * @param places the values of the placeholders in the claim's form, in order
+ * @param claim the kind of expectation, which has a form such as {@code NODE is primary within
+ *     TIME}
+ * @param places the values of the placeholders in that form, in order
  */
 public record Expectation(Claim claim, List<String> places) {
   public Expectation {

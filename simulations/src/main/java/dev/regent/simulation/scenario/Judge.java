@@ -12,8 +12,8 @@ import java.util.TreeMap;
 /** Checks a recording against the expectations of its scenario. */
 public final class Judge {
   /**
-   * The longest gap between writes that does not count as an outage. A client writes every 20 ms,
-   * and a disk may be slow.
+   * The longest gap between writes that does not count as an outage. By default a client writes
+   * every 20 ms, but a disk may be slow.
    */
   private static final long UNNOTICED = 500 * Nanos.MILLI;
 
@@ -149,7 +149,10 @@ public final class Judge {
     return recording.longestSilenceAtVip().length();
   }
 
-  /** Counts the promotions. A frozen primary that wakes up does not count as one. */
+  /**
+   * Counts how often a node begins to accept commits after the start of the run, which includes a
+   * primary that serves again after a restart. A frozen primary that wakes up does not count.
+   */
   private int promotions() {
     SortedMap<String, NodeSnapshot.Part> before = new TreeMap<>();
     int promotions = 0;

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The record of a run under any scheme, that is, under Regent or the model of another deployment.
- * Times are nanoseconds since the scenario began. They are virtual, unless the run was on real
- * hosts.
+ * The record of a run under any scheme, that is, under Regent or the model of another deployment,
+ * such as Patroni. Times are nanoseconds since the scenario began. They are virtual, unless the run
+ * was on real hosts.
  *
  * @param nodes the nodes, in the order in which they are displayed
  * @param cast the node that a role such as {@code primary} stands for
@@ -17,9 +17,10 @@ import java.util.TreeMap;
  * @param marks the events in order of time
  * @param leases the changes of the leases in order of time; empty for a scheme without leases, and
  *     on real hosts
- * @param acknowledged when and by which node each write was acknowledged, in order of time
- * @param atVip the acknowledgments that a client of the VIP would have received. It is empty for
- *     the model of another deployment, where {@code acknowledged} holds only those.
+ * @param acknowledged when and by which node each write was acknowledged, in order of time. For the
+ *     model of another deployment, it holds only the writes of the client that uses the VIP.
+ * @param atVip the acknowledgments that a client of the VIP would have received; empty for the
+ *     model of another deployment
  * @param triesEach the average interval between a client's attempts to write
  * @param lost the number of acknowledged writes that are missing at the end
  * @param redundant whether a primary serves at the end, and every standby follows it
@@ -68,7 +69,10 @@ public record Recording(
   public enum Kind {
     /** The scenario performed a step: a fault, a repair or an operator's command. */
     FAULT,
-    /** The controllers agreed on a decision. */
+    /**
+     * A decision was made. Under Regent, this is a committed ledger entry. In the model of another
+     * deployment, it is the conclusion of a daemon or a script.
+     */
     DECISION,
     /** A node carried out an action. */
     DEED

@@ -8,18 +8,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A parsed scenario file.
+ * A parsed scenario file. A cluster is <i>settled</i> when it has one primary that every standby
+ * follows.
  *
- * @param id the file's name without its extension
- * @param source the origin of the incident
+ * @param id the file's name without its extension, or the name of the variant if the file holds
+ *     several scenarios
+ * @param source a description of where the scenario comes from, such as a fault known from other
+ *     controllers
  * @param settings the settings of the cluster under Regent
  * @param steps the steps in order of time
  * @param length the time at which the run is judged, counted like the times of the steps
  * @param cold whether the run begins by powering on all nodes instead of with a settled cluster
  * @param settles whether the cluster must recover within 90 seconds once the faults are healed
  * @param expected the expectations under Regent
- * @param scheme the model of another deployment to compare with
- * @param real how real hosts may differ, and why
+ * @param scheme the model of another deployment to compare with, such as Patroni
+ * @param real how the expectations differ when the scenario runs on real hosts, and why
  */
 public record Scenario(
     String id,

@@ -303,8 +303,9 @@ public final class ScenarioReader {
   }
 
   /**
-   * Reports an unknown sentence. To keep the message short, it lists only the forms that share a
-   * word with the sentence.
+   * Reports a step or an expectation that matches none of the allowed forms, such as {@code power
+   * off NODE}. To keep the message short, it lists only the forms that share a word with what was
+   * written.
    */
   private void unknown(
       ScenarioText section, ScenarioText.Element element, List<String> said, List<String> forms) {

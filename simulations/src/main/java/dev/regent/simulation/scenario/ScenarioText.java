@@ -111,7 +111,10 @@ final class ScenarioText {
     }
   }
 
-  /** Returns the dotted keys that are not in {@code known}, with their values. */
+  /**
+   * Returns all values of this section by their dotted keys, such as {@code check.weight}. Keys
+   * whose first part is in {@code known} are left out.
+   */
   SortedMap<String, String> others(List<String> known) {
     TreeMap<String, String> found = new TreeMap<>();
     root.toConfig()

@@ -57,7 +57,10 @@ public final class ScenarioWriter {
     return nodes.stream().map(NodeId::name).collect(Collectors.joining(", "));
   }
 
-  /** Writes a time to the nanosecond, because a seed is only reproducible with exact times. */
+  /**
+   * Writes a time to the nanosecond, because the file reproduces a simulated run only if every step
+   * happens at exactly the same time.
+   */
   private static String exact(Duration time) {
     return "%d.%09ds".formatted(time.toSeconds(), time.toNanosPart());
   }

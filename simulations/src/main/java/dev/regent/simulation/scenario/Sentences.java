@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/** Builds the sentences of scenario files. */
+/** Builds the text of a step or an expectation, as a scenario file has it. */
 final class Sentences {
   private Sentences() {}
 
-  /** Returns the form with its placeholders replaced by the given values. */
+  /**
+   * Returns a form such as {@code cut NODE -> NODE} with its placeholders, the words in capitals,
+   * replaced by the given values in order.
+   */
   static String fill(String form, List<String> places) {
     Iterator<String> next = places.iterator();
     List<String> words = new ArrayList<>();

@@ -6,8 +6,10 @@ import java.util.List;
 /**
  * One timed step of a scenario.
  *
- * @param at the time since the cluster settled
- * @param places the values of the placeholders in the verb's form, in order
+ * @param at the time since the start of the scenario, which is when the cluster has a primary that
+ *     every standby follows, or, with {@code start = cold}, when the nodes are powered on
+ * @param verb the kind of step, which has a form such as {@code cut NODE -> NODE}
+ * @param places the values of the placeholders in that form, in order
  */
 public record Step(Duration at, StepVerb verb, List<String> places) {
   public Step {

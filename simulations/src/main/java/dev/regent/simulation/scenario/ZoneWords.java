@@ -38,8 +38,10 @@ final class ZoneWords {
   }
 
   /**
-   * Returns one sentence for each node of every zone that the sentence names. An isolated zone is
-   * cut off from all other nodes, while its own nodes still reach each other.
+   * Expands the words of a step that names a zone, such as {@code power off zone east}, into one
+   * step for each node of that zone. A step that names no zone is returned as it is. The exception
+   * is {@code isolate zone}, which becomes cuts between the zone's nodes and all others, so that
+   * the zone's own nodes still reach each other.
    */
   static List<List<String>> expand(List<String> said, WorldSettings settings) {
     for (int i = 0; i + 1 < said.size(); i++) {

@@ -5,12 +5,14 @@ import dev.regent.simulation.scheme.cluster.SchemeTimes;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * The settings that every {@link Scheme}, or model of another deployment, has.
+ * The settings that every {@link Scheme}, or model of another deployment, has. Here a daemon is
+ * that deployment's high-availability software, such as keepalived or Patroni.
  *
- * @param daemonCrashes whether a daemon ends by a crash instead of a clean stop
+ * @param daemonCrashes whether the step {@code kill daemon} crashes the daemon instead of stopping
+ *     it cleanly
  * @param isolationIsSeen whether an isolated node sees its link go down
  * @param bootsDaemon whether the daemon starts at boot
- * @param bootsServer whether the server starts at boot
+ * @param bootsServer whether the database server starts at boot
  */
 record Common(
     SchemeCluster cluster,

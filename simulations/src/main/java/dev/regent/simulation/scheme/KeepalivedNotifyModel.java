@@ -14,8 +14,10 @@ import dev.regent.simulation.world.base.Nanos;
  * 30, {@code failover.sh} on becoming master, and {@code fault.sh} on a fault. A loop that pings
  * the gateway and a fencing device are optional.
  *
- * <p>{@code failover.sh} takes a fresh row in {@code sr_delay} as proof of a healthy primary. It
- * promotes only if the row is older than {@code sr-delay.window}, and it checks only once.
+ * <p>On the primary, {@code check_pg.sh} writes the current time into the table {@code sr_delay},
+ * which is replicated to the standby. {@code failover.sh} takes a recent time in that table as
+ * proof of a healthy primary. It promotes only if the time is older than the setting {@code
+ * sr-delay.window}, and it checks only once.
  */
 final class KeepalivedNotifyModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =

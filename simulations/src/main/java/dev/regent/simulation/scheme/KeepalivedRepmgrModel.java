@@ -11,10 +11,11 @@ import dev.regent.simulation.world.base.Nanos;
 import java.util.List;
 
 /**
- * Models keepalived with repmgr. Promotion is left to repmgr, and keepalived, without preemption,
- * follows the role by running {@code check_postgres.sh} every 5 s. The check always fails on a
- * standby, so its VRRP instance is in the fault state until the promotion. The server runs in a
- * container, which joins as a standby if it sees a primary at its start.
+ * Models keepalived with repmgr. Only repmgr promotes. keepalived, without preemption, keeps the
+ * virtual IP address on the primary, which it recognizes by running {@code check_postgres.sh} every
+ * 5 s. The check always fails on a standby, so the standby's VRRP instance is in the fault state
+ * until the promotion. The server runs in a container, which joins as a standby if it sees a
+ * primary at its start.
  */
 final class KeepalivedRepmgrModel implements OnKeepalived {
   private static final Routers.Usual KEEPALIVED =

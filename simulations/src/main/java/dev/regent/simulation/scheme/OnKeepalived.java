@@ -2,7 +2,10 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cluster.SchemeHost;
 
-/** A scheme whose daemon is keepalived, and in which an operator does a switchover by hand. */
+/**
+ * The model of a deployment that is built on keepalived. A scenario's steps about the daemon act on
+ * keepalived, and an operator does a switchover by hand.
+ */
 interface OnKeepalived extends Scheme {
   Routers routers();
 

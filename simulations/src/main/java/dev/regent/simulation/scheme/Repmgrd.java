@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 
 /**
  * Models repmgr's daemon on a data node. A standby that loses its upstream retries a number of
- * times. It then counts the remaining nodes, and either is promoted or follows the winner. A lone
- * standby wins by default. The source is repmgr's manual, "Automatic failover with repmgrd".
+ * times, and then holds an election. If it reaches a majority of the remaining nodes, the standby
+ * with the most WAL is promoted and the others follow it. A standby that is the only remaining node
+ * promotes itself. The source is repmgr's manual, "Automatic failover with repmgrd".
  */
 final class Repmgrd {
   private static final long MONITORS_EACH = 2 * Nanos.SECOND;

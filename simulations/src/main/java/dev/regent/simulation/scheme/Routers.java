@@ -21,7 +21,8 @@ final class Routers {
   /**
    * The settings of a deployment's {@code keepalived.conf}.
    *
-   * @param standby the priority of every node but the first
+   * @param primary the VRRP priority of the node that is the primary at the start
+   * @param standby the VRRP priority of every other node
    */
   record Usual(int primary, int standby, boolean preempt, Script script) {}
 
@@ -31,7 +32,10 @@ final class Routers {
    * @param each the interval, written as in a scenario file
    */
   record Script(int weight, String each, int fall, int rise) {
-    /** Stands in for an instance without a script, whose check never fails. */
+    /**
+     * Represents a configuration without a {@code vrrp_script}. The model that uses it must supply
+     * a check that always succeeds.
+     */
     static final Script NONE = new Script(1, "10s", 1, 1);
   }
 

@@ -2,9 +2,15 @@ package dev.regent.simulation.scheme;
 
 import dev.regent.simulation.scheme.cluster.SchemeHost;
 
-/** The software of another deployment, modeled as far as the scenarios need it. */
+/**
+ * A model of a high-availability deployment other than Regent, such as Patroni or keepalived with
+ * scripts. It models only as much as the scenarios need.
+ */
 interface Scheme {
-  /** Starts all components in their settled state. */
+  /**
+   * Starts all components as if they had long been running, with one primary that every standby
+   * follows.
+   */
   void begin();
 
   /** Returns whether this node is the VRRP master or, under Patroni, holds the leader key. */

@@ -13,7 +13,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Runs scenarios on the models of other deployments. A scenario always gives the same recording.
+ * Runs scenarios on the models of other deployments, such as Patroni or keepalived. Such a model is
+ * called a scheme. A scenario always gives the same recording.
  */
 public final class Schemes {
   private Schemes() {}

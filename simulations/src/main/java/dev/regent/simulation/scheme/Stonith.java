@@ -4,8 +4,9 @@ import dev.regent.simulation.scheme.cluster.SchemeCluster;
 import dev.regent.simulation.scheme.cluster.SchemeHost;
 
 /**
- * A fencing device (STONITH), which powers off the other primary before a promotion. If the device
- * does not answer, the script continues anyway, in order to restore the service.
+ * A fencing device (STONITH), with which a failover script powers off the old primary before a
+ * promotion. If the device does not answer, the script promotes anyway, in order to restore the
+ * service.
  */
 final class Stonith {
   private final SchemeCluster cluster;

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /**
  * A minimal model of a PostgreSQL server: a log of rows, whether it is in recovery, and its
- * upstream. Every acknowledged row is durable on its own disk.
+ * upstream. A crash never loses a row that the server has written.
  */
 public final class Database {
   /** The state of the server. */
@@ -196,7 +196,11 @@ public final class Database {
             });
   }
 
-  /** Stops the server, rewinds it to where it diverged from another, and follows that one. */
+  /**
+   * Stops the server, rewinds it to where it diverged from {@code other}, and configures it as a
+   * standby of {@code other}, without starting it. If {@code other} cannot be reached, only the
+   * rewind is skipped, and {@code done} still runs.
+   */
   public void rewind(SchemeHost other, Runnable done) {
     crash();
     Life work = host.process("pg_rewind");

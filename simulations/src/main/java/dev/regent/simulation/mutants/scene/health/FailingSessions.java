@@ -5,7 +5,10 @@ import static dev.regent.simulation.mutants.scene.SceneKit.require;
 
 import dev.regent.simulation.mutants.Directed;
 
-/** Q10: new sessions fail on both nodes, and then only on the primary. */
+/**
+ * Q10: new connections to PostgreSQL fail on both nodes, which must cause no switchover. Then they
+ * fail only on the primary, and the standby must take over.
+ */
 public final class FailingSessions implements Directed {
   @Override
   public void play() {

@@ -10,7 +10,10 @@ import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.health.VolumeSpace;
 import java.util.Optional;
 
-/** A data node's volume of 10,000 MB, on which the real {@link SpaceRules} act. Sizes are in MB. */
+/**
+ * A model of a data node's volume of 10,000 MB. It runs the real {@link SpaceRules}, which decide
+ * what a node does when its volume fills up. Sizes are in MB.
+ */
 final class ModelVolume {
   private static final long TOTAL = 10_000;
   private static final long RESERVE = SpaceRules.reserveBytes(TOTAL << 20) >> 20;
@@ -22,7 +25,10 @@ final class ModelVolume {
   long other;
   long copy;
 
-  /** Whether a session writes although the default is read-only. */
+  /**
+   * Whether a client keeps writing after Regent has stopped writes, by overriding the read-only
+   * default of its transactions.
+   */
   boolean stubbornWriter;
 
   boolean acceptsSessions = true;

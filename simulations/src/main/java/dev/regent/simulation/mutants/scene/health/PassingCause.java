@@ -6,8 +6,9 @@ import dev.regent.simulation.mutants.Directed;
 
 /**
  * F7, F9: Regent stops writes for lack of disk space, and resumes them once that shortage has
- * passed. If a second copy of the data is filling the volume, Regent deletes that copy before it
- * stops writes.
+ * passed. If a second copy of the data, such as a backup that is being restored beside the live
+ * server, is filling the volume, Regent deletes that copy first, and stops writes only if that is
+ * not enough.
  */
 public final class PassingCause implements Directed {
   @Override

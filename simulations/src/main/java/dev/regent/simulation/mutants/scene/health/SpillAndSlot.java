@@ -6,8 +6,8 @@ import dev.regent.simulation.mutants.Directed;
 
 /**
  * F2, F4: a volume that is nearly full but not growing only causes a warning. Then a query's
- * temporary files and a replication slot fill it, so the query is canceled and the slot is given
- * up.
+ * temporary files fill it, and Regent cancels the query. Finally, the WAL that a replication slot
+ * retains fills it, and after a notice period Regent lets PostgreSQL remove that WAL.
  */
 public final class SpillAndSlot implements Directed {
   @Override

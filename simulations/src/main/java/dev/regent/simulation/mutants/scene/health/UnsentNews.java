@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Q7, Q11: the coordinator dies after it has announced a wraparound warning. Its successor must
- * announce the end of that problem, and a failover that has not been announced yet.
+ * Q7, Q11: the coordinator notifies a webhook that transaction ID wraparound is approaching, and
+ * later dies. The next coordinator must send the notification that this problem has ended. It must
+ * also send one for a failover that the webhook has not been told about yet.
  */
 public final class UnsentNews implements Directed {
   @Override

@@ -17,7 +17,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.node.Node;
 import java.util.List;
 
-/** A simulated cluster whose data nodes run the rules for disk space and new sessions. */
+/**
+ * A simulated cluster whose data nodes run the real rules that react to a full volume, and to a
+ * server that accepts no new connections.
+ */
 final class WatchedCluster {
   final Cluster cluster = SceneKit.usual(60);
   final ModelVolume a = new ModelVolume();

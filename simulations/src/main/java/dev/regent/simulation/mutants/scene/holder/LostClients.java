@@ -13,12 +13,15 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * E2: the holder of a virtual address dies after it has sent only a part of the newest list of its
- * client connections ({@link KnownClients}). The new holder must still end every open connection.
+ * E2: the node that holds a virtual IP address regularly sends the list of its client connections
+ * to the other data nodes ({@link KnownClients}). It dies after it has sent only a part of the
+ * newest list. The node that takes the address over must still end every open connection.
  *
- * <p>It does so with repeated bare ACKs, which each client has to answer ({@link Takeover}). The
- * scene has two obstacles: the clients' first answers go to the old holder's MAC address, and one
- * client ignores the first ACK because its sequence number lies in that client's receive window.
+ * <p>The new holder sends repeated bare TCP ACKs to the clients ({@link Takeover}). Each client's
+ * kernel answers, and the new holder's kernel, which does not know the connection, replies with a
+ * reset. The scene has two obstacles: the clients' first answers go to the old holder's MAC
+ * address, and one client ignores the first ACK because the ACK's sequence number lies in that
+ * client's receive window.
  */
 public final class LostClients implements Directed {
   private static final byte[] SERVER = {10, 0, 0, 100};

@@ -14,8 +14,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.node.Node;
 
 /**
- * G9: the guard answers the primary's health checks while its daemon is down, but never after
- * another node has become the primary.
+ * G9: while the primary's daemon is down, its guard answers the HTTP health check {@code /primary}
+ * in its place. The guard must never let that check pass after another node has become the primary.
  */
 public final class HealthChecks implements Directed {
   private static final HealthNotice LAST_WORD =

@@ -10,8 +10,8 @@ import dev.regent.simulation.script.Cluster;
 /**
  * R2: the primary is revoked, and the leader waits until a majority of the voters reports having no
  * lease grant. The standby's voter reports that, but has not learned of the revocation. The leader
- * must not count it, because its state still names the old token and it could grant that token
- * again.
+ * must not count this voter, because the voter's copy of the ledger still names the old token, so
+ * it could grant the lease to that token again.
  */
 public final class LaggingSlot implements Directed {
 

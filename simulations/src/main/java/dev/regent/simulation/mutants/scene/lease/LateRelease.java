@@ -11,7 +11,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
-/** V4: a former holder's release arrives late, when the next holder has the lease grant. */
+/**
+ * V4: the message with which a former holder released its lease reaches a voter late, after that
+ * voter has granted the lease to the next holder. The voter must keep the new lease grant.
+ */
 public final class LateRelease implements Directed {
   @Override
   public void play() {

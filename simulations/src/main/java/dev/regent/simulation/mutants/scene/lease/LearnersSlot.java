@@ -7,9 +7,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * V3: a voter renews the lease and loses its journal. It becomes a voter again, with a new journal,
- * before that renewal has expired. The next holder then asks this voter for a lease grant (trace
- * T20).
+ * V3: a voter renews the primary's lease and then loses its journal. It becomes a voter again, with
+ * a new journal, before that renewal has expired. The next holder then asks this voter for a lease
+ * grant, which the voter must refuse until the forgotten renewal has certainly expired (trace T20).
  */
 public final class LearnersSlot implements Directed {
   @Override
@@ -23,7 +23,7 @@ public final class LearnersSlot implements Directed {
         () -> cluster.node(SceneKit.C).disk().recovered().isVoter());
 
     // The primary is killed only after the server on c is back. Before that, node a would be the
-    // only candidate.
+    // only candidate, because a failover needs the WAL positions of both standbys (S2).
     cluster.runFor(SceneKit.seconds(1)).killPostmaster(SceneKit.A, false);
 
     cluster.expectPrimaryOtherThan(SceneKit.A, SceneKit.seconds(12));

@@ -46,8 +46,8 @@ public final class NamedLearner implements Directed {
   }
 
   /**
-   * Matches the messages of the agent on node a that are held back, as if that agent started later
-   * than the node's voter.
+   * Matches the messages from the agent on node a that the scene holds back. Holding them back
+   * makes it look as if that agent started later than the node's voter.
    */
   private static boolean isOfTheAgent(Envelope envelope) {
     return SceneKit.is(envelope, Message.Report.class, SceneKit.A)

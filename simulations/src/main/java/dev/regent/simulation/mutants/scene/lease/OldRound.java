@@ -8,8 +8,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.Mail;
 
 /**
- * V5: an ack of an earlier renewal round arrives late, during a round whose requests reach no other
- * node (trace T19).
+ * V5: the holder renews its lease in rounds, each of which sends one request to every voter. An ack
+ * of an earlier round arrives late, during a round whose requests reach no other node. The holder
+ * must not count that ack for the current round (trace T19).
  */
 public final class OldRound implements Directed {
   @Override

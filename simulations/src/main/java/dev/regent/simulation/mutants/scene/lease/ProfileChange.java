@@ -33,7 +33,10 @@ public final class ProfileChange implements Directed {
     failOver(cluster);
   }
 
-  /** Only a and b hear the renewals, and b has not accepted the longer profile. */
+  /**
+   * Plays the case in which the renewals reach only the voters on a and b, and b has not stored the
+   * ledger entry that sets the profile with the longer lease.
+   */
   private static void voterHasNotHeard() {
     Cluster cluster = SceneKit.usual(48);
     cluster

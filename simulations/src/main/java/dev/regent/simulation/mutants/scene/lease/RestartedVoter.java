@@ -7,8 +7,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * V3: a voter restarts just after a renewal, misses the release, and is then asked for a lease
- * grant by the next holder (trace T14).
+ * V3: a voter restarts just after it has renewed the lease, and so forgets that grant. It also
+ * misses the message with which the holder releases the lease. When the next holder asks for a
+ * lease grant, the voter must refuse until the forgotten grant has certainly expired (trace T14).
  */
 public final class RestartedVoter implements Directed {
   @Override

@@ -10,9 +10,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L3: the entry that a candidate adopts may have been accepted by only one voter. Here the new
- * leader cannot commit it under its own term, so no node may act on it. The entry is then lost with
- * that voter.
+ * L3: a new leader takes over the newest ledger entry that it learns of in its election, even if
+ * only one voter has stored that entry. No node may act on the entry until the leader has committed
+ * it under its own term. Here that commit never succeeds, and the entry is discarded after the only
+ * voter that has it is powered off.
  */
 public final class AdoptedTooEarly implements Directed {
   @Override
@@ -33,7 +34,11 @@ public final class AdoptedTooEarly implements Directed {
     cluster.powerOn(SceneKit.W).settle();
   }
 
-  /** Holds back every Accept, and lets no candidate win without the witness. */
+  /**
+   * Matches the messages to hold back. These are all requests to store an entry (Accept), so that
+   * no entry is committed, and the promises between the data nodes, so that no candidate wins an
+   * election without the witness.
+   */
   private static boolean isKept(Envelope envelope) {
     boolean fromADataNodeToTheOther =
         !envelope.from().equals(SceneKit.W) && !envelope.to().equals(SceneKit.W);

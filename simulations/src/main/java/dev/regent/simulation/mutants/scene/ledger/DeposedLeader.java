@@ -7,7 +7,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L4: a voter has promised a higher term during a handover, and refuses the leader's entry. */
+/**
+ * L4: a voter refuses the leader's entry because it has promised a higher term, as can happen while
+ * the leadership is being transferred. The leader must stop leading at once.
+ */
 public final class DeposedLeader implements Directed {
 
   @Override

@@ -9,8 +9,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.world.Mail;
 
 /**
- * L2: an old leader's Accept reaches a voter between its promise to a new leader and that leader's
- * first Accept. If the voter acked it, the committed history would fork (I4).
+ * L2: an old leader's request to store an entry (Accept) reaches a voter that has already made its
+ * promise to a new leader, but has no entry from the new leader yet. If the voter acknowledged the
+ * request, the committed history would fork (I4).
  */
 public final class LateAccept implements Directed {
 

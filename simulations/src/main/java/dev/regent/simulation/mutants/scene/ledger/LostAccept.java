@@ -8,7 +8,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L6: an Accept is lost. The next heartbeat repeats it, long before the leader would give up. */
+/**
+ * L6: the leader's request to store an entry (Accept) is lost. The leader must repeat it with the
+ * next heartbeat, long before it would step down for lack of acknowledgments.
+ */
 public final class LostAccept implements Directed {
   @Override
   public void play() {

@@ -10,8 +10,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L6: all acks of an entry are lost, while the replies to heartbeats say that it is stored. The
- * next heartbeats must repeat the Accept, or one lost message would depose the leader.
+ * L6: the voters store an entry, but all their acknowledgments are lost. Their replies to
+ * heartbeats do say that they have the entry. The leader must still repeat its request to store it
+ * (Accept) with the next heartbeats. Otherwise the entry would never be committed, and the leader
+ * would have to step down.
  */
 public final class LostAck implements Directed {
   @Override

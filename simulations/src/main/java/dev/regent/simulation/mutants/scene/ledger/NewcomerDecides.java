@@ -12,9 +12,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * L6: a node loses its journal, and the {@code VoterReplaced} entry that makes it a voter again
- * reaches no other node than this one. The node's ack must not count, and the node must not vote
- * before the entry is committed (trace T9).
+ * L6: a node loses its journal, and the leader proposes the {@code VoterReplaced} entry that makes
+ * it a voter again. The entry reaches only that node itself. The node's ack must not count toward
+ * the majority, and the node must not vote before the entry is committed (trace T9).
  */
 public final class NewcomerDecides implements Directed {
   @Override

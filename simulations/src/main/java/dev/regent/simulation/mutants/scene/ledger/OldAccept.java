@@ -6,7 +6,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L2: a duplicate of an old Accept arrives after newer entries. */
+/**
+ * L2: a duplicate of an old request to store an entry (Accept) reaches a voter that already has
+ * newer entries. The voter must not go back to the old entry.
+ */
 public final class OldAccept implements Directed {
 
   @Override

@@ -5,9 +5,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L6: the standby is off, and the primary commits without it (k = 0). The witness's journal is then
- * restored to a copy from before that decision, and the primary dies. The ledgers of the two
- * remaining nodes wrongly say that the standby has every commit, but it must not be promoted.
+ * L6: the standby is off, and the ledger records that the primary commits without it (k = 0). The
+ * witness's journal is then replaced by a copy from before that ledger entry, and the primary dies.
+ * The ledgers of the two remaining nodes wrongly say that the standby has every commit, but the
+ * standby must not be promoted.
  */
 public final class RestoredJournal implements Directed {
   @Override

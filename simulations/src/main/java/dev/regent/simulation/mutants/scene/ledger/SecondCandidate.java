@@ -7,8 +7,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L1: a voter gets two late Prepare messages: one from a second candidate for the term that it has
- * already promised, and one for a lower term.
+ * L1: a voter gets two late requests for its promise in an election (Prepare). One is for the term
+ * that it has already promised to another candidate, and one is for a lower term. It must refuse
+ * both.
  */
 public final class SecondCandidate implements Directed {
 

@@ -12,8 +12,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * L9: the cluster is recovered on its only surviving node, whose data directory is missing when its
- * daemon starts.
+ * L9: an operator runs {@code regent recover} on the cluster's only surviving node, whose data
+ * directory is missing when its daemon starts. The node must wait for its data, and must not create
+ * an empty database.
  */
 public final class SurvivorWithoutData implements Directed {
   @Override

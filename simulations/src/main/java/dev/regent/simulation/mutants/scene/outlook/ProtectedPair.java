@@ -6,7 +6,10 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.ZoneLayout;
 import dev.regent.simulation.world.WorldSettings;
 
-/** Z4: in protection mode, two data nodes cannot commit without each other. */
+/**
+ * Z4: in protection mode, neither of two data nodes can commit without the other, so the status
+ * must not say that the cluster would survive the loss of either one's zone.
+ */
 public final class ProtectedPair implements Directed {
   @Override
   public void play() {

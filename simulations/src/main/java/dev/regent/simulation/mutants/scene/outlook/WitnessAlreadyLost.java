@@ -7,7 +7,10 @@ import dev.regent.simulation.script.ZoneLayout;
 import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
 
-/** Z4: the witness is off, so the loss of either other zone would leave no majority. */
+/**
+ * Z4: the witness is off, so the loss of either other zone would leave no majority. The status must
+ * not say that the cluster would survive such a loss.
+ */
 public final class WitnessAlreadyLost implements Directed {
   @Override
   public void play() {

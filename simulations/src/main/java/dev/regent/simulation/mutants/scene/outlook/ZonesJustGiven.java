@@ -13,7 +13,11 @@ import dev.regent.simulation.world.node.Node;
 import java.time.Duration;
 import java.util.TreeMap;
 
-/** Z4: a standby has just moved into the primary's zone, and k has not risen yet. */
+/**
+ * Z4: a standby has just been assigned to the primary's zone, so it can confirm a commit that no
+ * other zone has. Until k has risen to prevent that, the status must not say that the cluster would
+ * survive the loss of this zone.
+ */
 public final class ZonesJustGiven implements Directed {
   @Override
   public void play() {

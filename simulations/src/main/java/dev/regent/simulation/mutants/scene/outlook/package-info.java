@@ -1,4 +1,7 @@
-/** Scenes in which a wrong status would say that a zone may fail (Z4). */
+/**
+ * Scenes that catch a status which wrongly says that the cluster would survive the loss of a zone
+ * (Z4).
+ */
 @NullMarked
 package dev.regent.simulation.mutants.scene.outlook;
 

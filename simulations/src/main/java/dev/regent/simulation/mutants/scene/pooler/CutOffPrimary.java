@@ -11,7 +11,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import java.util.Set;
 
-/** E4: the pooler of a cut-off primary closes within one lease, and reopens by itself. */
+/**
+ * E4: the pooler on a primary that is cut off closes its port to clients within the duration of one
+ * lease, and reopens it by itself when the network is back.
+ */
 public final class CutOffPrimary implements Directed {
   @Override
   public void play() {

@@ -12,8 +12,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Set;
 
 /**
- * E4: a standby's daemon loses contact with the primary's daemon. Its pooler stays open while it
- * still reaches the primary's server, and otherwise closes if no failover follows.
+ * E4: a standby's daemon loses contact with the primary's daemon. The standby's pooler stays open
+ * to clients as long as it can connect to the primary's PostgreSQL server. When it cannot, it waits
+ * for a failover, and closes if none follows.
  */
 public final class SilentDaemons implements Directed {
   @Override

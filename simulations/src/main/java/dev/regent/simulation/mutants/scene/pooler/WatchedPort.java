@@ -39,7 +39,10 @@ final class WatchedPort {
     var _ = watch(seconds(1));
   }
 
-  /** Runs the cluster for the given time, and returns every verdict that the port had meanwhile. */
+  /**
+   * Runs the cluster for the given time, and returns every state that the port was in meanwhile,
+   * such as serving, waiting or cut off.
+   */
   Set<PoolerVerdict> watch(Duration time) {
     Set<PoolerVerdict> seen = EnumSet.noneOf(PoolerVerdict.class);
     for (long step = time.dividedBy(STEP); step > 0; step--) {

@@ -1,4 +1,7 @@
-/** Scenes for the rule by which a pooler closes (E4). */
+/**
+ * Scenes for the rule that decides when a pooler closes its port, so that clients go to another
+ * pooler (E4).
+ */
 @NullMarked
 package dev.regent.simulation.mutants.scene.pooler;
 

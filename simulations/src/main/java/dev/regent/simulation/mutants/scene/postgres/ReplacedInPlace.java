@@ -14,8 +14,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * D1, S2: the synchronous standby is reinitialized in place. In the middle of the copy, it reboots
- * and the primary is lost. It must not be promoted, even if an operator accepts the loss of data.
+ * D1, S2: the synchronous standby is reinitialized in place, which deletes its data directory
+ * before the base backup begins. During the base backup, the standby reboots and the primary is
+ * lost. The standby must not be promoted, even if an operator accepts the loss of data.
  */
 public final class ReplacedInPlace implements Directed {
   @Override

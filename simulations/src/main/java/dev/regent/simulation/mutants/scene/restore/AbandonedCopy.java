@@ -14,8 +14,9 @@ import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * B4: the restoring node dies after it has switched to the restored copy, so the restore is
- * abandoned. It then returns as the only running data node, and must serve its original data.
+ * B4: a node has restored a backup and put it in place of its data directory. The node dies before
+ * it is promoted, so the restore is abandoned. It then returns as the only running data node, and
+ * must serve its original data.
  */
 public final class AbandonedCopy implements Directed {
   @Override

@@ -13,8 +13,9 @@ import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * B4: the restoring node dies after it has switched to the restored copy, and returns when another
- * node has already been promoted.
+ * B4: a node has restored a backup and put it in place of its data directory. The node dies before
+ * it is promoted, and returns when another node has already been promoted. It must put its original
+ * data directory back before it follows that primary.
  */
 public final class AbandonedUnderAPrimary implements Directed {
   @Override

@@ -12,8 +12,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 
 /**
- * B2: the primary changes after an operator has accepted a restored copy, and before the switch to
- * that copy.
+ * B2: an operator has accepted a restored backup as the replacement for the live data, and a
+ * failover happens before the cluster switches to it. The restored copy must first move to a
+ * timeline above the one that the failover created.
  */
 public final class FailoverWhileAccepted implements Directed {
   @Override

@@ -8,7 +8,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 
-/** B3, B5: a restore on the standby, and then a failover from the restored primary. */
+/**
+ * B3, B5: a backup is restored on a standby, which becomes the primary with that data. This node is
+ * then lost, and another one takes over.
+ */
 public final class PlainRestore implements Directed {
   @Override
   public void play() {

@@ -10,7 +10,11 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
-/** B5: the restored primary dies before its standby has followed it, in performance mode. */
+/**
+ * B5: in performance mode, a node becomes the primary with a restored backup, and dies before its
+ * standby has followed it. The standby still has the data that the restore replaced, and must not
+ * be promoted.
+ */
 public final class ReplacedHistory implements Directed {
   @Override
   public void play() {

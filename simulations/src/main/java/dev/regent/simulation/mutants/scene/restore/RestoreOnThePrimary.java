@@ -12,8 +12,9 @@ import dev.regent.simulation.script.RestoreSteps;
 import dev.regent.simulation.world.WorldSettings;
 
 /**
- * B5: the restore runs on the primary's own node, which then dies before its standby has followed
- * the restored history.
+ * B5: a backup is restored on the primary's own node, which is promoted with that data and dies
+ * before its standby has followed it. The standby still has the data that the restore replaced, and
+ * must not be promoted.
  */
 public final class RestoreOnThePrimary implements Directed {
   @Override

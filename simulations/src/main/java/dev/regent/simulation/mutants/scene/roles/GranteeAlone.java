@@ -6,10 +6,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S2: of the two synchronous standbys b and c, only b confirmed the last rows. Both report their
- * positions, and b is granted the primary role but fails before its promotion. If b's earlier
- * report is counted, enough standbys have answered to choose another candidate. But c lacks those
- * rows, and must not be promoted.
+ * S2: of the two synchronous standbys b and c, only b confirmed the last rows. The primary is lost,
+ * and b is granted the primary role but loses power before its promotion. When b is back, both
+ * standbys are candidates again, and the leader would rather choose one that has not just failed.
+ * But c lacks those rows, and must not be promoted.
  */
 public final class GranteeAlone implements Directed {
   @Override

@@ -7,7 +7,8 @@ import dev.regent.simulation.script.Cluster;
 
 /**
  * H6: the primary is down during a pause, and the previous primary, which was frozen, wakes up just
- * before the resume.
+ * before the resume. It is then the only writable server, but the resume must not make it the
+ * primary, because it lacks its successor's writes.
  */
 public final class ResumeAfterWaking implements Directed {
   @Override

@@ -5,8 +5,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S5: two nodes are promoted from one position, and the first promotion is never committed (trace
- * T22).
+ * S5: two nodes are promoted one after the other from the same WAL position, and the first
+ * promotion is never committed to the ledger. The two must still get different timelines, or
+ * pg_rewind would not notice that they have diverged (trace T22).
  */
 public final class UncommittedTwice implements Directed {
   @Override

@@ -16,9 +16,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * X3, X4: an operator forces a failover to the second site while only the link is down, and the
- * first site has a failover of its own meanwhile. The first site becomes the standby site when the
- * link is back.
+ * X3, X4: an operator forces a failover to the second site while the first site still serves and
+ * only the link between the sites is down. The first site has a failover of its own meanwhile. It
+ * becomes the standby site when the link is back.
  */
 public final class ForcedWhileServing implements Directed {
   @Override
@@ -27,8 +27,9 @@ public final class ForcedWhileServing implements Directed {
     Sites sites = Sites.around(first);
     Cluster second = sites.second();
     SortedSet<NodeId> setAside = new TreeSet<>();
-    // The model reports a deletion only for a data directory that it had set aside. A rewind sets
-    // none aside, so a deletion shows that the diverged directory was kept.
+    // The simulator reports a deletion only when it cleans up a data directory that was set aside
+    // earlier. A rewind sets none aside, so a deletion proves that the diverged directory was first
+    // preserved, and not overwritten.
     first
         .world()
         .watch(

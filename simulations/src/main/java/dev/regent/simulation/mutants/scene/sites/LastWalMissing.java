@@ -12,8 +12,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Sites;
 
 /**
- * X2: the target of a switchover between sites dies right after the first site has handed over, and
- * the other node at the target's site lacks the last rows.
+ * X2: the target of a switchover between sites dies right after the first site has given up the
+ * primary role. The other data node at the target's site lacks the last rows, and must not be
+ * promoted without them.
  */
 public final class LastWalMissing implements Directed {
   @Override

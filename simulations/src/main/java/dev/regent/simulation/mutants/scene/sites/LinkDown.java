@@ -10,8 +10,8 @@ import dev.regent.simulation.script.Sites;
 import java.util.Optional;
 
 /**
- * X1, X3: the standby site loses its link, and takes over neither by itself nor on an ordinary
- * failover command.
+ * X1, X3: the standby site loses its link to the active site, and takes over neither by itself nor
+ * on a failover command that does not accept data loss.
  */
 public final class LinkDown implements Directed {
   @Override

@@ -18,8 +18,9 @@ import java.time.Duration;
 
 /**
  * Injects one fault during one slow step, such as a base backup, while clients write. No
- * acknowledged row may be lost. After the repair, the cluster must become writable and redundant by
- * itself, although the step stays slow.
+ * acknowledged row may be lost, except through a restore that an operator has accepted. After the
+ * fault is repaired, the cluster must become writable and redundant by itself, although the step
+ * stays slow.
  *
  * @param seed chooses the duration of the step and the moment of the fault
  */

@@ -48,6 +48,8 @@ public enum SlowStep {
 
   /**
    * Makes this step take the given time from now on, triggers it, and returns when it is under way.
+   * {@link #REPLAY} ignores the duration, and instead builds up WAL that the standby replays
+   * slowly.
    */
   void begin(Cluster cluster, Duration duration) {
     step.ifPresent(

@@ -5,7 +5,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S1, R1: a hung primary reports nothing about its standbys, which must still be able to take over.
+ * S1, R1: the primary's server hangs, so its agent reports no connected standbys. The leader must
+ * not take that for a loss of the standby and remove it from S, because the standby could then not
+ * take over.
  */
 public final class HungPrimary implements Directed {
   @Override

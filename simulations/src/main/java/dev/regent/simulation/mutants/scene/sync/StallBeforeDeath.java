@@ -5,8 +5,9 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * S1, R1: the primary dies just as its standby recovers from a short stall. The last report still
- * shows the stall, and must not lead to k = 0 being committed for the dead primary.
+ * S1, R1: the primary dies just as its standby recovers from a short stall, so the primary's last
+ * report still shows the stall. The leader must not conclude from that report that the standby is
+ * lost and commit k = 0, because the standby could then not be promoted.
  */
 public final class StallBeforeDeath implements Directed {
   @Override

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * K6: a voter is excluded in the middle of a key change, while it has two keys. Both must be
- * revoked.
+ * K6: an operator excludes a voter, which revokes the keys with which it authenticates to the other
+ * nodes. The voter is in the middle of replacing its key, so it has two, and both must be revoked.
  */
 public final class ExcludedWhileChangingKeys implements Directed {
   private static final NodeId A = new NodeId("a");

@@ -15,8 +15,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U9: an operator aborts an online upgrade in the middle of a switch, which then fails. Replication
- * to the copies must continue despite the abort and the failure.
+ * U9: an operator aborts an online upgrade while the cluster is switching to the new version, and
+ * that switch then fails. Replication to the copies, which are the servers of the new version, must
+ * continue despite the abort and the failure.
  */
 public final class AbortDuringSwitch implements Directed {
   @Override

@@ -15,8 +15,9 @@ import dev.regent.simulation.script.UpgradeSteps;
 import java.util.Optional;
 
 /**
- * U3: in a first attempt to upgrade, the standby cannot fetch the new catalogs. In a second
- * attempt, the primary dies. The old version has to serve again each time.
+ * U3: in a first attempt at a major upgrade, the standby cannot fetch the system catalogs that
+ * pg_upgrade has converted on the primary. In a second attempt, the primary dies. The old version
+ * has to serve again each time.
  */
 public final class FailuresBeforeCommit implements Directed {
   @Override

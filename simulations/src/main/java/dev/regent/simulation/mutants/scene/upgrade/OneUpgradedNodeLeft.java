@@ -14,8 +14,9 @@ import dev.regent.simulation.script.UpgradeSteps;
 
 /**
  * U5: just as the upgrade is committed and can no longer be aborted, the primary dies and the
- * volume of one of two standbys stalls. The other standby must take over, although an ordinary
- * failover would need answers from both standbys (S2).
+ * volume of one of two standbys stalls. An ordinary failover would need the WAL positions of both
+ * standbys (S2). Here the other standby must take over without them, because all upgraded nodes
+ * have the same data.
  */
 public final class OneUpgradedNodeLeft implements Directed {
   @Override

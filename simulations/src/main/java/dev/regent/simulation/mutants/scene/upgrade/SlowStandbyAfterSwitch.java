@@ -23,8 +23,8 @@ public final class SlowStandbyAfterSwitch implements Directed {
     UpgradeSteps.switchVersions(cluster.settle().world());
     UpgradeSteps.stepUntil(cluster, Upgrade.Stage.SYNCHRONIZING);
     cluster.world().sim().network().link(A, B).cutStreams(true);
-    // These 6 s plus the suspect time must stay below the 10 s that a standby has to connect before
-    // it can leave S (U5).
+    // After an upgrade, a standby gets 10 s to connect to the new primary before the leader may
+    // remove it from S (U5). These 6 s plus the suspect time must stay below that limit.
     cluster.runFor(seconds(6)).powerOff(A).expectPrimary(B, seconds(30));
     cluster.heal().powerOn(A).settle();
   }

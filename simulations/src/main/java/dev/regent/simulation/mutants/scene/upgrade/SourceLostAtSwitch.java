@@ -11,8 +11,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
 /**
- * U7, U8: the primary dies just as the switch back to the old version is committed, and the standby
- * has to take over.
+ * U7, U8: an online upgrade switches to the new version and then back to the old one. The primary
+ * dies just as the switch back is committed, and the standby has to take over.
  */
 public final class SourceLostAtSwitch implements Directed {
   @Override

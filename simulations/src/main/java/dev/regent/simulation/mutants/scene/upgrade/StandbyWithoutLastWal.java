@@ -12,7 +12,10 @@ import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.UpgradeSteps;
 
-/** U2: a standby stops receiving WAL just as the upgrade begins, and later has to take over. */
+/**
+ * U2: a standby stops receiving WAL just as a major upgrade begins. pg_upgrade must not run while
+ * that standby lacks the primary's last WAL.
+ */
 public final class StandbyWithoutLastWal implements Directed {
   @Override
   public void play() {

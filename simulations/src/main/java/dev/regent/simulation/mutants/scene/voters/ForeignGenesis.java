@@ -12,8 +12,9 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 
 /**
- * L6: the first genesis entry that reaches a voter lists other incarnations of the voters than that
- * voter has confirmed.
+ * L6: to form a cluster, every voter confirms a list of all voters with the incarnations of their
+ * journals, and then receives the ledger's first entry, the genesis. Here a voter first receives a
+ * genesis with other incarnations than it has confirmed, and must refuse it.
  */
 public final class ForeignGenesis implements Directed {
   @Override

@@ -11,10 +11,14 @@ import dev.regent.simulation.world.WorldSettings;
 import java.util.Optional;
 
 /**
- * L6: the first attempt to form the cluster ends when the node that runs it dies, and another node
- * loses its journal. Attempts are numbered, and a late Hello with an outdated number makes the
- * second attempt reuse the number of the first. A confirmation from the first attempt then arrives
- * during the second, and must not count (trace T23).
+ * L6: to form a cluster, one node asks every voter to confirm the list of all voters' journals, in
+ * a numbered attempt. Here the first attempt ends when that node dies, and another node loses its
+ * journal.
+ *
+ * <p>A late Hello message, with which a node announces its journal, carries an outdated attempt
+ * number, so the second attempt reuses the number of the first. A confirmation from the first
+ * attempt then arrives during the second. It must not count, because it confirms another list
+ * (trace T23).
  */
 public final class LateConfirmation implements Directed {
   @Override

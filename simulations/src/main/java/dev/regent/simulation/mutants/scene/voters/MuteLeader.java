@@ -5,7 +5,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L8: the leader's Accepts are lost, but its heartbeats arrive. It must step down (trace T28). */
+/**
+ * L8: the leader's requests to store an entry (Accept) are lost, but its heartbeats arrive. It can
+ * commit nothing, so it must step down (trace T28).
+ */
 public final class MuteLeader implements Directed {
 
   @Override

@@ -6,7 +6,10 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 
-/** L7: a second journal is lost as soon as the first was replaced (trace T11). */
+/**
+ * L7: a voter loses its journal. As soon as it votes again with a new one, a second voter loses its
+ * journal too (trace T11).
+ */
 public final class TwoJournalsLost implements Directed {
 
   @Override

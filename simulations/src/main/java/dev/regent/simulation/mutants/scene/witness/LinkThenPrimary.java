@@ -16,8 +16,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
 /**
- * N3, N4, N8: the link between the data nodes fails, and then the primary, while S has both b and
- * w.
+ * N3, N4, N8: the link between the data nodes fails, so the witness w joins the standby b in S. The
+ * primary then freezes. Before b is granted the primary role, the witness must refuse any further
+ * WAL from the old primary.
  */
 public final class LinkThenPrimary implements Directed {
   @Override

@@ -17,8 +17,9 @@ import java.util.Optional;
 
 /**
  * N5, N10: the witness's WAL store is full, and the primary removes the WAL that the store needs
- * next. A higher size limit then leads to a new store. The standby cannot take over from that
- * store, because it begins after the end of the standby's WAL.
+ * next. An operator then raises the size limit. The old store cannot be continued, so the witness
+ * begins a new one. The standby must not take over with the WAL of the new store, because there is
+ * a gap between the end of the standby's WAL and the start of that store.
  */
 public final class OvertakenStore implements Directed {
   @Override

@@ -10,8 +10,8 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * N6: the witness loses the WAL store that the ledger names. The primary fills a new store, which
- * the ledger then names instead.
+ * N6: the witness loses its WAL store, whose identity the ledger has recorded. The primary fills a
+ * new store, and the ledger then records that store's identity instead.
  */
 public final class ReplacedStore implements Directed {
   @Override

@@ -12,8 +12,9 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 
 /**
- * N5, N7, N9: the standby is lost, the primary restarts and is then destroyed, and the standby
- * takes over.
+ * N5, N7, N9: the standby is off, so the witness confirms commits. The primary's server restarts,
+ * and later its machine is destroyed. The standby returns, fetches the WAL that it has missed from
+ * the witness, and takes over.
  */
 public final class StandbyThenPrimary implements Directed {
   @Override

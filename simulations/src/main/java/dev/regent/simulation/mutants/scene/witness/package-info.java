@@ -1,4 +1,4 @@
-/** Scenes for a witness that keeps WAL (N1 to N11), and for the effect of losing each node. */
+/** Scenes for a witness that keeps WAL (N1 to N11). */
 @NullMarked
 package dev.regent.simulation.mutants.scene.witness;
 

@@ -8,8 +8,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.Optional;
 
 /**
- * Z2: an operator changes the replication mode while the configured number of synchronous standbys
- * is one. Every commit must still be in two zones.
+ * Z2: the configured number of synchronous standbys is one, but k is higher so that every commit is
+ * in two zones. An operator changes the replication mode, which must not lower k to the configured
+ * number.
  */
 public final class ModeChangeInZones implements Directed {
   @Override

@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Z3: in protection mode, the only other zone with standbys is lost, and commits continue with the
- * configured number of synchronous standbys. When all standbys are cut off, commits wait.
+ * Z3: in protection mode, all standbys outside the primary's zone are lost. Commits can no longer
+ * reach two zones, so k falls back to the configured number of synchronous standbys, and commits
+ * continue. When all standbys are cut off, commits wait.
  */
 public final class OtherZoneLost implements Directed {
   @Override

@@ -8,8 +8,8 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.ZoneLayout;
 
 /**
- * Z2: the primary's zone loses its power. The other zone takes over, and does not wait for the lost
- * standby.
+ * Z2: the primary's zone loses its power. A standby in the other zone takes over, and its commits
+ * must not wait for the standby that was lost together with the primary.
  */
 public final class PrimaryZoneLost implements Directed {
   @Override

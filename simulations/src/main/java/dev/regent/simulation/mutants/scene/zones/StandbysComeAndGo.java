@@ -8,8 +8,9 @@ import dev.regent.simulation.script.Cluster;
 import java.util.List;
 
 /**
- * Z2: standbys are lost and return in pairs while one in the other zone remains. Every entry of the
- * ledger keeps each commit in two zones.
+ * Z2: two of three standbys are lost and then return together, while one standby outside the
+ * primary's zone stays connected. In every entry of the ledger, S and k must require that each
+ * commit reaches two zones.
  */
 public final class StandbysComeAndGo implements Directed {
   @Override

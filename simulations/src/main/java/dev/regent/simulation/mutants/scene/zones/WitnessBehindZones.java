@@ -9,8 +9,9 @@ import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.WitnessSteps;
 
 /**
- * Z3, N2: the witness keeps WAL while the zones need k = 2. In protection mode, it confirms commits
- * when all standbys are cut off, and k rises again when they return.
+ * Z3, N2: the witness keeps WAL in a cluster that needs k = 2 to have every commit in two zones. In
+ * protection mode, the witness confirms commits with k = 1 when all standbys are cut off, and k
+ * rises again when they return.
  */
 public final class WitnessBehindZones implements Directed {
   @Override

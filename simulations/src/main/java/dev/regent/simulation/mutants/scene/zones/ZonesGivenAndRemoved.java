@@ -14,7 +14,8 @@ import java.util.Collections;
 
 /**
  * Z1: the nodes of a running cluster get their zones one at a time, and then have them removed
- * again. No commit waits, and the ledger returns to the format without zones.
+ * again. No commit may wait. At the end, the ledger is back in a format that releases without
+ * support for zones can read.
  */
 public final class ZonesGivenAndRemoved implements Directed {
   @Override
