@@ -88,16 +88,22 @@ record CopyDirectory(ServerContext live, int major) {
 
   /** Returns which volume is too small for a new copy, if any is. */
   Optional<String> lackOfSpace() throws IOException {
-    Path data = live.layout().data();
-    Map<Path, Long> needs =
-        new LinkedHashMap<>(Map.of(path(), files().sizeOfTree(data.resolve("base")) + SPARE_BYTES));
-    for (Path link : files().list(data.resolve("pg_tblspc"))) {
-      needs.put(beside(link), files().sizeOfTree(RelocatedDirectories.end(files(), link)));
-    }
-    return Room.lacking(needs)
+    return Room.lacking(needs())
         .map(need ->
             "the copy needs %d MB in %s, but only %d MB are free; free some space"
                 .formatted(need.bytes() >> 20, need.place(), need.usable() >> 20));
+  }
+
+  /** Returns the bytes that a new copy needs in each of its directories. */
+  Map<Path, Long> needs() throws IOException {
+    Path data = live.layout().data();
+    Map<Path, Long> needs = new LinkedHashMap<>();
+    needs.put(path(), files().sizeOfTree(data.resolve("base")));
+    for (Path link : files().list(data.resolve("pg_tblspc"))) {
+      needs.put(beside(link), files().sizeOfTree(RelocatedDirectories.end(files(), link)));
+    }
+    needs.merge(wal().orElse(path()), SPARE_BYTES, Long::sum);
+    return needs;
   }
 
   /**
