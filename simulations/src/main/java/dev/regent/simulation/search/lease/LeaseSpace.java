@@ -187,7 +187,12 @@ public final class LeaseSpace implements Space {
   }
 
   /** The description of a step, and the sink that receives the step. */
-  private record Way(Supplier<String> words, Sink sink) {}
+  private record Way(Supplier<String> words, Sink sink) {
+    /** Reports the rule that the step broke, or else the state that it reached. */
+    void end(int[] next, Optional<String> broken) {
+      broken.ifPresentOrElse(rule -> sink.broken(words, rule), () -> sink.reached(next, words));
+    }
+  }
 
   private void tell(int[] row, int index, VoterSteps.Step step, Way way) {
     if (step.broken().isPresent()) {
@@ -221,20 +226,21 @@ public final class LeaseSpace implements Space {
       act(row, index, number, new Way(() -> self + NodeActions.words(act), sink));
     }
     if (row[LeaseRow.CRASHES] > 0) {
-      int[] reborn = voterReborn(LeaseRow.spending(row, LeaseRow.CRASHES), index);
-      for (NodeAction act : NodeActions.DEATHS) {
-        int number = nodes.act(act, atHolder(row[LeaseRow.TICKS]));
-        int[] next = after(reborn, index, number);
-        sink.reached(next, () -> self + NodeActions.words(act));
-      }
+      dieAsDataNode(LeaseRow.spending(row, LeaseRow.CRASHES), index, sink);
     }
   }
 
-  /** Restarts the node's voter, which runs in the same daemon as its agent. */
-  private int[] voterReborn(int[] row, int index) {
-    int[] next = row.clone();
-    next[index] = voters.restart(row[index], atVoter(row[LeaseRow.TICKS])).next();
-    return next;
+  /** Lets a data node die in each way. Its voter restarts too, as it runs in the same daemon. */
+  private void dieAsDataNode(int[] row, int index, Sink sink) {
+    VoterSteps.Step restart = voters.restart(row[index], atVoter(row[LeaseRow.TICKS]));
+    int[] reborn = SortedInts.put(row, index, restart.next());
+    for (NodeAction act : NodeActions.DEATHS) {
+      int number = nodes.act(act, atHolder(row[LeaseRow.TICKS]));
+      new Way(() -> Participants.DATA_NODES.get(index) + NodeActions.words(act), sink)
+          .end(
+              after(reborn, index, number),
+              restart.broken().or(nodes.step(row[LeaseRow.VOTERS + index], number)::broken));
+    }
   }
 
   private void hear(int[] row, int index, int post, Sink sink) {
@@ -270,17 +276,22 @@ public final class LeaseSpace implements Space {
     int[] next = SortedInts.put(row, LeaseRow.TICKS, row[LeaseRow.TICKS] + 1);
     MonotonicTime now = atHolder(next[LeaseRow.TICKS]);
     MonotonicTime byVoters = atVoter(next[LeaseRow.TICKS]);
+    Optional<String> broken = Optional.empty();
     for (int i = 0; i < LeaseRow.VOTERS; i++) {
       if (voters.state(row[i]).slot().end().filter(byVoters::isAtLeast).isPresent()) {
-        next[i] = voters.step(row[i], voters.act(new VoterInput.Wake(), byVoters)).next();
+        VoterSteps.Step step = voters.step(row[i], voters.act(new VoterInput.Wake(), byVoters));
+        next[i] = step.next();
+        broken = broken.or(step::broken);
       }
     }
     for (int i = LeaseRow.VOTERS; i < LeaseRow.VOTERS + LeaseRow.NODES; i++) {
       if (nodes.node(row[i]).killedBy().filter(now::isAtLeast).isPresent()) {
-        next[i] = nodes.step(row[i], nodes.act(new NodeAction.Tick(), now)).next();
+        NodeSteps.Step step = nodes.step(row[i], nodes.act(new NodeAction.Tick(), now));
+        next[i] = step.next();
+        broken = broken.or(step::broken);
       }
     }
-    sink.reached(next, () -> "time goes on to tick " + next[LeaseRow.TICKS]);
+    new Way(() -> "time goes on to tick " + next[LeaseRow.TICKS], sink).end(next, broken);
   }
 
   @Override
