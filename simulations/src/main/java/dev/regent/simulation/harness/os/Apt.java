@@ -54,14 +54,14 @@ public final class Apt {
           Stream.concat(
                   Stream.of("install", "-q", "-y", "--no-install-recommends"), packages.stream())
               .toList());
+    } finally {
+      if (isMine) {
+        Files.deleteIfExists(POLICY);
+      }
       for (Path service : enabled) {
         if (!before.contains(service)) {
           Files.deleteIfExists(service);
         }
-      }
-    } finally {
-      if (isMine) {
-        Files.deleteIfExists(POLICY);
       }
     }
   }
