@@ -12,6 +12,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.cluster.ClusterDirectory;
 import dev.regent.simulation.harness.cluster.ClusterFiles;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
+import dev.regent.simulation.harness.cluster.DaemonCommand;
+import dev.regent.simulation.harness.cluster.LocalCluster;
 import dev.regent.simulation.harness.cluster.NodePlan;
 import dev.regent.simulation.harness.postgres.PostgresBinaries;
 import java.io.IOException;
@@ -41,6 +43,19 @@ class DemoFilesTest {
           .isEqualTo(node.witness() ? NodeRole.WITNESS : NodeRole.DATA);
       assertThat(loaded.local().postgres()).hasSize(node.witness() ? 0 : 1);
     }
+  }
+
+  @Test
+  void aDirectoryWithOtherFilesIsNotTakenOverByKeep() throws IOException {
+    ClusterPlan plan = plan();
+    Path mine =
+        Files.writeString(Files.createDirectories(plan.root()).resolve("notes.txt"), "mine");
+
+    try (LocalCluster cluster = new LocalCluster(plan, _ -> {})) {
+      assertThatThrownBy(() -> cluster.start(true, DaemonCommand.own(Optional.empty())))
+          .hasMessageContaining("does not contain a demo");
+    }
+    assertThat(plan.root()).isDirectoryNotContaining(entry -> !entry.equals(mine));
   }
 
   @Test

@@ -60,16 +60,21 @@ public final class ClusterFiles {
     if (Files.notExists(place.root())) {
       return;
     }
-    if (!isDemo(place.root())) {
-      throw new CannotStart(
-          place.root() + " is not empty and does not contain a demo; choose another --dir");
-    }
+    requireNothingElse(place);
     for (String node : place.nodes()) {
       PermitFile.deleteFromSharedMemory(place.files(node).run().resolve(ClusterPlan.DATABASE));
     }
     deleteTree(place.root());
     for (String node : place.nodes()) {
       deleteTree(place.files(node).run());
+    }
+  }
+
+  /** Refuses a directory that contains something other than a demo. */
+  static void requireNothingElse(ClusterDirectory place) throws IOException {
+    if (Files.exists(place.root()) && !isDemo(place.root())) {
+      throw new CannotStart(
+          place.root() + " is not empty and does not contain a demo; choose another --dir");
     }
   }
 

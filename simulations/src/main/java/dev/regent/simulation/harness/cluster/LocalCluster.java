@@ -88,7 +88,9 @@ public final class LocalCluster implements ManagedCluster, AutoCloseable {
   }
 
   private void writeFiles(boolean keep) throws IOException {
-    if (!keep) {
+    if (keep) {
+      ClusterFiles.requireNothingElse(plan.place());
+    } else {
       files.clear();
     }
     files.write();
