@@ -7,10 +7,12 @@ import dev.regent.agent.linux.files.Volumes;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.agent.service.health.core.SpaceReading;
 import dev.regent.agent.service.health.core.SpaceRules;
+import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +22,13 @@ import org.slf4j.LoggerFactory;
  */
 final class ReserveFile {
   private static final Logger LOG = LoggerFactory.getLogger(ReserveFile.class);
+  private static final Duration RETRY = Duration.ofMinutes(1);
 
   private final PostgresFiles files;
   private final Path path;
   private final long bytes;
   private SpaceReading.Reserve state = SpaceReading.Reserve.MISSING;
-  private boolean hasFailed;
+  private Optional<MonotonicTime> failedAt = Optional.empty();
 
   /**
    * Finds the reserve file's size and state. On tmpfs it has the smallest size, because it takes up
@@ -62,20 +65,23 @@ final class ReserveFile {
   }
 
   /**
-   * Allocates the file. After any failure, as on a file system that does not support preallocation,
-   * this object does not try again. The other protections against a full disk work without a
-   * reserve.
+   * Allocates the file. After a failure, calls do nothing for {@link #RETRY}, and only the first
+   * failure is logged. A file system without preallocation never gets a reserve; the other
+   * protections against a full disk work without one.
    */
-  void allocate() throws IOException {
-    if (hasFailed) {
+  void allocate(MonotonicTime now) throws IOException {
+    if (failedAt.filter(at -> now.since(at).compareTo(RETRY) < 0).isPresent()) {
       return;
     }
     try (OpenFile file = files.openForOutput(path)) {
       file.allocate(bytes);
       state = SpaceReading.Reserve.ALLOCATED;
+      failedAt = Optional.empty();
     } catch (IOException failed) {
-      LOG.warn("Cannot allocate the reserve file {}: {}", path, Failure.describe(failed));
-      hasFailed = true;
+      if (failedAt.isEmpty()) {
+        LOG.warn("Cannot allocate the reserve file {}: {}", path, Failure.describe(failed));
+      }
+      failedAt = Optional.of(now);
       state = SpaceReading.Reserve.MISSING;
       files.deleteUnsynced(path);
     }

@@ -11,6 +11,7 @@ import dev.regent.agent.linux.process.Failure;
 import dev.regent.agent.service.health.core.Autonomy;
 import dev.regent.agent.service.health.core.ProtectiveSwitchover.Cause;
 import dev.regent.agent.service.health.core.SpaceRules;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.health.VolumeSpace;
 import dev.regent.protocol.report.WarningCode;
@@ -147,7 +148,8 @@ public final class SpaceWatch {
         reserve.orElseThrow().release();
         history.accept("released the reserve file on the volume of " + volume.path());
       }
-      case ALLOCATE_RESERVE -> reserve.orElseThrow().allocate();
+      case ALLOCATE_RESERVE ->
+          reserve.orElseThrow().allocate(new MonotonicTime(server.waits().now()));
       case CANCEL_LARGEST_QUERY ->
           statements.cancelLargestQuery(
               volume.path(), volume.reading().usage().orElseThrow().temporary());
