@@ -47,6 +47,21 @@ final class HbaTokens {
     }
   }
 
+  /**
+   * Groups the words of a line into fields. A comma directly after a word continues that word's
+   * field.
+   */
+  static List<List<Word>> fields(String line) {
+    List<List<Word>> fields = new ArrayList<>();
+    for (Word word : of(line)) {
+      if (fields.isEmpty() || !word.before().startsWith(",")) {
+        fields.add(new ArrayList<>());
+      }
+      fields.getLast().add(word);
+    }
+    return fields;
+  }
+
   static List<Word> of(String line) {
     List<Word> words = new ArrayList<>();
     int at = 0;

@@ -81,7 +81,7 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
 
   /** Returns nothing for a line that cannot match a client of the pooler. */
   private static Optional<Rule> translate(String line) {
-    List<List<HbaTokens.Word>> fields = fields(line);
+    List<List<HbaTokens.Word>> fields = HbaTokens.fields(line);
     if (fields.isEmpty()) {
       return Optional.empty();
     }
@@ -123,21 +123,6 @@ public record PoolerHba(String text, List<Integer> unenforceable) {
             address.orElse(ALL),
             exact && !method.equals("reject") ? "scram-sha-256" : "reject");
     return Optional.of(new Rule(text, exact));
-  }
-
-  /**
-   * Groups the words of a line into fields. A comma directly after a word continues that word's
-   * field.
-   */
-  private static List<List<HbaTokens.Word>> fields(String line) {
-    List<List<HbaTokens.Word>> fields = new ArrayList<>();
-    for (HbaTokens.Word word : HbaTokens.of(line)) {
-      if (fields.isEmpty() || !word.before().startsWith(",")) {
-        fields.add(new ArrayList<>());
-      }
-      fields.getLast().add(word);
-    }
-    return fields;
   }
 
   private static String single(List<List<HbaTokens.Word>> fields, int index) {

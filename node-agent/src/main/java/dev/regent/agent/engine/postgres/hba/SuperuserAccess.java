@@ -1,6 +1,5 @@
 package dev.regent.agent.engine.postgres.hba;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -60,13 +59,8 @@ public final class SuperuserAccess {
   }
 
   private static List<List<String>> fields(String line) {
-    List<List<String>> fields = new ArrayList<>();
-    for (HbaTokens.Word word : HbaTokens.of(line)) {
-      if (fields.isEmpty() || !word.before().contains(",")) {
-        fields.add(new ArrayList<>());
-      }
-      fields.getLast().add(word.raw());
-    }
-    return fields;
+    return HbaTokens.fields(line).stream()
+        .map(field -> field.stream().map(HbaTokens.Word::raw).toList())
+        .toList();
   }
 }

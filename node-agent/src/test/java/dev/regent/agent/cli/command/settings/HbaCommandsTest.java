@@ -141,6 +141,7 @@ class HbaCommandsTest {
         "local all all peer | local postgres postgres peer | true",
         "local all all peer | local replication all peer | true",
         "local all all peer | local all \"all\" peer | true",
+        "local all all peer | local all ,postgres reject;local all all peer | true",
         "local all all peer | local all all peer map=admins | true"
       })
   void theFirstMatchingRuleDecides(String before, String after, boolean removed) {
