@@ -25,6 +25,10 @@ record MilestoneTimeline(List<Change> changes) {
   private static final String PROMOTED = "promoted";
   private static final Set<String> BEGINNINGS =
       Set.of("suspected", "switchover-started", "restart-planned");
+
+  /** No milestone marks an aborted switchover, so a change ends if it has no step for this long. */
+  private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
+
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
@@ -41,8 +45,10 @@ record MilestoneTimeline(List<Change> changes) {
       return Duration.between(steps.getFirst().at(), end);
     }
 
-    private boolean isPromoted() {
-      return steps.stream().anyMatch(step -> step.milestone().equals(PROMOTED));
+    /** Returns whether the change has led to a promotion, or has been abandoned by this time. */
+    private boolean isOverAt(Instant time) {
+      return steps.stream().anyMatch(step -> step.milestone().equals(PROMOTED))
+          || steps.getLast().at().plus(ABANDONED_AFTER).isBefore(time);
     }
   }
 
@@ -69,7 +75,7 @@ record MilestoneTimeline(List<Change> changes) {
     for (Step step : steps) {
       boolean begins =
           changes.isEmpty()
-              || (BEGINNINGS.contains(step.milestone()) && changes.getLast().isPromoted());
+              || (BEGINNINGS.contains(step.milestone()) && changes.getLast().isOverAt(step.at()));
       if (begins) {
         changes.add(new Change(new ArrayList<>()));
       }

@@ -83,6 +83,20 @@ class MilestoneTimelineTest {
   }
 
   @Test
+  void anAbortedSwitchoverIsNoPartOfALaterChange() {
+    leader.on(
+        PATH,
+        200,
+        body(
+            "w",
+            "switchover-started 3.7 2026-01-02T01:00:00Z",
+            "suspected 3.9 2026-01-02T03:04:05.000Z",
+            "promoted 3.11 2026-01-02T03:04:05.300Z"));
+
+    assertThat(Cli.run("history", "--spans", "--url", leader.url()).out()).startsWith("300 ms");
+  }
+
+  @Test
   void aNodeThatIsSilentIsNamed() {
     tell();
     String gone = holder.url();
