@@ -172,7 +172,7 @@ final class DatabaseRoutes {
     return done(
         access
             .view(database)
-            .map(voter -> Reply.rendered(200, body.of(SettingsView.of(voter))))
+            .map(voter -> Reply.rendered(200, body.of(SettingsView.of(voter, access.now()))))
             .orElseGet(() -> down(access, database)));
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.controller.http.view;
 
 import dev.regent.controller.voter.VoterState;
+import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.ServerSettings;
 import dev.regent.protocol.state.DatabaseState;
 import java.util.List;
@@ -24,12 +25,12 @@ public record SettingsView(
   public static final List<String> PATHS = List.of("settings", "access-rules");
 
   /** Returns the settings as {@code voter} knows them. */
-  public static SettingsView of(VoterState voter) {
+  public static SettingsView of(VoterState voter, MonotonicTime now) {
     Optional<ServerSettings> settings =
         voter.replica().state().flatMap(DatabaseState::serverSettings);
     return new SettingsView(
         voter.setup().self().name(),
-        voter.leader().isPresent(),
+        Quorum.of(voter, now).held(),
         settings.map(known -> known.since().toString()),
         settings.map(ServerSettings::parameters).orElseGet(TreeMap::new),
         settings.flatMap(ServerSettings::accessRules));
