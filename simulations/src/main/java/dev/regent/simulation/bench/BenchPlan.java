@@ -114,14 +114,13 @@ record BenchPlan(int runs, List<ComparedSystem> entries, List<FaultUnderLoad> st
   }
 
   /**
-   * Parses an option's comma-separated values. Empty text yields an empty list, and so does "none"
-   * unless it is a known value.
+   * Parses an option's comma-separated values. Empty text and {@code --against none} yield none.
    */
   private static <T> List<T> list(
       CommandWords words, String option, String otherwise, Known<T> known)
       throws CommandWords.Wrong {
     String text = words.text(option).orElse(otherwise);
-    boolean isEmpty = text.isEmpty() || (text.equals("none") && known.named(text).isEmpty());
+    boolean isEmpty = text.isEmpty() || (text.equals("none") && option.equals("--against"));
     List<T> found = new ArrayList<>();
     for (String word : isEmpty ? new String[0] : text.split(",", -1)) {
       found.add(

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Runs many simulations in parallel, each with the random cluster and faults that its seed
@@ -59,6 +60,10 @@ final class FuzzRun {
     this.witnessWal = words.has("--witness-wal");
     this.longSteps = words.has("--long-steps");
     this.zones = words.has("--zones");
+    if (Stream.of(witnessWal, longSteps, zones).filter(given -> given).count() > 1) {
+      throw new CommandWords.Wrong(
+          "--witness-wal, --long-steps and --zones each choose their own faults; give only one");
+    }
     this.seconds = words.number("--seconds", 120);
     this.jobs =
         (int) Math.max(1, words.number("--jobs", Runtime.getRuntime().availableProcessors()));

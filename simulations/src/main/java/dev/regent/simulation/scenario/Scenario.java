@@ -73,7 +73,11 @@ public record Scenario(
 
   /** Returns the roles and names that may stand for a node. */
   static List<String> nodeWords(WorldSettings settings) {
-    return Stream.concat(ROLES.stream(), names(settings).stream()).toList();
+    Stream<String> roles =
+        ROLES.stream()
+            .filter(role -> !role.equals("standby2") || settings.dataNodes().size() > 2)
+            .filter(role -> !role.equals("witness") || !settings.witnesses().isEmpty());
+    return Stream.concat(roles, names(settings).stream()).toList();
   }
 
   /** Returns the names of the nodes. */

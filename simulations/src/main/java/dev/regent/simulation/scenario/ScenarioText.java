@@ -95,7 +95,7 @@ final class ScenarioText {
         scalar(key, each).ifPresent(text -> elements.add(Element.of(text, line(each))));
       }
     } else if (root.containsKey(key)) {
-      refuse(root, key, "a list, as [ ... ]");
+      refuseKey(key, key, "a list, as [ ... ]");
     }
     return elements;
   }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * settings once, and supplies a default for it. A setting that the model never reads is rejected.
  */
 final class ModelSettings {
-  private static final Pattern TIME = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,3})?)(ms|s|min)");
+  private static final Pattern TIME = Pattern.compile("([0-9]{1,6}(?:\\.[0-9]{1,9})?)(ms|s|min)");
 
   private final String model;
   private final SortedMap<String, String> given;

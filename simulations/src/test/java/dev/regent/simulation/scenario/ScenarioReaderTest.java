@@ -175,6 +175,13 @@ class ScenarioReaderTest {
         .hasMessageContaining("do not measure vip outage");
   }
 
+  @Test
+  void aRoleThatNoNodeHasIsRefused() {
+    assertThatThrownBy(() ->
+            ScenarioReader.read("x.conf", "title = t, source = s, steps = [0s power off standby2]"))
+        .hasMessageContaining("not understood: 0s power off standby2");
+  }
+
   private static Scenario zoned(String zones, String steps) throws BadScenario {
     return ScenarioReader.read(
         "x.conf",

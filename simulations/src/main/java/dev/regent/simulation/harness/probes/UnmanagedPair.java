@@ -109,6 +109,9 @@ public final class UnmanagedPair implements AutoCloseable {
       MonotonicTime start = ProbeClock.now();
       sql.run("SELECT pg_promote(false)");
       while (!isWritten(sql)) {
+        if (ProbeClock.now().since(start).compareTo(LIMIT) > 0) {
+          throw new SQLException("the promoted standby accepts no write; see its log");
+        }
         LockSupport.parkNanos(RETRY.toNanos());
       }
       return ProbeClock.now().since(start);
