@@ -28,7 +28,7 @@ public final class DeferredStart {
         .name("deferred-start")
         .start(() -> {
           // Only voters join Akka Cluster, because any other member would change the majority that
-          // Akka counts (M8).
+          // Akka counts.
           if (voting.isPresent()) {
             system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
             system.join();

@@ -77,7 +77,7 @@ record WebhookClient(Webhook webhook, Duration limit, WebhookTrust trust)
                   + " regent.node.webhook-ca-file trusts its authority"
               : "TLS failed, and " + String.join(", and ", trusted.problems()));
     } catch (IOException | IllegalArgumentException broken) {
-      return failed("its answer is not valid HTTP");
+      return failed("the connection broke, or its answer is not valid HTTP");
     } finally {
       client.shutdownNow();
     }

@@ -85,7 +85,7 @@ class WebhookClientTest {
   @ValueSource(strings = {"A: b\r\n", "A"})
   void endlessHeadersAreRefused(String tail) throws Exception {
     assertThat(deliver("HTTP/1.1 200 OK\r\n", tail, Duration.ofMinutes(1)))
-        .contains("its answer is not valid HTTP");
+        .contains("the connection broke, or its answer is not valid HTTP");
   }
 
   @Test
