@@ -2,6 +2,7 @@ package dev.regent.agent.daemon;
 
 import dev.regent.agent.actor.LocalVoter;
 import dev.regent.agent.guard.client.GuardLauncher;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.voter.VoterState;
@@ -72,9 +73,11 @@ final class DownReport implements GuardLauncher.Replacement {
       }
     } catch (TimeoutException | ExecutionException nobodyToTell) {
       LOG.warn(
-          "{}: cannot announce the standby's" + " restart: {}",
+          "{}: cannot announce the standby's restart: {}",
           database.name(),
-          nobodyToTell.getMessage());
+          nobodyToTell instanceof TimeoutException
+              ? "the daemon is still starting"
+              : Failure.describe(nobodyToTell));
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }

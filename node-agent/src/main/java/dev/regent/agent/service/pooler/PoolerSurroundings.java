@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A data node as its port controllers see it. No method blocks. */
+/**
+ * Gives each {@link PortController} what it needs from this data node. A controller manages one
+ * PgBouncer process, which serves one of the pooler's ports. No method blocks.
+ */
 final class PoolerSurroundings implements PortController.Surroundings {
   private final ServiceContext context;
   private final ServerContext server;
@@ -70,9 +73,10 @@ final class PoolerSurroundings implements PortController.Surroundings {
   }
 
   /**
-   * Sends the node's report once all ports have answered a request to pause (see {@link
-   * DrainRequests}) and have no open transaction on the server that is to stop. A switchover waits
-   * for the last port, so earlier reports would only delay the one that matters.
+   * Sends the node's report once all of this node's PgBouncer processes have answered a request to
+   * pause (see {@link DrainRequests}) and have no open transaction on the server that is to stop. A
+   * switchover waits for the last process, so earlier reports would only delay the one that
+   * matters.
    */
   @Override
   public void reportChanged() {

@@ -55,9 +55,9 @@ record RecoveryWalCheck(ServerContext server) {
   }
 
   /**
-   * Returns whether the first segment that recovery needs is missing. Returns false where that does
-   * not matter: if the server is running, an archive may have the segment, or a backup label sets
-   * the start.
+   * Returns whether the first segment that recovery needs is missing from pg_wal. It returns false
+   * without checking if the server is running, if backup_label exists, or if this node's own
+   * configuration sets restore_command. A restore_command that is set elsewhere is not considered.
    */
   boolean lacksBeginning() throws JobFailed, IOException {
     boolean needed =
