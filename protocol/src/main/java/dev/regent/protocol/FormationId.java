@@ -2,8 +2,8 @@ package dev.regent.protocol;
 
 /**
  * Identifies a ledger. Voters with another ID belong to another formation, which is a separately
- * founded ledger (L6). The ID is the hash of the first entry, followed by one suffix for each
- * recovery from the loss of a majority (L9).
+ * founded ledger (L6). The ID is a hash of the founding voters and their settings, followed by one
+ * suffix for each recovery from the loss of a majority (L9).
  */
 public record FormationId(String hash) {
   /** Returns the ID of a formation that replaces this one. */

@@ -44,10 +44,10 @@ record SharedParts(
   /**
    * Returns this node's {@link SenderProof} for the peer at this address. A proof is a signature
    * that shows one particular receiver that a message comes from this node. It is made for the node
-   * whose key the peer must present, and not for the node to which the message is addressed. The
-   * two can differ, because a compromised witness can change the addresses in the ledger. The
-   * witness could then obtain a proof that is meant for another node, and use it to impersonate
-   * this node.
+   * whose key the peer must present in the TLS handshake, and not for the node to which the message
+   * is addressed. The two can differ, because a compromised witness can change the addresses in the
+   * ledger. If the proof were made for the addressee, the witness could obtain another node's
+   * proof, and use it to impersonate this node.
    */
   Optional<SenderProof> proofFor(Endpoint address) {
     return proofs.flatMap(own -> addresses.owner(given.latest().get(), address).map(own::to));

@@ -9,8 +9,8 @@ import java.util.Optional;
  * restored.
  *
  * @param until when the period's last WAL segment was archived. If the period can no longer grow,
- *     it is when the segment before the last was archived, because recovery stops at a target time
- *     only if it finds a later commit.
+ *     this is instead the time at which the segment before the last was archived, because recovery
+ *     stops at a target time only if it finds a later commit.
  * @param missing the missing segment that ends the period; empty if the period reaches the end of
  *     the archive
  */

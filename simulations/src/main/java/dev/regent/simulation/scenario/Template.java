@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The form of a sentence, which consists of literal words and of placeholders in capitals.
+ * The form of a step or an expectation in a scenario file. It consists of literal words and of
+ * placeholders in capitals.
  *
  * @param words the words, such as {@code cut NODE -> NODE}
  */
@@ -48,7 +49,7 @@ record Template(List<String> words) {
     return new Template(List.of(text.split(" ")));
   }
 
-  /** Returns the values of the placeholders in order, or empty if the sentence has another form. */
+  /** Returns the values of the placeholders in order, or empty if these words have another form. */
   Optional<List<String>> match(List<String> sentence, List<String> nodes) {
     if (sentence.size() != words.size()) {
       return Optional.empty();
@@ -57,9 +58,7 @@ record Template(List<String> words) {
     for (int i = 0; i < words.size(); i++) {
       String said = sentence.get(i);
       Optional<Place> place = Place.of(words.get(i));
-      boolean fits =
-          place.map(it -> it.takes(said, nodes)).orElseGet(() -> false)
-              || words.get(i).equals(said);
+      boolean fits = place.map(it -> it.takes(said, nodes)).orElse(words.get(i).equals(said));
       if (!fits) {
         return Optional.empty();
       }

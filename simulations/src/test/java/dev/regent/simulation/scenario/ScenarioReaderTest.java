@@ -176,6 +176,13 @@ class ScenarioReaderTest {
   }
 
   @Test
+  void aPlaceholderIsNoValue() {
+    assertThatThrownBy(() ->
+            ScenarioReader.read("x.conf", "title = t, source = s, steps = [0s power off NODE]"))
+        .hasMessageContaining("not understood: 0s power off NODE");
+  }
+
+  @Test
   void aRoleThatNoNodeHasIsRefused() {
     assertThatThrownBy(() ->
             ScenarioReader.read("x.conf", "title = t, source = s, steps = [0s power off standby2]"))

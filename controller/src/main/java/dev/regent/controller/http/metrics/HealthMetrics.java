@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The metrics of this node's volumes, scans, transaction IDs, commits and logins. */
+/** The metrics of this node's volumes, checksum scans, transaction IDs, commits and logins. */
 final class HealthMetrics {
   private final Exposition text;
   private final Map<String, HealthView> nodes = new TreeMap<>();

@@ -24,7 +24,10 @@ import java.util.stream.Stream;
  */
 public final class SilenceLog {
 
-  /** The maximum number of silences. Beyond it, the shortest ones are dropped. */
+  /**
+   * The maximum number of silences. Beyond it, the shortest ones are dropped. A hang that a
+   * failover ended counts as the longest, because its real length is unknown.
+   */
   static final int MOST = 500;
 
   private static final Comparator<Silence> LONGEST_FIRST =

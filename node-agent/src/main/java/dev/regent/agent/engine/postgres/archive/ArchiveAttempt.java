@@ -76,9 +76,10 @@ record ArchiveAttempt(
    *
    * <p>The former primary may already have archived a file that this node received, and many
    * archives refuse a second copy with the same error as during an outage. To rule out an outage,
-   * Regent assumes that the archive has a refused file only if the archive then accepts a new
-   * segment, and refuses the file again. It never assumes that for a file that was still waiting
-   * for this node's own archiver, because such a file is known to be missing from the archive.
+   * Regent assumes that a refused file is already in the archive only if the archive then accepts a
+   * new segment, and refuses the file again. It never assumes that for a file that was still
+   * waiting for this node's own archiver, because such a file is known to be missing from the
+   * archive.
    */
   private Optional<String> onPrimary(Path file) throws JobFailed, IOException {
     PrimaryArchiver archiver = new PrimaryArchiver(server, session);

@@ -26,7 +26,8 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
 
   /**
    * Selects the libraries that functions refer to but that are missing on this machine. Like
-   * PostgreSQL's loader, it tries each name as it is and with the suffix .so.
+   * PostgreSQL's loader, it tries each name as it is and with the suffix .so. Only names that begin
+   * with $libdir/ or / are checked.
    */
   private static final String LIBRARIES =
       "SELECT probin FROM (SELECT DISTINCT probin, replace(probin, '$libdir', setting) AS file"

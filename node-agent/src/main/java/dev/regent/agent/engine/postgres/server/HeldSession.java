@@ -6,8 +6,8 @@ import dev.regent.protocol.Endpoint;
 import java.util.Optional;
 
 /**
- * An ordinary session that is kept open between uses, so that the server need not fork and log a
- * connection each time. This class is not thread-safe.
+ * An ordinary SQL session, not a WAL sender, that is kept open between uses, so that the server
+ * need not fork and log a connection each time. This class is not thread-safe.
  */
 public final class HeldSession implements AutoCloseable {
   private final Sessions sessions;

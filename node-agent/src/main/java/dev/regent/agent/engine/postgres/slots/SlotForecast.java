@@ -23,8 +23,8 @@ final class SlotForecast {
   private SlotForecast() {}
 
   /**
-   * Finds the risks that follow from the position of this node's {@link LogicalAnchor} alone. This
-   * needs no running server.
+   * Finds the risks that follow from {@code notes} and the position of this node's {@link
+   * LogicalAnchor}. This needs no running server.
    */
   static Map<String, String> byPosition(SlotNotes notes, Optional<Lsn> anchor) {
     Map<String, String> risks = new TreeMap<>();

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * header and body separately, which this class avoids with a buffer. Second, once a socket has been
  * used with a timeout, the JDK attempts each read without blocking, polls, and reads again. This
  * class therefore sets no timeout. Its calls block, and a virtual thread closes the socket when a
- * call is overdue.
+ * connect or a read is overdue.
  */
 final class StoreSocket extends Socket {
   private static final Logger LOG = LoggerFactory.getLogger(StoreSocket.class);

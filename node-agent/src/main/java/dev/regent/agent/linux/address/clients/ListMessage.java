@@ -7,11 +7,13 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A part of an address's list of clients. Its bytes are a version, the length of the address, the
- * address, the generation and the connections.
+ * A message in which the node that holds a virtual IP address tells the other data nodes about some
+ * of the client connections to that address. A node that takes the address over uses the list to
+ * end those connections (E2). The bytes are a format version, the length of the virtual address,
+ * that address, the generation and the connections.
  *
- * @param generation identifies the edition of the list to which this part belongs; see {@code
- *     KnownClients}
+ * @param generation the number of the list to which these connections belong. The sender regularly
+ *     begins a new list with all open connections; see {@code KnownClients}.
  */
 record ListMessage(long generation, Connections connections) {
   /** Limits the connections in one message, so that it occupies the transport only briefly. */
