@@ -125,7 +125,7 @@ public final class Acceptor {
    * Returns whether this replica gave up its vote and is now to vote again (M3). It must then start
    * a new journal, because an older voter set may still count its previous incarnation.
    */
-  public static boolean isToBeginAnew(Replica replica, Revision committed) {
+  public static boolean mustStartNewJournal(Replica replica, Revision committed) {
     return replica.hasLeft()
         && replica
             .state()

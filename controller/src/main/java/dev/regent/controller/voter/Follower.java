@@ -80,7 +80,7 @@ final class Follower {
     if (Acceptor.isAdmittedBy(turn.replica(), beat.committed())) {
       admit(turn);
     }
-    if (Acceptor.isToBeginAnew(turn.replica(), beat.committed())) {
+    if (Acceptor.mustStartNewJournal(turn.replica(), beat.committed())) {
       Incarnation next =
           turn.replica().incarnation().orElseThrow().next(turn.replica().acceptedRevision());
       turn.persist(new JournalEvent.Created(next));

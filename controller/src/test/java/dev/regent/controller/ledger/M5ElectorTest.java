@@ -48,13 +48,13 @@ class M5ElectorTest {
             new LedgerEvent.MembersRecorded(members(Given.A, Given.B, Given.W)));
     Revision ordered = Given.revision(3, 19);
     Replica left = VOTER.apply(new JournalEvent.EntryAccepted(entry(ordered, recorded)));
-    assertThat(Acceptor.isToBeginAnew(left, REMOVED)).isFalse();
-    assertThat(Acceptor.isToBeginAnew(left, ordered)).isTrue();
-    assertThat(Acceptor.isToBeginAnew(VOTER, ordered)).isFalse();
+    assertThat(Acceptor.mustStartNewJournal(left, REMOVED)).isFalse();
+    assertThat(Acceptor.mustStartNewJournal(left, ordered)).isTrue();
+    assertThat(Acceptor.mustStartNewJournal(VOTER, ordered)).isFalse();
     DatabaseState plain =
         StateChange.apply(recorded, ordered, new LedgerEvent.VoteOrdered(Given.B, false, "ann"));
     assertThat(
-            Acceptor.isToBeginAnew(
+            Acceptor.mustStartNewJournal(
                 VOTER.apply(new JournalEvent.EntryAccepted(entry(ordered, plain))), ordered))
         .isFalse();
   }

@@ -204,10 +204,10 @@ public sealed interface Job {
    * @param source a standby to copy from instead of the upstream
    * @param inPlace whether the old data directory is deleted before the copy begins
    */
-  record CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source, boolean inPlace)
+  record Reinitialize(Revision ordered, Follow follow, Optional<Upstream> source, boolean inPlace)
       implements Ordered {
     /** Keeps the old directory. */
-    public CopyAnew(Revision ordered, Follow follow, Optional<Upstream> source) {
+    public Reinitialize(Revision ordered, Follow follow, Optional<Upstream> source) {
       this(ordered, follow, source, false);
     }
 

@@ -131,7 +131,7 @@ final class Planner {
           desired
               .filter(d -> d instanceof Desired.Serve serve && Plan.isInForce(turn, serve))
               .isPresent();
-      case Job.CopyAnew copy ->
+      case Job.Reinitialize copy ->
           isStillWanted(turn, copy.follow()) && !TaskJobs.isSuperseded(turn, copy);
       case Job.UpgradeStep step -> UpgradeSteps.isStillWanted(turn, step);
       case Job.FetchWal _ -> isFetchWanted(turn);

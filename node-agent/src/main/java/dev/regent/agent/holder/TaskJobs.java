@@ -25,7 +25,7 @@ final class TaskJobs {
    * old data directory first. That order replaces a running reinitialization that keeps the old
    * directory.
    */
-  static boolean isSuperseded(AgentTurn turn, Job.CopyAnew copy) {
+  static boolean isSuperseded(AgentTurn turn, Job.Reinitialize copy) {
     return !copy.inPlace()
         && task(turn).filter(task -> task.kind() == NodeTask.Kind.COPY_IN_PLACE).isPresent();
   }
@@ -51,7 +51,7 @@ final class TaskJobs {
               case RELOAD -> runs ? Optional.of(new Job.Reload(task.ordered())) : Optional.empty();
               case COPY, COPY_IN_PLACE ->
                   Optional.of(
-                      new Job.CopyAnew(
+                      new Job.Reinitialize(
                           task.ordered(),
                           follow,
                           source(turn, task, follow),

@@ -88,7 +88,11 @@ public sealed interface Command {
     }
   }
 
-  /** Forces a failover. Acknowledged writes are lost only if that is accepted (S3). */
+  /**
+   * Forces a failover. In the synchronous modes, acknowledged writes are lost only if {@code
+   * acceptDataLoss} is set (S3). In performance mode, up to {@code max-lag} of WAL can be lost even
+   * without it.
+   */
   record Failover(Optional<NodeId> target, boolean acceptDataLoss, String by) implements Command {}
 
   /** Stops automatic role changes until a resume (H6). */
@@ -284,7 +288,7 @@ public sealed interface Command {
 
   /**
    * A daemon that is configured with a second site passes on the state that the other site has
-   * reported. Without a report, the command only has the ledger record that there are two sites.
+   * reported. Without a report, the command only records in the ledger that there are two sites.
    */
   record RecordSite(Optional<SiteReport> report, String by) implements Command {}
 

@@ -43,22 +43,22 @@ final class CostSession {
   private static final int DATABASES_A_MIB = 5;
 
   private final CostPlan plan;
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private CostReport report;
 
   CostSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = CostPlan.of(words);
-    this.desk = BenchPlace.of(words, terminal, "cost");
+    this.place = BenchPlace.of(words, terminal, "cost");
     LabHosts.check();
-    PostgresBinaries programs = new PostgresInstallation(desk.site().say()).find();
+    PostgresBinaries programs = new PostgresInstallation(place.site().say()).find();
     List<Product> products =
         plan.peers() ? List.of(Product.REGENT, Product.PATRONI) : List.of(Product.REGENT);
-    PeerPackages.provide(products, desk.site().say());
+    PeerPackages.provide(products, place.site().say());
     SortedMap<String, String> versions = ProgramVersions.of(products, programs.directory());
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(REGENT_NAME, ProgramVersions.settings(REGENT));
     if (plan.peers()) {
-      PeerPackages.provideFrontends(desk.site().say());
+      PeerPackages.provideFrontends(place.site().say());
       versions.putAll(ProgramVersions.ofFrontends());
       settings.put(PATRONI_NAME, ProgramVersions.settings(PATRONI));
     }
@@ -78,24 +78,24 @@ final class CostSession {
         heard(fleet(databases, run));
       }
     }
-    desk.screen().print(CostTable.of(report));
+    place.screen().print(CostTable.of(report));
     return report.isRegentMeasured() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private void heard(ClusterCost cluster) {
-    desk.screen().say(CostTable.line(cluster));
+    place.screen().say(CostTable.line(cluster));
     report = report.with(cluster);
-    desk.keep(report.json(), CostTable.of(report));
+    place.keep(report.json(), CostTable.of(report));
   }
 
   private void heard(FleetCost fleet) {
-    desk.screen().say(CostTable.line(fleet));
+    place.screen().say(CostTable.line(fleet));
     report = report.with(fleet);
-    desk.keep(report.json(), CostTable.of(report));
+    place.keep(report.json(), CostTable.of(report));
   }
 
   private ClusterCost cluster(ComparedSystem entry, String name, int run) throws IOException {
-    var site = desk.site();
+    var site = place.site();
     site.say().accept("run %d: %s".formatted(run, name));
     return LabHosts.with(site, stage -> cluster(stage, entry, name, run));
   }
@@ -118,7 +118,7 @@ final class CostSession {
   }
 
   private FleetCost fleet(int databases, int run) throws IOException {
-    var site = desk.site();
+    var site = place.site();
     site.say().accept("run %d: %d databases on one witness".formatted(run, databases));
     int heapMib = HEAP_MIB + databases / DATABASES_A_MIB;
     var order = new FleetMeasurement.Order(databases, run, heapMib, plan.rest());
@@ -144,6 +144,6 @@ final class CostSession {
   }
 
   private void keepLogs(LabHosts stage, String name) {
-    desk.site().say().accept("logs: " + desk.site().keepLogs(stage.place().root(), name));
+    place.site().say().accept("logs: " + place.site().keepLogs(stage.place().root(), name));
   }
 }

@@ -25,16 +25,16 @@ import java.util.TreeMap;
 /** One invocation of {@code regent bench failover}, with its results so far. */
 final class FailoverSession {
   private final BenchPlan plan;
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private final LabSetup site;
   private final Screen screen;
   private Report report;
 
   FailoverSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong, IOException {
     this.plan = BenchPlan.of(words);
-    this.desk = BenchPlace.of(words, terminal, "failover");
-    this.screen = desk.screen();
-    this.site = desk.site();
+    this.place = BenchPlace.of(words, terminal, "failover");
+    this.screen = place.screen();
+    this.site = place.site();
     PeerPackages.provide(plan.products(), screen::say);
     PostgresBinaries programs = new PostgresInstallation(screen::say).find();
     Report now =
@@ -44,8 +44,8 @@ final class FailoverSession {
             settings(),
             List.of(),
             List.of());
-    boolean goesOn = words.has("--continue") && Files.exists(desk.json());
-    this.report = goesOn ? Report.continued(desk.json(), now) : now;
+    boolean goesOn = words.has("--continue") && Files.exists(place.json());
+    this.report = goesOn ? Report.continued(place.json(), now) : now;
   }
 
   private SortedMap<String, String> settings() {
@@ -65,7 +65,7 @@ final class FailoverSession {
     }
     new Benchmark(site, this::isWanted, this::heard)
         .run(plan.entries(), plan.strikes(), plan.runs());
-    screen.print(MarkdownReport.of(report, desk.name()));
+    screen.print(MarkdownReport.of(report, place.name()));
     return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -76,6 +76,6 @@ final class FailoverSession {
   private void heard(RunOutcome outcome) {
     screen.say(MarkdownReport.line(outcome));
     report = report.with(outcome);
-    desk.keep(report);
+    place.keep(report);
   }
 }

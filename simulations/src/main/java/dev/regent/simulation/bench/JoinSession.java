@@ -9,11 +9,11 @@ import java.util.List;
 
 /** Joins the results of several invocations of {@code bench failover} into one report. */
 final class JoinSession {
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private final List<Path> files;
 
   JoinSession(CommandWords words, Terminal terminal) throws CommandWords.Wrong {
-    this.desk = BenchPlace.of(words, terminal, "failover");
+    this.place = BenchPlace.of(words, terminal, "failover");
     this.files = words.plain().stream().map(terminal.directory()::resolve).toList();
     if (files.isEmpty()) {
       throw new CommandWords.Wrong("say the files that regent bench failover wrote");
@@ -21,7 +21,7 @@ final class JoinSession {
   }
 
   int run() {
-    desk.keep(Report.joined(files));
+    place.keep(Report.joined(files));
     return ExitCodes.OK;
   }
 }

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 final class LoadedSession {
   private static final String POSTGRESQL = "postgresql";
 
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private final List<Product> products;
   private LoadedPage page;
 
@@ -35,22 +35,22 @@ final class LoadedSession {
             BenchPlan.some(words, "--only", List.of(LoadedFault.values()), LoadedFault::id));
     this.products =
         BenchPlan.some(words, "--systems", List.of(Product.REGENT, Product.PATRONI), Product::id);
-    this.desk = BenchPlace.of(words, terminal, "loaded");
+    this.place = BenchPlace.of(words, terminal, "loaded");
     if (words.has("--postgresql")) {
       System.setProperty(
           "regent.postgresql", Long.toString(words.between("--postgresql", 0, 13, 19)));
     }
     this.page = new LoadedPage(BenchMachine.facts(), versions(), plan, List.of());
-    if (words.has("--continue") && Files.exists(desk.json())) {
-      keepOthers(JsonReport.read(desk.json(), LoadedPage.class));
+    if (words.has("--continue") && Files.exists(place.json())) {
+      keepOthers(JsonReport.read(place.json(), LoadedPage.class));
     }
   }
 
   private SortedMap<String, String> versions() {
     return products.contains(Product.PATRONI)
-        ? PageSession.providePatroni(desk)
+        ? PageSession.providePatroni(place)
         : ProgramVersions.of(
-            products, new PostgresInstallation(desk.screen()::say).find().directory());
+            products, new PostgresInstallation(place.screen()::say).find().directory());
   }
 
   private void keepOthers(LoadedPage saved) throws CommandWords.Wrong {
@@ -58,7 +58,7 @@ final class LoadedSession {
         || !Objects.equals(saved.versions().get(POSTGRESQL), page.versions().get(POSTGRESQL))) {
       throw new CommandWords.Wrong(
           "%s comes from other options or another PostgreSQL; use the same, or omit --continue"
-              .formatted(desk.json()));
+              .formatted(place.json()));
     }
     saved.versions().forEach((name, text) -> page.versions().putIfAbsent(name, text));
     page =
@@ -67,16 +67,16 @@ final class LoadedSession {
 
   int run() throws IOException {
     for (Product product : products) {
-      LoadedSeries.run(desk.site(), product, page.plan(), this::record);
+      LoadedSeries.run(place.site(), product, page.plan(), this::record);
     }
-    desk.screen().say("wrote " + desk.out().resolve("loaded.md"));
+    place.screen().say("wrote " + place.out().resolve("loaded.md"));
     boolean isWell = page.rounds().stream().allMatch(round -> round.problems().isEmpty());
     return isWell ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
   private void record(LoadedRound round) {
-    desk.screen().say(round.line());
+    place.screen().say(round.line());
     page = page.with(List.of(round));
-    desk.keep(JsonReport.of(page), page.markdown());
+    place.keep(JsonReport.of(page), page.markdown());
   }
 }

@@ -49,7 +49,7 @@ final class PageSession {
   /** Patroni 3.0.2, which Debian 12 has, can lose commits after a partition. */
   private static final Pattern OLD_PATRONI = Pattern.compile("patroni [0-3]\\..*");
 
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private final List<String> faults;
   private final long runs;
   private final Duration rest;
@@ -60,17 +60,17 @@ final class PageSession {
     this.faults = BenchPlan.faults(words, FAULTS);
     this.runs = words.between("--runs", 5, 1, 100);
     this.rest = Duration.ofSeconds(words.between("--rest", 30, 10, 3600));
-    this.desk = BenchPlace.of(words, terminal, "results");
+    this.place = BenchPlace.of(words, terminal, "results");
     this.report =
         new Report(
-            BenchMachine.facts(), providePatroni(desk), new TreeMap<>(), List.of(), List.of());
+            BenchMachine.facts(), providePatroni(place), new TreeMap<>(), List.of(), List.of());
   }
 
   /** Installs Patroni if necessary, and returns the versions of the programs. */
-  static SortedMap<String, String> providePatroni(BenchPlace desk) {
+  static SortedMap<String, String> providePatroni(BenchPlace place) {
     LabHosts.check();
-    PeerPackages.provide(PRODUCTS, desk.screen()::say);
-    Path binaries = new PostgresInstallation(desk.screen()::say).find().directory();
+    PeerPackages.provide(PRODUCTS, place.screen()::say);
+    Path binaries = new PostgresInstallation(place.screen()::say).find().directory();
     SortedMap<String, String> versions = ProgramVersions.of(PRODUCTS, binaries);
     String patroni = versions.getOrDefault(Product.PATRONI.id(), "");
     if (OLD_PATRONI.matcher(patroni).matches()) {
@@ -104,7 +104,7 @@ final class PageSession {
   }
 
   int run() throws IOException {
-    var benchmark = new Benchmark(desk.site(), (_, _, _) -> true, this::record, this::measureIdle);
+    var benchmark = new Benchmark(place.site(), (_, _, _) -> true, this::record, this::measureIdle);
     for (Product product : PRODUCTS) {
       for (Level level : List.of(Level.DEFAULT, Level.LAN)) {
         var system = new ComparedSystem(product, level, Replicated.SYNC);
@@ -112,7 +112,7 @@ final class PageSession {
         benchmark.run(List.of(system), strikes(system, faults, runs), 1);
       }
     }
-    desk.screen().say("wrote " + desk.out().resolve("README.md"));
+    place.screen().say("wrote " + place.out().resolve("README.md"));
     return report.isRegentWell() ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
@@ -126,13 +126,13 @@ final class PageSession {
   private void record(RunOutcome outcome) {
     int earlier = PageRow.of(outcome).runs(report, outcome.system()).size();
     RunOutcome numbered = outcome.asRun(earlier + 1);
-    desk.screen().say(MarkdownReport.line(numbered));
+    place.screen().say(MarkdownReport.line(numbered));
     report = report.with(numbered);
     BenchmarkPage page = new BenchmarkPage(report, usage, rest.toSeconds());
     try {
-      Files.createDirectories(desk.out());
-      Files.writeString(desk.json(), JsonReport.of(page));
-      Files.writeString(desk.out().resolve("README.md"), page.markdown());
+      Files.createDirectories(place.out());
+      Files.writeString(place.json(), JsonReport.of(page));
+      Files.writeString(place.out().resolve("README.md"), page.markdown());
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

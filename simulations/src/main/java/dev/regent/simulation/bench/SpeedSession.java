@@ -33,7 +33,7 @@ import java.util.function.Function;
  * packages, with Patroni and plain PostgreSQL.
  */
 final class SpeedSession {
-  private final BenchPlace desk;
+  private final BenchPlace place;
   private final int runs;
   private final Path current;
   private final Path previous;
@@ -46,11 +46,11 @@ final class SpeedSession {
     this.current = Installation.existing(words.plain().getFirst(), terminal.directory());
     this.previous = Installation.existing(words.plain().getLast(), terminal.directory());
     this.runs = (int) words.between("--runs", 7, 1, 100);
-    this.desk = BenchPlace.of(words, terminal, "speed");
+    this.place = BenchPlace.of(words, terminal, "speed");
   }
 
   int run() throws IOException {
-    SortedMap<String, String> versions = PageSession.providePatroni(desk);
+    SortedMap<String, String> versions = PageSession.providePatroni(place);
     // PostgreSQL's user must be able to read the commit library in each package.
     Path unpacked =
         Files.createTempDirectory(
@@ -73,7 +73,7 @@ final class SpeedSession {
     } finally {
       ClusterFiles.deleteTree(unpacked);
     }
-    desk.screen().say("wrote " + desk.out().resolve("speed.md"));
+    place.screen().say("wrote " + place.out().resolve("speed.md"));
     return ExitCodes.OK;
   }
 
@@ -86,9 +86,9 @@ final class SpeedSession {
 
   private void measure(SpeedPage page, Column column, Function<LabHosts, Contender> factory)
       throws IOException {
-    desk.screen().say("measuring: " + column.name().toLowerCase(Locale.ROOT));
+    place.screen().say("measuring: " + column.name().toLowerCase(Locale.ROOT));
     LabHosts.with(
-        desk.site(),
+        place.site(),
         hosts -> {
           Contender system = factory.apply(hosts);
           hosts.endFirst(system::close);
@@ -98,7 +98,7 @@ final class SpeedSession {
                   system,
                   (figure, value) -> {
                     page.add(figure, column, value);
-                    desk.keep(JsonReport.of(page), page.markdown());
+                    place.keep(JsonReport.of(page), page.markdown());
                   })
               .run(column, runs);
           return page;

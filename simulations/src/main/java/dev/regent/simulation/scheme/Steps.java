@@ -46,7 +46,7 @@ final class Steps {
     Consumer<Step> action = table.get(step.verb().form());
     if (action == null) {
       throw new IllegalArgumentException(
-          "no documented scheme has what this needs: %s; allowed: %s"
+          "the models of other deployments lack this step: %s; allowed: %s"
               .formatted(step.verb().form(), String.join(" | ", table.keySet())));
     }
     step.places().stream().filter(word -> word.matches("[a-z].*")).forEach(this::node);
@@ -113,7 +113,7 @@ final class Steps {
     table.put("kill only postmaster NODE", step -> server(step).killPostmasterOnly());
     table.put("stop postgres NODE", step -> server(step).stop());
     table.put("hang postgres NODE", step -> server(step).hang());
-    table.put("hang postmaster NODE", step -> server(step).hangDoor());
+    table.put("hang postmaster NODE", step -> server(step).hangPostmaster());
     table.put("wake postgres NODE", this::wakeServer);
     table.put("wake postmaster NODE", step -> server(step).wake());
     table.put("lose data NODE", step -> server(step).loseData());
@@ -144,7 +144,7 @@ final class Steps {
 
   private void pause(Step step, boolean paused) {
     if (!scheme.pause(paused)) {
-      throw new IllegalArgumentException("this scheme cannot do so: " + step.verb().form());
+      throw new IllegalArgumentException("this deployment has no pause: " + step.verb().form());
     }
   }
 

@@ -89,7 +89,7 @@ public final class GaussEngine implements ManagedEngine {
       case Job.Start() -> done(recovery::startAlone);
       case Job.Cut(var revision, _) -> done(() -> recovery.cut(revision));
       case Job.Follow follow -> done(() -> following.follow(follow, false));
-      case Job.CopyAnew copy -> done(() -> following.follow(copy.follow(), true));
+      case Job.Reinitialize copy -> done(() -> following.follow(copy.follow(), true));
       case Job.FetchWal _ -> throw JobFailed.stop(ProblemCode.WITNESS_FETCH, NO_WITNESS_WAL);
       case Job.Replay() -> done(recovery::exhaust);
       case Job.Promote promote -> {

@@ -145,7 +145,7 @@ final class JobDispatcher {
         yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);
       }
       case Job.Restart _ -> done(this::restart);
-      case Job.CopyAnew copy -> {
+      case Job.Reinitialize copy -> {
         backlog.follow(copy.follow().upstream().endpoint());
         yield done(() -> rejoin().reinitialize(copy));
       }

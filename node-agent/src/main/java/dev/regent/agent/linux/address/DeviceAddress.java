@@ -30,7 +30,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
    * IFA_F_NODAD skips the kernel's duplicate address detection, which takes a second. Regent runs
    * its own, faster {@link DuplicateAddressProbe} before it adds an address.
    */
-  private static final byte NO_QUESTION = 2;
+  private static final byte NO_DUPLICATE_DETECTION = 2;
 
   private static final int ADDRESS = 1;
   private static final int LOCAL = 2;
@@ -110,7 +110,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
     ByteBuffer body = body();
     Netlink.put(body, LIFETIMES, lifetimes);
     if (isIpv6 && isRouted) {
-      Netlink.put(body, FLAGS, number(NO_QUESTION | NO_PREFIX_ROUTE));
+      Netlink.put(body, FLAGS, number(NO_DUPLICATE_DETECTION | NO_PREFIX_ROUTE));
     }
     ask(NEW_ADDRESS, Netlink.REPLACE_OR_CREATE, body);
   }
@@ -155,7 +155,7 @@ record DeviceAddress(InetAddress address, int prefix, int device, boolean isRout
   private ByteBuffer body() {
     byte scope = address.isLoopbackAddress() ? HOST_SCOPE : 0;
     ByteBuffer body = buffer();
-    body.put(family()).put((byte) prefix).put(NO_QUESTION).put(scope).putInt(device);
+    body.put(family()).put((byte) prefix).put(NO_DUPLICATE_DETECTION).put(scope).putInt(device);
     Netlink.put(body, LOCAL, bytes());
     Netlink.put(body, ADDRESS, bytes());
     return body;

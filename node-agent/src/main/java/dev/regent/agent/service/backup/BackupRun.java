@@ -114,7 +114,9 @@ final class BackupRun {
       if (!thread.isInterrupted() && isStillPrimary()) {
         end(false, MessageText.forReaders(Failure.describe(failed)));
       } else {
-        LOG.info("The backup was interrupted, and the next primary will repeat it");
+        LOG.info(
+            "The backup was interrupted, and the primary will repeat it: {}",
+            MessageText.forReaders(Failure.describe(failed)));
       }
     }
   }

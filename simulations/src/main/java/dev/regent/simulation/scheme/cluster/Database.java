@@ -163,7 +163,7 @@ public final class Database {
   }
 
   /** Hangs the postmaster: existing sessions continue, but new ones are not accepted. */
-  public void hangDoor() {
+  public void hangPostmaster() {
     doorStuck = true;
   }
 

@@ -22,8 +22,9 @@ import java.time.Instant;
  * The functions by which a voter, an agent and a guard compute their next state from an input. The
  * search calls exactly those that the daemon and the guard call.
  *
- * <p>The voters' wall clock stands still. No decision depends on it, and its timestamps would make
- * otherwise equal entries differ.
+ * <p>In the search, the voters' wall clock stands still, because its timestamps would make
+ * otherwise equal entries differ. Only scheduled commands depend on that clock, and the search
+ * schedules none.
  */
 public interface DecisionFunctions {
   /**

@@ -128,7 +128,7 @@ final class FollowJob {
         });
   }
 
-  void reinitialize(Job.CopyAnew job, JobRun run) {
+  void reinitialize(Job.Reinitialize job, JobRun run) {
     Runnable copy = () -> copy(job.follow(), run);
     if (job.inPlace()) {
       sim.probe().overwritten(postgres.node());

@@ -8,7 +8,7 @@ import dev.regent.agent.engine.postgres.server.ServerContext;
 import java.io.IOException;
 
 /** Carries out an operator's order for a new copy, whatever state the data directory is in. */
-record Reinitialization(Rejoin rejoin, Job.CopyAnew job) {
+record Reinitialization(Rejoin rejoin, Job.Reinitialize job) {
   void run() throws JobFailed, IOException {
     DataDirectory directory = rejoin.directory();
     BaseBackup copy = new BaseBackup(server(), directory, job.follow());

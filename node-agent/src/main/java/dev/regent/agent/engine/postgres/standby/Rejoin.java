@@ -97,7 +97,7 @@ public record Rejoin(
   }
 
   /** Takes a new copy on an operator's order. */
-  public void reinitialize(Job.CopyAnew job) throws JobFailed, IOException {
+  public void reinitialize(Job.Reinitialize job) throws JobFailed, IOException {
     new Reinitialization(this, job).run();
   }
 

@@ -119,7 +119,7 @@ class ServerSecurityTest {
               own.promotedAt());
       StandbyTest.assertRefused(
           a.run(
-              new Job.CopyAnew(
+              new Job.Reinitialize(
                   a.next(), new Job.Follow(known, Remedy.NONE, true), Optional.of(stranger))),
           "unknown-server");
     }

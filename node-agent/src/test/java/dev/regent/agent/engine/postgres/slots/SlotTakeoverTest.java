@@ -126,7 +126,7 @@ class SlotTakeoverTest {
       a.query("SELECT pg_create_physical_replication_slot('unused')");
 
       b.must(
-          new Job.CopyAnew(
+          new Job.Reinitialize(
               b.next(), new Job.Follow(a.upstream(), Remedy.COPY, true), Optional.empty()));
       assertThat(warning(b, WarningCode.SLOTS_AT_RISK)).contains("cdc, prompt (the consumer needs");
       a.query("SELECT pg_replication_slot_advance('prompt', pg_current_wal_lsn())");

@@ -105,7 +105,7 @@ class ArchiveOutageTest {
     segmentThatOnlyThePrimaryHas();
     List<String> diverged = divergeAndFailOver();
     a.must(
-        new Job.CopyAnew(
+        new Job.Reinitialize(
             a.next(), new Job.Follow(b.upstream(), Remedy.COPY, true), Optional.empty()));
     a.engine.expireKept(Duration.ZERO, Instant.now().plusSeconds(1));
     assertThat(Layout.of(a.settings).sibling("kept")).doesNotExist();

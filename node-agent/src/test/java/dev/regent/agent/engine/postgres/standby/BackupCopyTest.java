@@ -145,7 +145,7 @@ class BackupCopyTest {
           program(b, "cp -a %s/. $1".formatted(backup(cluster)), restoring(Path.of("/nowhere"))));
       var follow = new Job.Follow(cluster.get(0).upstream(), Remedy.REWIND, true);
 
-      b.must(new Job.CopyAnew(new Revision(new Term(1), 1), follow, Optional.empty()));
+      b.must(new Job.Reinitialize(new Revision(new Term(1), 1), follow, Optional.empty()));
 
       assertThat(Layout.of(b.settings).sibling(DataDirectory.KEPT).resolve("of-before")).exists();
       assertThat(b.observe().warnings().toString()).contains("copy-program gave no usable backup");

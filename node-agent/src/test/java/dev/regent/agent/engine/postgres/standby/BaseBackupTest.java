@@ -170,7 +170,7 @@ class BaseBackupTest {
               a.upstream().timeline(),
               a.upstream().promotedAt());
       var follow = new Job.Follow(a.upstream(), Remedy.REWIND, true);
-      c.must(new Job.CopyAnew(Revision.NONE, follow, Optional.of(standby)));
+      c.must(new Job.Reinitialize(Revision.NONE, follow, Optional.of(standby)));
 
       c.await(view -> view.receiver().filter(PostgresView.Receiver::streaming).isPresent());
       assertThat(c.settings.dataDirectory().resolve("mine")).doesNotExist();

@@ -191,7 +191,7 @@ class InPlaceCopyTest {
 
   private Job copy(boolean inPlace) {
     var follow = new Job.Follow(a.upstream(), Remedy.REWIND, true);
-    return new Job.CopyAnew(b.next(), follow, Optional.empty(), inPlace);
+    return new Job.Reinitialize(b.next(), follow, Optional.empty(), inPlace);
   }
 
   private String refusal(Job job) {

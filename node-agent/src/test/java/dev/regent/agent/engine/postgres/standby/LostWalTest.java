@@ -46,7 +46,7 @@ public class LostWalTest {
       assertThat(rows(b)).isEqualTo("1,2");
       assertThat(b.observe().directoryIntact()).isTrue();
 
-      b.must(new Job.CopyAnew(b.next(), follow(a, Remedy.REWIND), Optional.empty()));
+      b.must(new Job.Reinitialize(b.next(), follow(a, Remedy.REWIND), Optional.empty()));
       assertThat(rows(b)).isEqualTo("1,3");
       assertThat(b.root.resolve("data.regent_kept/PG_VERSION")).exists();
     }

@@ -46,7 +46,7 @@ class ManyFilesTest {
       Job.Follow follow = new Job.Follow(a.upstream(), Remedy.COPY, true);
       b.must(follow);
 
-      b.must(new Job.CopyAnew(b.next(), follow, Optional.empty()));
+      b.must(new Job.Reinitialize(b.next(), follow, Optional.empty()));
       b.engine.expireKept(Duration.ZERO, Instant.now().plusSeconds(1));
 
       assertThat(b.query("SELECT id FROM far")).isEqualTo("7");

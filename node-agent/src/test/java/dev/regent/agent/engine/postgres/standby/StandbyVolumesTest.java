@@ -113,8 +113,8 @@ class StandbyVolumesTest {
     Files.createDirectory(b.root.resolve("cold/lost+found"));
     var follow = new Job.Follow(a.upstream(), Remedy.REWIND, true);
 
-    b.must(new Job.CopyAnew(b.next(), follow, Optional.empty(), true));
-    b.must(new Job.CopyAnew(b.next(), follow, Optional.empty(), true));
+    b.must(new Job.Reinitialize(b.next(), follow, Optional.empty(), true));
+    b.must(new Job.Reinitialize(b.next(), follow, Optional.empty(), true));
 
     assertThat(names("wal")).containsOnly("wal.regent_2");
     assertThat(names("cold")).containsOnly("cold.regent_2", "lost+found");
@@ -150,7 +150,7 @@ class StandbyVolumesTest {
   }
 
   private Job reinitialization() {
-    return new Job.CopyAnew(
+    return new Job.Reinitialize(
         b.next(), new Job.Follow(a.upstream(), Remedy.COPY, true), Optional.empty());
   }
 
