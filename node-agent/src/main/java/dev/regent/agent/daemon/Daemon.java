@@ -11,7 +11,7 @@ import dev.regent.agent.daemon.watch.DiskCheck;
 import dev.regent.agent.daemon.watch.TaskWatch;
 import dev.regent.agent.linux.clock.BootClock;
 import dev.regent.agent.linux.files.Account;
-import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.files.FileEntries;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.agent.linux.process.Priority;
 import dev.regent.agent.linux.process.Supervisor;
@@ -86,7 +86,7 @@ public final class Daemon implements AutoCloseable {
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.settings = settings;
     WorkCounter.FILE_VISITS.readFrom(Account::visits);
-    WorkCounter.FSYNCS.readFrom(PostgresFiles::fsyncs);
+    WorkCounter.FSYNCS.readFrom(FileEntries::fsyncs);
     NodeDirectories directories = NodeDirectories.of(settings.local());
     directories.awaitVolumes(settings);
     this.lock = DirectoryLock.inside(directories.state());

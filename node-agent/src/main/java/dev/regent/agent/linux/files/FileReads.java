@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The read operations of {@link PostgresFiles}. Each limits how much it holds in memory. */
-public abstract sealed class FileReads permits PostgresFiles {
+public abstract sealed class FileReads permits FileEntries {
   /** The largest file that is read whole: far more than any configuration file needs. */
   public static final int MOST_BYTES = 4 << 20;
 

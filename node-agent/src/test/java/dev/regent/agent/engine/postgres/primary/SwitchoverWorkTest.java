@@ -8,7 +8,7 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.job.JobFailed;
-import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.agent.linux.files.FileEntries;
 import dev.regent.agent.linux.process.Libc;
 import dev.regent.controller.task.WorkCounter;
 import dev.regent.protocol.Lsn;
@@ -39,7 +39,7 @@ class SwitchoverWorkTest {
       b.restartEngine();
       long reloads = WorkCounter.RELOADS.total();
       long programs = WorkCounter.PROGRAM_STARTS.total();
-      long fsyncs = PostgresFiles.fsyncs();
+      long fsyncs = FileEntries.fsyncs();
 
       a.must(stopFor(b), JobResult.Stopped.class);
       b.must(new Job.Cut(b.next(), true));
@@ -50,7 +50,7 @@ class SwitchoverWorkTest {
       b.must(new Job.ApplySync(b.next(), SyncRule.NONE, true), JobResult.SyncInForce.class);
 
       assertThat(WorkCounter.RELOADS.total() - reloads).as("reloads").isBetween(1L, 2L);
-      assertThat(PostgresFiles.fsyncs() - fsyncs).as("fsyncs").isBetween(1L, 3L);
+      assertThat(FileEntries.fsyncs() - fsyncs).as("fsyncs").isBetween(1L, 3L);
       assertThat(WorkCounter.PROGRAM_STARTS.total()).as("program starts").isEqualTo(programs);
       b.insert(1);
     }
