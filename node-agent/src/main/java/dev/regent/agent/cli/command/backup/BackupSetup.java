@@ -165,11 +165,13 @@ record BackupSetup(
 
   private int restart(List<String> nodes, ApiRevision configured) {
     if (!nodes.isEmpty()) {
+      // regent restart --pending skips a node that has not reported the changed setting yet.
+      boolean isReported = awaitPending(nodes);
       if (has(BackupSetupCommand.NO_RESTART)) {
         return outcome.end(
             End.ACCEPTED, "archiving and the first backup begin after regent restart --pending");
       }
-      if (!awaitPending(nodes) || restartPending() != ExitCodes.OK) {
+      if (!isReported || restartPending() != ExitCodes.OK) {
         return outcome.end(
             End.FAILED,
             "the repository is set up, but archiving needs a restart of PostgreSQL on %s; run"
