@@ -92,10 +92,16 @@ class DiskSpaceTest extends WatchedCluster {
   void aDeadSlotIsNamedAndThenGivenUp() {
     query(primary, "SELECT pg_create_physical_replication_slot('forgotten', true)");
     fill("WAL for the slot forgotten", psql(ADD_SEGMENT), this::writesFail);
-    awaitValue(
-        primary,
-        "SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'forgotten'",
-        "lost");
+    // If only the burst was stopped, writes resume and the slot is kept, so the load goes on.
+    String status = "SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'forgotten'";
+    Await.until(
+        Launcher.WAIT_LIMIT,
+        "the slot is given up",
+        () -> {
+          hosts.attempt(primary, psql(ADD_SEGMENT));
+          Await.pass(Duration.ofSeconds(1));
+          return query(primary, status).equals("lost");
+        });
     application.awaitWrites();
     query(primary, "SELECT pg_drop_replication_slot('forgotten')");
     awaitValue(
