@@ -66,9 +66,7 @@ public final class StateChange {
       case RestoreEvent change -> RestoreChange.changed(state, revision, change);
       case UpgradeEvent change -> UpgradeChange.changed(state, revision, change);
       case BackupEvent change -> BackupChange.changed(state, revision, change);
-      // This event needs the ledger format Format.SCHEDULE (M17). A state's format follows from its
-      // contents, so the schedule is stored, even if it is empty, to raise the state to that
-      // format.
+      // Storing the schedule, even an empty one, raises the state to this event's format (M17).
       case LedgerEvent.HookRan _ -> state.withSchedule(state.scheduled());
       case LedgerEvent.OfSettings change -> SettingsChange.changed(state, revision, change);
     };

@@ -169,7 +169,8 @@ class ScenarioReaderTest {
   @Test
   void anExpectationThatAModelCannotMeasureIsRefused() {
     String text =
-        "title = t, source = s, steps = [], scheme { model = patroni, expect = [vip outage at least 5s] }";
+        "title = t, source = s, steps = [],"
+            + " scheme { model = patroni, expect = [vip outage at least 5s] }";
 
     assertThatThrownBy(() -> ScenarioReader.read("x.conf", text))
         .hasMessageContaining("do not measure vip outage");

@@ -163,7 +163,7 @@ final class CompletionWaiter {
    * Finds the ledger event of the given kind among those that the API lists for a command. All
    * nodes are asked if the first answer lacks that event.
    *
-   * @param operation the API path of the command in the {@code operations} resource
+   * @param operation the API path of the command in the list of operations
    */
   static Optional<JsonObject> entry(ClusterClient nodes, String operation, String event) {
     Function<Stream<ClusterClient.Read>, Optional<JsonObject>> search =
