@@ -77,7 +77,7 @@ class SecuringIT {
     assumeTrue(Files.exists(DATEFUDGE) && Browser.isHere(), "datefudge and chromium are needed");
     cluster.start(false, DAEMON);
     cluster.awaitReady();
-    regent("settings", "set", "work_mem=5MB");
+    assertThat(regent("settings", "set", "work_mem=5MB")).contains("stored at revision");
     try (Sql session = Sql.at(server(A), cluster.superuser(), Sql.Patience.LONG)) {
       enable();
       session.run("CREATE TABLE kept AS SELECT 1 AS one");
@@ -85,9 +85,13 @@ class SecuringIT {
     assertThat(cluster.ask(A, "pause", Map.of()).status()).isEqualTo(403);
     assertWitnessTakesNoSettings();
     assertPageAsksForAToken();
-    regent("settings", "set", "archive_command=true " + HIDDEN, "my.key=" + HIDDEN);
+    assertThat(regent("settings", "set", "archive_command=true " + HIDDEN, "my.key=" + HIDDEN))
+        .contains("stored at revision");
     awaitAnswer(
-        B, "SELECT count(*) FROM pg_file_settings WHERE sourcefile LIKE '%regent_settings%'", "3");
+        B,
+        "SELECT string_agg(name, ' ' ORDER BY name) FROM pg_file_settings"
+            + " WHERE sourcefile LIKE '%regent_settings%'",
+        "archive_command my.key work_mem");
 
     restartWithWrongClocks();
     NodeId primary = awaitRedundant();
@@ -260,17 +264,18 @@ class SecuringIT {
   }
 
   private void awaitAnswer(NodeId node, String question, String wanted) {
-    Await.until(
+    Await.result(
         LIMIT,
         "%s on %s".formatted(question, node),
         () -> {
           try (Sql sql =
               Sql.open(server(node).endpoint(), cluster.superuser(), Sql.Patience.LONG)) {
-            return sql.value(question).equals(wanted);
+            return String.valueOf(sql.value(question));
           } catch (SQLException notYet) {
-            return false;
+            return notYet.toString();
           }
-        });
+        },
+        wanted::equals);
   }
 
   private Server server(NodeId node) {
