@@ -223,6 +223,10 @@ class ScenarioReaderTest {
             .replace("TIME", "4.5s")
             .replace("PERCENT", "40%")
             .replace("NUMBER", "3")
+            .replace("STEP", "rewind")
+            .replace("MODE", "protection")
+            .replace("PROFILE", "fast")
+            .replace("ZONE", "east")
             .split(" "));
   }
 }

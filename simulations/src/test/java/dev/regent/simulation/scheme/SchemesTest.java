@@ -101,7 +101,10 @@ class SchemesTest {
 
   @Test
   void aStepForANodeThatThisClusterLacksIsRefused() {
-    assertRefused("switchover to standby", "power off standby2", "no standby2");
+    assertThatThrownBy(() ->
+            SchemeScenarios.changed(
+                "D004-switchover", "switchover to standby", "power off standby2"))
+        .hasMessageContaining("D004-switchover.conf:5: not understood: 5s power off standby2");
   }
 
   private static void assertRefused(String from, String to, String... said) {

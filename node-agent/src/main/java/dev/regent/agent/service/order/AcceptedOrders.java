@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * older order, which a witness could have put there, the node refuses it and keeps its own.
  *
  * @param orders one for each subject, which is the setting that an order concerns
- * @param protecting whether the accepted replication mode is {@code protection}, and the ledger has
+ * @param protecting whether the accepted replication mode is protection, and the ledger has
  *     completed the change to that mode
  */
 public record AcceptedOrders(List<Numbered> orders, boolean protecting) {
