@@ -5,7 +5,7 @@ package dev.regent.simulation.mutants;
  * random faults do not find. It passes on the real code. With the mutant, it throws because an
  * invariant is violated or the outcome is wrong.
  *
- * <p>An implementation needs a constructor without parameters, because its class is loaded anew for
+ * <p>An implementation needs a constructor without parameters, because its class is reloaded for
  * each mutant and instantiated by reflection.
  */
 public interface Directed {

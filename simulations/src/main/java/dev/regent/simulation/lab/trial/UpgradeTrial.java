@@ -31,13 +31,13 @@ public final class UpgradeTrial {
   private final Lab lab;
   private final InstalledHosts hosts;
   private final CommandsUnderLoad load;
-  private final NodeId place;
+  private final NodeId witness;
 
   private UpgradeTrial(Lab lab, CommandsUnderLoad load) {
     this.lab = lab;
     this.hosts = lab.installed().orElseThrow();
     this.load = load;
-    this.place = lab.shape().witnesses().getFirst();
+    this.witness = lab.shape().witnesses().getFirst();
   }
 
   /** Runs the trial, prints each step's effect on clients, and returns an exit code. */
@@ -62,7 +62,7 @@ public final class UpgradeTrial {
         load.give(
             "regent switchover",
             Effect.HANDS_OVER,
-            () -> hosts.run(place, List.of("regent", "switchover")));
+            () -> hosts.run(witness, List.of("regent", "switchover")));
       }
     }
   }
@@ -86,7 +86,7 @@ public final class UpgradeTrial {
   /** Returns the upgrade plan, or empty while something blocks the upgrade. */
   private Optional<JsonNode> check() {
     try {
-      return Optional.of(MAPPER.readTree(hosts.run(place, CHECK)));
+      return Optional.of(MAPPER.readTree(hosts.run(witness, CHECK)));
     } catch (DrillFailed notYet) {
       return Optional.empty();
     } catch (JsonProcessingException wrong) {

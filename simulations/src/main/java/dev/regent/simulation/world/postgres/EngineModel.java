@@ -74,7 +74,7 @@ public final class EngineModel {
       case Job.StopForSwitchover stop -> switchover.run(stop, run);
       case Job.Kill() -> kill(run, run::done);
       case Job.Restart _ -> stop(run);
-      case Job.Reinitialize anew -> follow.reinitialize(anew, run);
+      case Job.Reinitialize copy -> follow.reinitialize(copy, run);
       case Job.RestoreStep step -> postgres.restore().run(step, run, this);
       case Job.UpgradeStep step -> postgres.upgrade().run(step, run, this);
       case Job.Reload _ -> run.after(sim.delay(2, 20), run::done);
