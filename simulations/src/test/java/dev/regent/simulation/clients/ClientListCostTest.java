@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ClientListCostTest {
   private static final String VIP = "192.0.2.100";
   private static final int PORT = 9000;
+  private static final String OWN_THREADS = "(new-)?clients";
+  private static final String ALL_BUT_COMPILER = "(?!C1 Compiler).*";
   private static final Duration WINDOW = Duration.ofSeconds(Long.getLong("regent.seconds", 60));
 
   @TempDir Path directory;
@@ -142,8 +146,8 @@ class ClientListCostTest {
   }
 
   private static Cost window(long daemon, int connectionsPerSecond) throws IOException {
-    long own = nanos(daemon, "(new-)?clients");
-    long all = nanos(daemon, "(?!C1 Compiler).*");
+    Map<Path, Long> own = nanosByThread(daemon, OWN_THREADS);
+    Map<Path, Long> all = nanosByThread(daemon, ALL_BUT_COMPILER);
     long start = System.nanoTime();
     if (connectionsPerSecond == 0) {
       Await.pass(WINDOW);
@@ -155,19 +159,30 @@ class ClientListCostTest {
     }
     double percent = (System.nanoTime() - start) / 100.0;
     return new Cost(
-        (nanos(daemon, "(new-)?clients") - own) / percent,
-        (nanos(daemon, "(?!C1 Compiler).*") - all) / percent);
+        growth(own, nanosByThread(daemon, OWN_THREADS)) / percent,
+        growth(all, nanosByThread(daemon, ALL_BUT_COMPILER)) / percent);
   }
 
-  private static long nanos(long daemon, String threadName) throws IOException {
-    long sum = 0;
+  /**
+   * Compares each thread with itself. The difference of two totals would be too low by the whole
+   * life of every thread that has ended in between.
+   */
+  private static long growth(Map<Path, Long> before, Map<Path, Long> after) {
+    return after.entrySet().stream()
+        .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
+        .sum();
+  }
+
+  private static Map<Path, Long> nanosByThread(long daemon, String threadName) throws IOException {
+    Map<Path, Long> nanos = new HashMap<>();
     try (Stream<Path> threads = Files.list(Path.of("/proc/" + daemon, "task"))) {
       for (Path thread : threads.toList()) {
         if (Files.readString(thread.resolve("comm")).strip().matches(threadName)) {
-          sum += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", -1)[0]);
+          String statistics = Files.readString(thread.resolve("schedstat"));
+          nanos.put(thread, Long.parseLong(statistics.split(" ", -1)[0]));
         }
       }
     }
-    return sum;
+    return nanos;
   }
 }
