@@ -88,6 +88,9 @@ class OlderSnapshotTest extends WatchedCluster {
     query(primary, "INSERT INTO marks VALUES ('%s')".formatted(mark));
     powerOff(standby);
     powerOff(primary);
+    // A witness that remembered the standby's position would not let the primary start (S2).
+    powerOff(W);
+    hosts.powerOn(W);
     Path disk = hosts.disk(primary);
     Files.move(disk.resolve("data"), disk.resolve("before-" + mark));
     Files.move(disk.resolve("snapshot"), disk.resolve("data"));
