@@ -8,14 +8,18 @@ import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.protocol.SyncSet;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Phase;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @DisplayName("S2: which nodes are candidates, and which candidate wins")
 class S2CandidatesTest {
@@ -97,13 +101,42 @@ class S2CandidatesTest {
   @Test
   @DisplayName("S2: the last promoted node is no candidate while a report on its timeline is ahead")
   void theLastPromotedBehindAReportIsNoCandidate() {
-    ViewBuilder view =
-        revoked()
-            .sync(SyncSet.ALONE)
-            .reportAged(
-                ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 501)), LATE.multipliedBy(9))
-            .report(ReportBuilder.answer(Given.A));
+    ViewBuilder view = behindStandby().sync(SyncSet.ALONE);
     assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOPPED", "STARTING", "DYING", "UNRESPONSIVE"})
+  @DisplayName("S2: a node that was ahead still counts while its server reports no position")
+  void aStandbyThatRestartsIsStillAhead(PostgresStatus status) {
+    ViewBuilder view = behindStandby().report(withoutPosition(status));
+    assertThat(view.decide()).isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
+
+    view.report(ReportBuilder.answer(Given.B).at(Given.at(Given.TL2, 501)).sequence(3));
+    assertThat(granted(view.decide()).holder()).isEqualTo(Given.ON_B);
+  }
+
+  @Test
+  @DisplayName("S2: a node that was ahead no longer counts once its directory is gone or replaced")
+  void aPositionEndsWithItsDirectory() {
+    for (ReportBuilder report :
+        List.of(
+            ReportBuilder.empty(Given.B).sequence(2),
+            withoutPosition(PostgresStatus.STOPPED).damaged())) {
+      assertThat(granted(behindStandby().report(report).decide()).holder()).isEqualTo(Given.ON_A);
+    }
+  }
+
+  /** The last promoted node, a, has answered with less WAL than b has reported. */
+  private static ViewBuilder behindStandby() {
+    return revoked()
+        .reportAged(
+            ReportBuilder.standby(Given.B).at(Given.at(Given.TL2, 501)), LATE.multipliedBy(9))
+        .report(ReportBuilder.answer(Given.A));
+  }
+
+  private static ReportBuilder withoutPosition(PostgresStatus status) {
+    return ReportBuilder.standby(Given.B).status(status).at(WalPosition.NONE).sequence(2);
   }
 
   @Test

@@ -52,9 +52,20 @@ public final class Candidates {
         && view.dataNodes().stream()
             .flatMap(node -> view.last(node).stream())
             .filter(other -> isOurs(other, view.state()))
-            .map(other -> other.postgres().rank())
+            .map(other -> knownPosition(view, other))
             .filter(other -> other.timeline().equals(promotion.timeline()))
             .allMatch(other -> rank.lsn().isAtLeast(other.lsn()));
+  }
+
+  /**
+   * Returns how far the node's WAL reaches. A server that is down or starting reports no position,
+   * but still has the WAL that it last reported, unless its directory is being replaced.
+   */
+  private static WalPosition knownPosition(RoleView view, NodeReport report) {
+    return view.observations()
+        .position(report.session().node())
+        .filter(_ -> report.directoryIntact())
+        .orElseGet(() -> report.postgres().rank());
   }
 
   /**
