@@ -104,20 +104,22 @@ public final class StatusText {
   /** Returns the Akka Cluster state of each voter's daemon, and when Akka last marked it down. */
   private String membership() {
     return status.objects("membership").stream()
-        .map(member ->
-            "%s %s%s"
-                .formatted(
-                    member.shown("node"),
-                    member.shown("state"),
-                    member
-                        .number("downedAgoMs")
-                        .map(Units::ago)
-                        .map(
-                            member.shown("state").equals("downed")
-                                ? " %s"::formatted
-                                : " (downed %s)"::formatted)
-                        .orElse("")))
+        .map(StatusText::member)
         .collect(Collectors.joining(", "));
+  }
+
+  /** Describes one daemon. One that the API calls absent may be running, as just after a start. */
+  private static String member(JsonObject member) {
+    String state = member.shown("state");
+    return "%s %s%s"
+        .formatted(
+            member.shown("node"),
+            state.equals("absent") ? "not joined" : state,
+            member
+                .number("downedAgoMs")
+                .map(Units::ago)
+                .map(state.equals("downed") ? " %s"::formatted : " (downed %s)"::formatted)
+                .orElse(""));
   }
 
   /** Returns the timing profile and the length of its lease, unless an older release answered. */

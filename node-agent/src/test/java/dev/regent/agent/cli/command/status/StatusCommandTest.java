@@ -93,6 +93,13 @@ class StatusCommandTest {
   }
 
   @Test
+  void aDaemonOutsideAkkaClusterIsNotCalledAbsent() {
+    node.withOrders(Bodies.withUnreachable(SERVING).replace("\"unreachable\"", "\"absent\""));
+
+    assertThat(Cli.run("status", "--url", node.url()).out()).contains(", b not joined\n");
+  }
+
+  @Test
   void theLeaseAdviceShowsItsEvidence() {
     String lease =
         """
