@@ -69,31 +69,36 @@ class ClientListCostTest {
     assertThat(cost).isLessThanOrEqualTo(0.5);
   }
 
+  /**
+   * A daemon gets cheaper for some minutes after its start. The window without clients therefore
+   * comes last, where this drift cannot hide a cost.
+   */
   private static double measure(AddressCluster lab) throws IOException {
     long daemon = lab.cluster().control(lab.primary()).daemon().orElseThrow();
-    var _ = window(daemon, 100);
-    Cost idle = window(daemon, 0);
-    System.out.printf(
-        "no clients: %.2f%% of a core (whole daemon: %.2f%%)%n", idle.own(), idle.daemon());
     List<Socket> clients = new ArrayList<>();
     while (clients.size() < 1000) {
       clients.add(new Socket(VIP, PORT));
       clients.getLast().getOutputStream().write(1);
     }
+    var _ = window(daemon, 100);
+    Cost many = window(daemon, 500);
+    Cost few = window(daemon, 10);
     Cost steady = window(daemon, 0);
-    System.out.printf(
-        "1,000 clients: %.2f%% (own threads: %.2f%%)%n", steady.above(idle), steady.own());
-    for (int rate : new int[] {10, 500}) {
-      Cost busy = window(daemon, rate);
-      System.out.printf(
-          "and %d new connections a second: %.2f%% (own threads: %.2f%%)%n",
-          rate, busy.above(idle), busy.own());
-    }
     printDelay(lab);
     for (Socket client : clients) {
       client.close();
     }
+    Cost idle = window(daemon, 0);
+    System.out.printf(
+        "no clients: %.2f%% of a core (whole daemon: %.2f%%)%n", idle.own(), idle.daemon());
+    print("1,000 clients", steady, idle);
+    print("and 10 new connections a second", few, idle);
+    print("and 500 new connections a second", many, idle);
     return steady.above(idle);
+  }
+
+  private static void print(String load, Cost cost, Cost idle) {
+    System.out.printf("%s: %.2f%% (own threads: %.2f%%)%n", load, cost.above(idle), cost.own());
   }
 
   /** Measures how long a new connection is unknown to the standby's machine. */
