@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares the switchovers of this checkout with those of the previous release. Each is installed
- * as users run it: under systemd, with TLS, the VIP, the pooler and backups.
+ * Compares the switchovers of this checkout with those of release 0.3.0, against which the limits
+ * are set. Each is installed as users run it: under systemd, with TLS, the VIP, the pooler and
+ * backups.
  */
 @Tag("installed-speed")
 class InstalledSpeedTest {
@@ -29,9 +30,9 @@ class InstalledSpeedTest {
 
   @Test
   @Timeout(value = 40, unit = TimeUnit.MINUTES)
-  void aSwitchoverTakesHalfTheTimeOfThePreviousRelease(@TempDir Path directory) throws IOException {
-    Outages before =
-        measure(Packages.previous(directory.resolve("source")), directory.resolve("previous"));
+  void aSwitchoverTakesHalfTheTimeOfRelease03(@TempDir Path directory) throws IOException {
+    Path baseline = Packages.release(Packages.RELEASE_0_3, directory.resolve("source"));
+    Outages before = measure(baseline, directory.resolve("baseline"));
     Outages now = measure(Packages.current(), directory.resolve("current"));
 
     SoftAssertions.assertSoftly(all -> {
