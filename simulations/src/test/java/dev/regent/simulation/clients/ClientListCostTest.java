@@ -37,6 +37,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ClientListCostTest {
   private static final String VIP = "192.0.2.100";
   private static final int PORT = 9000;
+
+  /** A closed connection keeps its port for a minute, and the default range has only 28,232. */
+  private static final String MORE_PORTS = "net.ipv4.ip_local_port_range=10000 65535";
+
   private static final String OWN_THREADS = "(new-)?clients";
   private static final String ALL_BUT_COMPILER = "(?!C1 Compiler).*";
   private static final Duration WINDOW = Duration.ofSeconds(Long.getLong("regent.seconds", 60));
@@ -75,6 +79,7 @@ class ClientListCostTest {
    */
   private static double measure(AddressCluster lab) throws IOException {
     long daemon = lab.cluster().control(lab.primary()).daemon().orElseThrow();
+    lab.hosts().run(CLIENT, List.of("sysctl", "-q", MORE_PORTS), "");
     List<Socket> clients = new ArrayList<>();
     while (clients.size() < 1000) {
       clients.add(new Socket(VIP, PORT));
