@@ -40,30 +40,31 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
 
     <scala.binary>2.13</scala.binary>
+    <!-- Akka, and with it Scala and Slick, stay behind their latest releases. See docs/dependencies.md. -->
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <akka.persistence.jdbc.version>5.2.1</akka.persistence.jdbc.version>
     <slick.version>3.4.1</slick.version>
-    <scala.version>2.13.16</scala.version>
-    <jackson.version>2.23.0</jackson.version>
-    <typesafe.config.version>1.4.3</typesafe.config.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
+    <scala.version>2.13.18</scala.version>
+    <jackson.version>2.23.1</jackson.version>
+    <typesafe.config.version>1.4.10</typesafe.config.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <hikaricp.version>5.1.0</hikaricp.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <logback.version>1.6.10</logback.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.5.0</archunit.version>
-    <json.schema.validator.version>1.5.9</json.schema.validator.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <json.schema.validator.version>3.0.9</json.schema.validator.version>
 
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <google.java.format.version>2.0.0</google.java.format.version>
-    <checkstyle.version>14.4.0</checkstyle.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
   </properties>
 
   <dependencyManagement>
@@ -209,7 +210,7 @@
         <version>${json.schema.validator.version}</version>
         <exclusions>
           <exclusion>
-            <groupId>com.fasterxml.jackson.dataformat</groupId>
+            <groupId>tools.jackson.dataformat</groupId>
             <artifactId>jackson-dataformat-yaml</artifactId>
           </exclusion>
         </exclusions>
@@ -254,7 +255,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -263,7 +264,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.0</version>
         </plugin>
         <!-- ./regent package bom runs it. Without a serial number, one commit always gives the same file. -->
         <plugin>
@@ -283,14 +284,14 @@
         <!-- Nothing is published to a Maven repository. -->
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
@@ -301,7 +302,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -311,9 +312,13 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Run Maven itself on JDK 17 or newer; it finds the JDK 25 it compiles with by itself.</message>
+                  <version>[25,26)</version>
+                  <message>Regent is built with JDK 25. Set JAVA_HOME to one, or build with ./regent, which finds or downloads it.</message>
                 </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Regent is built with Maven 3.10 or later, and this one is ${maven.version}. Get it from https://maven.apache.org/download.cgi and put its bin directory first on PATH.</message>
+                </requireMavenVersion>
                 <dependencyConvergence>
                   <message>Two libraries want different versions of a third (listed above). Choose one and pin it in dependencyManagement of the root pom.xml.</message>
                 </dependencyConvergence>
@@ -323,25 +328,9 @@
         </executions>
       </plugin>
 
-      <!-- Compiles and tests with JDK 25 whatever JDK runs Maven. "25" alone would not match 25.0.3. -->
-      <plugin>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
           <parameters>true</parameters>
@@ -360,7 +349,7 @@
 
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g -XX:+UseSerialGC ${regent.test.jit}</argLine>
           <forkCount>1</forkCount>
@@ -384,6 +373,55 @@
           <reportsDirectory>${regent.reports}</reportsDirectory>
           <excludedGroups>${regent.excluded.tags}</excludedGroups>
         </configuration>
+      </plugin>
+
+      <!-- The formatter and Checkstyle are bound to verify, so that compile and test stay quick. -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <java>
+            <googleJavaFormat>
+              <version>${google.java.format.version}</version>
+            </googleJavaFormat>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <version>3.6.0</version>
+        <dependencies>
+          <dependency>
+            <groupId>com.puppycrawl.tools</groupId>
+            <artifactId>checkstyle</artifactId>
+            <version>${checkstyle.version}</version>
+          </dependency>
+        </dependencies>
+        <configuration>
+          <configLocation>${maven.multiModuleProjectDirectory}/config/rules/checkstyle.xml</configLocation>
+          <includeTestSourceDirectory>true</includeTestSourceDirectory>
+          <consoleOutput>true</consoleOutput>
+          <violationSeverity>warning</violationSeverity>
+        </configuration>
+        <executions>
+          <execution>
+            <id>style</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -476,7 +514,7 @@
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>
-            <version>1.30.0</version>
+            <version>1.30.2</version>
             <dependencies>
               <dependency>
                 <groupId>org.pitest</groupId>
@@ -501,65 +539,6 @@
                 <phase>process-test-classes</phase>
                 <goals>
                   <goal>mutationCoverage</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Formatter and Checkstyle run inside Maven's own JVM and need 21. Bound to verify, so that compile and test stay quick. -->
-    <profile>
-      <id>style</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <googleJavaFormat>
-                  <version>${google.java.format.version}</version>
-                </googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <id>format</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>${checkstyle.version}</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/config/rules/checkstyle.xml</configLocation>
-              <includeTestSourceDirectory>true</includeTestSourceDirectory>
-              <consoleOutput>true</consoleOutput>
-              <violationSeverity>warning</violationSeverity>
-            </configuration>
-            <executions>
-              <execution>
-                <id>style</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
                 </goals>
               </execution>
             </executions>

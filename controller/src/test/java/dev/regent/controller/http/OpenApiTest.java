@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import dev.regent.controller.actor.metrics.Milestones;
 import dev.regent.controller.http.RunningServer.Answer;
 import dev.regent.controller.http.request.CommandBody;
@@ -274,10 +275,14 @@ class OpenApiTest {
     ObjectNode whole = new ObjectMapper().createObjectNode();
     whole.set("components", API.get("components"));
     whole.putArray("allOf").add(schema);
-    JsonSchema rules =
-        JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012).getSchema(whole);
+    // The validator uses Jackson 3, so it gets both documents as text.
+    Schema rules =
+        SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
+            .getSchema(whole.toString(), InputFormat.JSON);
     Set<String> found = new TreeSet<>();
-    rules.validate(json).forEach(problem -> found.add(problem.toString()));
+    rules
+        .validate(json.toString(), InputFormat.JSON)
+        .forEach(problem -> found.add(problem.toString()));
     return found;
   }
 

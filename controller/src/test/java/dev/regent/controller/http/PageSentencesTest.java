@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the live page's own modules to check what they claim about outages and durability. */
 class PageSentencesTest {
-  private static final Path NODE = Path.of("/usr/bin/node");
+  private static final int NODE_RELEASE = 26;
   private static final String SCRIPT =
       """
       import { durability, leaseAdvice, membership, reboot, underWay } from './advice.js';
@@ -66,15 +66,13 @@ class PageSentencesTest {
   @Test
   void thePageClaimsNoMoreThanTheLedgerKnows(@TempDir Path directory)
       throws IOException, InterruptedException {
-    assumeTrue(Files.isExecutable(NODE), "Debian's package nodejs is needed");
+    assumeTrue(hasNode(), "Node.js " + NODE_RELEASE + " or later is needed on PATH");
     for (String module : List.of("advice.js", "story.js", "words.js", "dom.js")) {
       Files.write(directory.resolve(module), PageFile.of(module).orElseThrow().content());
     }
-    Files.writeString(directory.resolve("package.json"), "{\"type\": \"module\"}");
     Path script = Files.writeString(directory.resolve("check.js"), SCRIPT);
 
-    Process node =
-        new ProcessBuilder(NODE.toString(), script.toString()).redirectErrorStream(true).start();
+    Process node = new ProcessBuilder("node", script.toString()).redirectErrorStream(true).start();
 
     assertThat(new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8).lines())
         .containsExactly(
@@ -98,5 +96,14 @@ class PageSentencesTest {
             "Recovery took 0.5 s after the failure was detected."
                 + " The outage began earlier, with the failure itself.");
     assertThat(node.waitFor()).isZero();
+  }
+
+  private static boolean hasNode() throws InterruptedException {
+    String check = "process.exit(parseInt(process.versions.node) >= " + NODE_RELEASE + " ? 0 : 1)";
+    try {
+      return new ProcessBuilder("node", "--eval", check).start().waitFor() == 0;
+    } catch (IOException notInstalled) {
+      return false;
+    }
   }
 }

@@ -130,16 +130,16 @@ public final class Daemon implements AutoCloseable {
     // read the local zone.
     TimeZone.setDefault(TimeZone.getTimeZone("GMT"));
 
-    switch (ConfigLoader.load(file.toAbsolutePath())) {
+    return switch (ConfigLoader.load(file.toAbsolutePath())) {
       case LoadResult.Invalid invalid -> {
         System.err.println(invalid.message());
-        return 2;
+        yield 2;
       }
       case LoadResult.Loaded loaded -> {
         raisePriority();
-        return run(file.toAbsolutePath(), loaded, sockets);
+        yield run(file.toAbsolutePath(), loaded, sockets);
       }
-    }
+    };
   }
 
   private static int run(

@@ -72,7 +72,7 @@ public final class Scenarios {
         found.add(ScenarioReader.read(word, each.getKey(), each.getValue()));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /** Returns all built-in scenarios, sorted by id. */

@@ -43,7 +43,6 @@ class ApplicationsTest extends OrderedSteps {
   protected void start(Path directory) throws IOException {
     require("nft", "nftables");
     require("haproxy", "haproxy");
-    require("node", "nodejs");
     PgBouncerProgram.problem().ifPresent(problem -> assumeTrue(false, problem));
     assumeTrue(
         Files.exists(Program.DRIVERS.resolve("conda/versions")),

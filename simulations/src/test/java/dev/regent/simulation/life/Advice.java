@@ -66,7 +66,7 @@ record Advice(Cluster cluster) {
         refused.add("regent %s is advised, but: %s".formatted(command, result.output()));
       }
     }
-    return refused;
+    return List.copyOf(refused);
   }
 
   private static List<String> withDryRun(Stream<String> commands) {

@@ -1,10 +1,10 @@
 package dev.regent.agent.cli.connect;
 
 import dev.regent.protocol.Endpoint;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The settings with which a driver finds the right server and gives up on a lost one. Most drivers
@@ -23,7 +23,7 @@ final class DriverSettings {
    */
   static List<Endpoint> servers(Driver driver, Destination to) {
     return to.isPooled() && to.isList() && driver != Driver.PGJDBC
-        ? Stream.concat(to.servers().stream(), to.servers().stream()).toList()
+        ? Collections.nCopies(2, to.servers()).stream().flatMap(List::stream).toList()
         : to.servers();
   }
 

@@ -192,6 +192,7 @@ public abstract sealed class FileReads permits FileEntries {
   }
 
   /** Visits the entries of a directory of any size, on the caller's thread. */
+  @SuppressWarnings("StreamResourceLeak") // asUser returns the stream, and the try closes it.
   public void forEachEntry(Path directory, Visitor visitor) throws IOException {
     try (DirectoryStream<Path> entries = asUser(directory, Files::newDirectoryStream)) {
       for (Path entry : entries) {

@@ -111,7 +111,7 @@ public final class ContainerReplacement {
                       .formatted(standby.getFirst()))
               .endedBy("regent adopt --replace-container there first"));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 
   /**

@@ -161,7 +161,7 @@ final class PatroniContender implements Contender {
         RestClient.Answer answer = RestClient.get(url(node, "/cluster"));
         MAPPER.readTree(answer.body()).path("members").forEach(members::add);
         if (!members.isEmpty()) {
-          return members;
+          return List.copyOf(members);
         }
       } catch (IOException notThere) {
         // Try the next node.

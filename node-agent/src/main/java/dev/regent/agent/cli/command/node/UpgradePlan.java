@@ -112,7 +112,7 @@ record UpgradePlan(String release, List<Node> nodes, List<String> inTheWay) {
         .object("sync")
         .flatMap(sync -> sync.text("orderedMode"))
         .ifPresent(mode -> obstacles.add("mode %s is not in effect yet".formatted(mode)));
-    return obstacles;
+    return List.copyOf(obstacles);
   }
 
   /** Returns the next node to upgrade, regardless of obstacles, or nothing if all are done. */

@@ -50,7 +50,7 @@ record SettingsArrival(ClusterClient nodes, String path) {
             .warnings(
                 WarningCode.UNSIGNED_SETTINGS,
                 part == SettingsPart.PARAMETERS ? WarningCode.LOCAL_OVERRIDE : WarningCode.PG_HBA));
-    return lines;
+    return List.copyOf(lines);
   }
 
   static Optional<String> unknown(DataNodes status) {

@@ -106,6 +106,6 @@ public record ArchivePosition(ServerContext server) {
         }
       }
     }
-    return unknown;
+    return List.copyOf(unknown);
   }
 }

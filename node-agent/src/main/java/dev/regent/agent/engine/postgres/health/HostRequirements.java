@@ -128,7 +128,7 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
         found.add(missing(database, "library " + row.getFirst()));
       }
       found.addAll(ofCollations(session, database));
-      return found;
+      return List.copyOf(found);
     } catch (JobFailed.Sql refused) {
       if (!refused.state().equals(JobFailed.Sql.INTERNAL_ERROR)) {
         throw refused;

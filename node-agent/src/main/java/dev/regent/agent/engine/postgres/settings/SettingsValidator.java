@@ -41,7 +41,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
       if (settings.accessRules().isPresent() && !settings.accessRules().equals(now.accessRules())) {
         accessRules(settings.accessRules().get()).ifPresent(problems::add);
       }
-      return problems;
+      return List.copyOf(problems);
     } catch (JobFailed | IOException failed) {
       return List.of(
           ("PostgreSQL could not be asked: %s; to go on without it: regent set-node --node %s"
@@ -72,7 +72,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
           lowers(name, trial.number(name)).ifPresent(problems::add);
         }
       }
-      return problems;
+      return List.copyOf(problems);
     } catch (JobFailed refused) {
       return List.of(reason(String.valueOf(refused.getMessage())));
     }

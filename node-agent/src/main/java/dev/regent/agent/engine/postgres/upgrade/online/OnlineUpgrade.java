@@ -155,7 +155,7 @@ public final class OnlineUpgrade {
         TrialServer.obstacles(
             server, copy.server().settings().binDirectory(), upgrade.inactiveVersion()));
     if (!obstacles.isEmpty() || !upgrade.source().equals(server.settings().node())) {
-      return obstacles;
+      return List.copyOf(obstacles);
     }
     if (upgrade.stage() != Upgrade.Stage.REPLICATING) {
       return List.of("the rows cannot be compared until the copies are synchronized; try again");
@@ -173,7 +173,7 @@ public final class OnlineUpgrade {
     }
     obstacles = refreshAndCheck(upgrade);
     isPreparedForSwitch = obstacles.isEmpty();
-    return obstacles;
+    return List.copyOf(obstacles);
   }
 
   private List<String> refreshAndCheck(Upgrade upgrade) throws JobFailed, IOException {
