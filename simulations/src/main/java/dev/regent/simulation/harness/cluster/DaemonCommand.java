@@ -37,6 +37,8 @@ public record DaemonCommand(String classPath, Optional<String> archive) implemen
           "-XX:MetaspaceSize=128m",
           "-XX:SweeperThreshold=90",
           "-XX:TrimNativeHeapInterval=30000",
+          "-XX:CompileCommand=quiet",
+          "-XX:CompileCommand=inline,sun.security.util.math.intpoly.IntegerPolynomial1305::*",
           "-Djdk.reflect.useNativeAccessorOnly=true");
 
   private static final String MAIN = "dev.regent.agent.cli.Main";
