@@ -6,7 +6,7 @@
 
   <groupId>dev.regent</groupId>
   <artifactId>regent</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Regent</name>
   <description>A PostgreSQL high-availability controller on Akka. This file holds versions and rules only.</description>

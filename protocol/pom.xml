@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.regent</groupId>
     <artifactId>regent</artifactId>
-    <version>0.5.0-SNAPSHOT</version>
+    <version>0.6.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>protocol</artifactId>

@@ -55,8 +55,8 @@ class UpgradeTest {
 
   private static final OlderBuild RELEASE_0_3 = new OlderBuild("0939a435");
 
-  /** Release 0.4.0. */
-  private static final OlderBuild PREVIOUS = new OlderBuild("73ec665a");
+  /** Release 0.5.0. */
+  private static final OlderBuild PREVIOUS = new OlderBuild("c233ce95");
 
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final NodeId WITNESS = new NodeId("w");
@@ -122,7 +122,6 @@ class UpgradeTest {
       assertThat(primary(cluster)).isEqualTo(upgraded);
 
       restart(cluster, WITNESS, present);
-      assertZonesAndDrainsAreRefused(cluster);
       drill(drills, "postmaster-killed");
       assertThat(primary(cluster)).isNotEqualTo(upgraded);
       drill(drills, "switchover");
@@ -169,19 +168,6 @@ class UpgradeTest {
     } finally {
       new ClusterFiles(plan).clear();
     }
-  }
-
-  private static void assertZonesAndDrainsAreRefused(LocalCluster cluster) {
-    Map<String, Map<String, Object>> commands =
-        Map.of(
-            "set-node", Map.of("node", WITNESS.name(), "zone", "north"),
-            "drain", Map.of("node", WITNESS.name()));
-    commands.forEach((command, fields) ->
-        Await.result(
-            LIMIT,
-            command + " is refused for the older node's sake (M17)",
-            () -> cluster.ask(WITNESS, command, fields).text(),
-            answer -> answer.contains("cannot read this change")));
   }
 
   private static String refusalOfWitnessWal(ClusterPlan plan, NodeId asked) {

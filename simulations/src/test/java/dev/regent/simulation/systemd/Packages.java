@@ -18,8 +18,8 @@ public final class Packages {
   /** The commit of release 0.3.0. */
   static final String RELEASE_0_3 = "0939a435";
 
-  /** The commit of release 0.4.0. */
-  static final String PREVIOUS_RELEASE = "73ec665a";
+  /** The commit of release 0.5.0. */
+  static final String PREVIOUS_RELEASE = "c233ce95";
 
   private static final Duration LIMIT = Duration.ofMinutes(12);
 
