@@ -189,6 +189,8 @@ record Reports(
         Optional.of(true),
         Optional.empty(),
         Optional.empty(),
-        step);
+        step,
+        Optional.empty(),
+        Optional.empty());
   }
 }

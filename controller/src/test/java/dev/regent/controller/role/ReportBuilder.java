@@ -283,6 +283,8 @@ public final class ReportBuilder {
         Optional.of(true),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -135,6 +135,8 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.of(true),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

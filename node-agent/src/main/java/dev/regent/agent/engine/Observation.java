@@ -1,8 +1,10 @@
 package dev.regent.agent.engine;
 
 import dev.regent.protocol.Revision;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.report.ServerBuild;
 import dev.regent.protocol.report.Step;
 import dev.regent.protocol.witness.RelayReport;
 import java.util.List;
@@ -27,6 +29,8 @@ import java.util.Optional;
  * @param copying the progress of a copy of the data directory that a job is making
  * @param relay the state of this primary's stream of WAL to the witness
  * @param step the progress of a recovery, a rewind or a copy, for the status
+ * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
+ * @param build the release of the server, if it is known
  */
 public record Observation(
     PostgresView postgres,
@@ -39,7 +43,9 @@ public record Observation(
     boolean appliesFirst,
     Optional<NodeReport.Copying> copying,
     Optional<RelayReport> relay,
-    Optional<Step> step) {
+    Optional<Step> step,
+    Optional<TimelineId> archivedTimeline,
+    Optional<ServerBuild> build) {
 
   public Observation {
     warnings = List.copyOf(warnings);
@@ -62,6 +68,8 @@ public record Observation(
         false,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -78,7 +86,9 @@ public record Observation(
         appliesFirst,
         copying,
         relay,
-        step);
+        step,
+        archivedTimeline,
+        build);
   }
 
   /** Returns this observation with another view of the server. */
@@ -94,7 +104,9 @@ public record Observation(
         appliesFirst,
         copying,
         relay,
-        step);
+        step,
+        archivedTimeline,
+        build);
   }
 
   public Observation opened() {
@@ -109,7 +121,9 @@ public record Observation(
         appliesFirst,
         copying,
         relay,
-        step);
+        step,
+        archivedTimeline,
+        build);
   }
 
   public Observation relaying(Optional<RelayReport> report) {
@@ -124,6 +138,8 @@ public record Observation(
         appliesFirst,
         copying,
         report,
-        step);
+        step,
+        archivedTimeline,
+        build);
   }
 }

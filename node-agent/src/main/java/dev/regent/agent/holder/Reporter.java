@@ -71,7 +71,9 @@ final class Reporter {
         Optional.of(true),
         Optional.empty(),
         observation.relay(),
-        observation.step());
+        observation.step(),
+        observation.archivedTimeline(),
+        observation.build());
   }
 
   /** Returns whether the last probe still shows the server as it was before a restart or reload. */

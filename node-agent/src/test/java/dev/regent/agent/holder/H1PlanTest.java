@@ -294,6 +294,8 @@ class H1PlanTest {
             true,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }

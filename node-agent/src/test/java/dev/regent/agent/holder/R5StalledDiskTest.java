@@ -119,6 +119,8 @@ class R5StalledDiskTest {
             false,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 }

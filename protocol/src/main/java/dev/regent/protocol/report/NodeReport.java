@@ -56,6 +56,8 @@ import java.util.Optional;
  * @param relay empty unless this node sends its WAL to the witness
  * @param step the progress of a long operation, such as a recovery or a rewind; empty from release
  *     0.4.0 or older
+ * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
+ * @param build the release of the node's server; empty while it is unknown
  */
 public record NodeReport(
     Session session,
@@ -86,7 +88,9 @@ public record NodeReport(
     Optional<Boolean> checksCommitLibrary,
     Optional<NodeHealth> health,
     Optional<RelayReport> relay,
-    Optional<Step> step) {
+    Optional<Step> step,
+    Optional<TimelineId> archivedTimeline,
+    Optional<ServerBuild> build) {
 
   /**
    * The answer to the leader's request for a report during a failover (S2): the node has
@@ -275,7 +279,9 @@ public record NodeReport(
         checksCommitLibrary,
         healthNow,
         relay,
-        step);
+        step,
+        archivedTimeline,
+        build);
   }
 
   /** Whether the node has announced that it is shutting down. */

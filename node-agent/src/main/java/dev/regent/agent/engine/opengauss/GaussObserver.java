@@ -134,6 +134,8 @@ final class GaussObserver implements AutoCloseable {
         false,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -24,6 +24,7 @@ final class Titles {
       Map.ofEntries(
           entry("archive-gap", "The WAL archive has a gap"),
           entry("backup-failed", "The last backup failed"),
+          entry("collation-version", "Node %s sorts text with another collation version"),
           entry("commit-library", "A node runs without the commit library"),
           entry("different-configuration", "The nodes' configurations differ"),
           entry("even-voters", "The cluster has an even number of voters"),
@@ -79,6 +80,7 @@ final class Titles {
           entry("not-monitored", "Regent cannot monitor PostgreSQL on %s"),
           entry("not-writable", "Node %s cannot write Regent's files"),
           entry("notifications", "Notifications from %s do not reach a receiver"),
+          entry("older-release", "Standby %s runs an older release of PostgreSQL"),
           entry("other-site", "Node %s has trouble reaching the other site"),
           entry("pending-restart", "Changed settings on %s are waiting for a restart"),
           entry("pg-hba", "The changed pg_hba.conf on %s has an error"),

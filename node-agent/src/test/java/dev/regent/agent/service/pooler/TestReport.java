@@ -99,6 +99,8 @@ public final class TestReport {
         Optional.of(true),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

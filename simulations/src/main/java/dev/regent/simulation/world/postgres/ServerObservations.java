@@ -46,6 +46,8 @@ public final class ServerObservations {
         false,
         Optional.empty(),
         postgres.relay().report(),
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

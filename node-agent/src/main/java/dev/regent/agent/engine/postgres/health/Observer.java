@@ -140,7 +140,9 @@ public final class Observer {
         appliesFirst,
         server.copying().now(),
         Optional.empty(),
-        server.copying().step().or(() -> replaying));
+        server.copying().step().or(() -> replaying),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void reviewChecks(PostgresStatus status) {
