@@ -37,7 +37,6 @@ final class Reporter {
   static NodeReport report(AgentState state, MonotonicTime now) {
     Facts facts = state.facts();
     Observation observation = facts.observed().orElseThrow();
-    AgentState.Contact contact = state.contact();
     return new NodeReport(
         state.session(),
         state.reporting().sequence(),
@@ -53,11 +52,7 @@ final class Reporter {
         facts.sync(),
         facts.stopped(),
         facts.problem(),
-        contact
-            .leader()
-            .map(leader ->
-                new NodeReport.LeaderHeard(
-                    contact.term(), now.since(contact.heardAt()).toMillis())),
+        leaderHeard(state.contact(), now),
         Optional.of(state.lease().answered()),
         Optional.of(facts.look()),
         Optional.of(observation.warnings()),
@@ -74,6 +69,12 @@ final class Reporter {
         observation.step(),
         observation.archivedTimeline(),
         observation.build());
+  }
+
+  private static Optional<NodeReport.LeaderHeard> leaderHeard(
+      AgentState.Contact contact, MonotonicTime now) {
+    long silentMillis = now.since(contact.heardAt()).toMillis();
+    return contact.leader().map(_ -> new NodeReport.LeaderHeard(contact.term(), silentMillis));
   }
 
   /** Returns whether the last probe still shows the server as it was before a restart or reload. */

@@ -61,21 +61,25 @@ public final class TestReport {
     return this;
   }
 
-  public NodeReport build() {
+  private PostgresView view() {
     TimelineId timeline = new TimelineId(2);
+    return new PostgresView(
+        status,
+        Optional.empty(),
+        new WalPosition(timeline, position),
+        position,
+        true,
+        List.of(),
+        Optional.of(new PostgresView.Receiver(node, timeline, true)));
+  }
+
+  public NodeReport build() {
     return new NodeReport(
         new Session(node, 1, 1),
         1,
         Revision.NONE,
         false,
-        new PostgresView(
-            status,
-            Optional.empty(),
-            new WalPosition(timeline, position),
-            position,
-            true,
-            List.of(),
-            Optional.of(new PostgresView.Receiver(node, timeline, true))),
+        view(),
         true,
         open,
         lease,
