@@ -22,6 +22,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.CommandResult;
+import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.report.WarningCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -249,10 +250,12 @@ final class CommandRoute {
     return StatusViews.of(voter, access.now()).nodes().stream()
         .flatMap(node ->
             node.warnings().stream()
-                .filter(warning ->
-                    WarningCode.concernsRoleChange(
-                        warning.code(),
-                        target.map(NodeId::name).orElse(node.node()).equals(node.node()))))
+                .filter(warning -> {
+                  boolean isTarget =
+                      target.map(NodeId::name).orElse(node.node()).equals(node.node());
+                  return WarningCode.concernsRoleChange(warning.code(), isTarget)
+                      || (isTarget && Mismatch.isCode(warning.code()));
+                }))
         .map(warning -> "; warning: " + warning.message())
         .collect(Collectors.joining());
   }

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.controller.role.choice.FirstGrant;
+import dev.regent.controller.role.choice.Misreading;
 import dev.regent.controller.role.choice.PauseDecision;
 import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.choice.RoleDecision;
@@ -140,7 +141,8 @@ public final class FailoverDecision {
         granted.inPlace()
             && first.isPositive()
             && view.now().since(view.leaderMemory().phaseSince()).compareTo(first) > 0;
-    return over && Succession.isPossible(view, granted.holder().node())
+    NodeId holder = granted.holder().node();
+    return over && Succession.isPossible(view, holder) && !Misreading.keepsHolder(view, holder)
         ? Optional.of(RevokeReason.POSTGRES_DOWN)
         : Optional.empty();
   }
@@ -150,7 +152,8 @@ public final class FailoverDecision {
    * standby can take over. It restarts a stopped server instead if an operator has ordered that, if
    * a setting prefers it, if every eligible standby has a full disk or damaged data and the primary
    * does not, or if every eligible standby would need longer for its replay than a restart may
-   * take.
+   * take. It restarts a stopped or hung server if every eligible standby could misread the data
+   * (A5).
    *
    * <p>If no standby can take over, the server is restarted immediately, unless its disk has
    * stalled. A restart would wait for the same disk, and would end the server's sessions.
@@ -165,7 +168,8 @@ public final class FailoverDecision {
                 || isOrderedToRestart(view, holder)
                 || Succession.isForTheWorse(view, holder)
                 || !Succession.isPossibleWithin(view, holder, timings.restartDeadline()));
-    boolean replaceable = !restartFirst && Succession.isPossible(view, holder);
+    boolean stays = reason != RevokeReason.POSTGRES_STALLED && Misreading.keepsHolder(view, holder);
+    boolean replaceable = !restartFirst && !stays && Succession.isPossible(view, holder);
     if (replaceable) {
       return revoke(primary.token(), reason);
     }

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.choice.Candidates;
 import dev.regent.controller.role.choice.FetchWait;
+import dev.regent.controller.role.choice.Misreading;
 import dev.regent.controller.role.choice.Reason;
 import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.choice.Succession;
@@ -123,7 +124,10 @@ final class GrantDecision {
       boolean lagging = view.state().mode() == ProtectionMode.PERFORMANCE && !answers.isEmpty();
       return new RoleDecision.Hold(lagging ? Reason.CANDIDATES_LAG : Reason.WAITING_FOR_CANDIDATES);
     }
-    NodeReport chosen = best.get();
+    if (Misreading.awaitsHolder(view, revoked, best.get(), answers)) {
+      return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
+    }
+    NodeReport chosen = Misreading.orHolder(view, revoked, best.get(), candidates);
     return new RoleDecision.Propose(
         new LedgerEvent.PrimaryGranted(
             chosen.session(),

@@ -175,7 +175,8 @@ final class Redundancy {
       return obstacle.map(
           why -> "standby %s could not be promoted: %s".formatted(node.node(), why));
     }
-    return warns(node, WarningCode.CANNOT_SERVE)
+    // An older release does not count, because every rolling update passes through that state.
+    return warns(node, WarningCode.CANNOT_SERVE) || warns(node, WarningCode.COLLATION_VERSION)
         ? Optional.of(
             "standby %s could not serve clients if it were promoted".formatted(node.node()))
         : aboutToStop(node).or(() -> impairment(node));

@@ -70,17 +70,18 @@ public final class Candidates {
 
   /**
    * Selects the candidate with the highest (timeline, max(flushed, replayed)). Among equals, it
-   * excludes those with a much larger replay backlog, and then prefers a node that has neither a
-   * full disk nor damaged data (Q3), and one that is not drained (Z6). Priority, the last primary's
-   * zone (Z5) and the name decide the rest.
+   * excludes those that could misread the data (A5) or have a much larger replay backlog, and then
+   * prefers a node that has neither a full disk nor damaged data (Q3), and one that is not drained
+   * (Z6). Priority, the last primary's zone (Z5) and the name decide the rest.
    */
   public static Optional<NodeReport> best(RoleView view, List<NodeReport> candidates) {
     Optional<WalPosition> furthest =
         candidates.stream().map(report -> report.postgres().rank()).max(WalPosition::compareTo);
     List<NodeReport> equal =
-        candidates.stream()
-            .filter(report -> furthest.equals(Optional.of(report.postgres().rank())))
-            .toList();
+        Misreading.avoided(
+            candidates.stream()
+                .filter(report -> furthest.equals(Optional.of(report.postgres().rank())))
+                .toList());
     long least = equal.stream().mapToLong(report -> report.postgres().unreplayed()).min().orElse(0);
     return equal.stream()
         .filter(report -> report.postgres().unreplayed() - least <= Backlog.MUCH_BYTES)

@@ -53,6 +53,7 @@ public final class UnattendedPrimary {
     return view.now().isAtLeast(since.plus(downed ? GRACE : GRACE.multipliedBy(2)))
         && !view.contacts().isEmpty()
         && isUnattended(view)
-        && Succession.isPossible(view, holder);
+        && Succession.isPossible(view, holder)
+        && !Misreading.keepsHolder(view, holder);
   }
 }

@@ -10,6 +10,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RestoreEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.restore.Restore;
 import dev.regent.protocol.restore.RestoreProgress;
 import dev.regent.protocol.state.Phase;
@@ -102,7 +103,8 @@ public final class RestoreRules {
 
   /**
    * Chooses the node for a restore. It prefers the node of the current restore, then one that may
-   * become the primary, and then a standby, which spares the primary the load.
+   * become the primary and reads the data correctly (A5), and then a standby, which spares the
+   * primary the load.
    */
   private static NodeId defaultNode(RoleView view, NodeId primary) {
     Optional<NodeId> before = view.state().restore().map(Restore::node);
@@ -111,6 +113,7 @@ public final class RestoreRules {
         .min(
             Comparator.<NodeId, Boolean>comparing(node -> !before.equals(Optional.of(node)))
                 .thenComparing(node -> !mayLead(view, node))
+                .thenComparing(node -> view.fresh(node).filter(Mismatch::isLastResort).isPresent())
                 .thenComparing(primary::equals))
         .orElse(primary);
   }

@@ -2,6 +2,7 @@ package dev.regent.controller.role.command;
 
 import dev.regent.controller.role.choice.Candidates;
 import dev.regent.controller.role.choice.Cascade;
+import dev.regent.controller.role.choice.Misreading;
 import dev.regent.controller.role.choice.Succession;
 import dev.regent.controller.role.choice.UnattendedPrimary;
 import dev.regent.controller.role.command.CommandRules.Verdict;
@@ -98,7 +99,8 @@ public final class SwitchoverRules {
   }
 
   private static Verdict switchover(RoleView view, Command.Switchover switchover, NodeId holder) {
-    Optional<NodeId> target = switchover.target().or(() -> fittest(view, holder));
+    Optional<NodeId> target =
+        switchover.target().or(() -> fittest(view, holder)).or(() -> onlyByForce(view, holder));
     if (target.isEmpty()) {
       return CommandRules.refuse(
           Kind.UNFIT, "no standby can be promoted now; regent status shows why");
@@ -118,12 +120,27 @@ public final class SwitchoverRules {
     }
     Optional<String> unfit = unfit(view, target.get(), holder);
     return unfit
+        .map(why -> why + force(view, target.get(), holder))
         .map(why ->
             CommandRules.refuse(Kind.UNFIT, "cannot switch over to " + target.get() + ": " + why))
         .orElseGet(() ->
             new Verdict.Do(
                 new LedgerEvent.SwitchoverStarted(
                     target.get(), switchover.immediateOnBound(), switchover.by())));
+  }
+
+  /** Returns a standby that is ready but could misread the data, so that the refusal names it. */
+  private static Optional<NodeId> onlyByForce(RoleView view, NodeId holder) {
+    return view.dataNodes().stream()
+        .filter(node -> !node.equals(holder) && unavailable(view, node, holder).isEmpty())
+        .findFirst();
+  }
+
+  /** Advises how to force the change, if the target is refused only by A5. */
+  private static String force(RoleView view, NodeId target, NodeId holder) {
+    return unavailable(view, target, holder).isEmpty()
+        ? "; correct that" + CommandRules.advice(view).orFailoverTo(target)
+        : "";
   }
 
   /**
@@ -149,10 +166,11 @@ public final class SwitchoverRules {
   /** Returns the best target among the given nodes. */
   public static Optional<NodeId> fittest(RoleView view, NodeId holder, List<NodeId> nodes) {
     List<NodeReport> fit =
-        nodes.stream()
-            .filter(node -> !node.equals(holder) && unfit(view, node, holder).isEmpty())
-            .flatMap(node -> view.fresh(node).stream())
-            .toList();
+        Misreading.avoided(
+            nodes.stream()
+                .filter(node -> !node.equals(holder) && unfit(view, node, holder).isEmpty())
+                .flatMap(node -> view.fresh(node).stream())
+                .toList());
     List<NodeReport> undrained =
         fit.stream().filter(report -> !view.state().isDrained(report.session().node())).toList();
     return Candidates.bestTarget(view, undrained.isEmpty() ? fit : undrained)
@@ -160,6 +178,11 @@ public final class SwitchoverRules {
   }
 
   private static Optional<String> unfit(RoleView view, NodeId target, NodeId holder) {
+    return unavailable(view, target, holder)
+        .or(() -> view.fresh(target).flatMap(report -> Misreading.obstacle(view, report)));
+  }
+
+  private static Optional<String> unavailable(RoleView view, NodeId target, NodeId holder) {
     if (!view.state().tags(target).mayLead()) {
       return Optional.of(
           "it is excluded from promotion (never-primary, delay or maintenance); change that with "

@@ -64,6 +64,13 @@ public record Advice(Function<Command, Optional<String>> refusal) {
     return or(new Command.Failover(Optional.empty(), false, BY), "failover");
   }
 
+  /** Offers a failover as the way to promote a node that a switchover refuses (A5). */
+  public String orFailoverTo(NodeId node) {
+    return or(
+        new Command.Failover(Optional.of(node), false, BY),
+        "failover --target %s to promote it anyway".formatted(node));
+  }
+
   /** Offers the removal of a node as an alternative. */
   public String orRemove(NodeId node) {
     return or(new Command.RemoveNode(node, BY), "remove-node --node " + node);

@@ -10,6 +10,7 @@ import dev.regent.agent.engine.postgres.auth.HbaReloader;
 import dev.regent.agent.engine.postgres.auth.RolesCheck;
 import dev.regent.agent.engine.postgres.commits.CommitChecks;
 import dev.regent.agent.engine.postgres.health.Observer;
+import dev.regent.agent.engine.postgres.health.ReleaseWatch;
 import dev.regent.agent.engine.postgres.health.StandbyReadiness;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.primary.PgBouncers;
@@ -55,6 +56,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final Observer observer;
   private final SlowStartWatch starts;
   private final StandbyReadiness needs;
+  private final ReleaseWatch releases;
   private final PeriodicChecks checks;
   private final SharedSettings shared;
   private final DelayedReplay delay;
@@ -76,6 +78,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.delay = new DelayedReplay(server);
     this.judge = new SettingsValidator(server, rules);
     this.checks = new PeriodicChecks(server, logins, jobs);
+    this.releases = new ReleaseWatch(server, jobs);
     addChecks(logins, rules);
     this.starts = new SlowStartWatch(server);
     this.needs = new StandbyReadiness(server);
@@ -103,6 +106,7 @@ public final class PostgresEngine implements ManagedEngine {
         "the settings that recovery needs",
         3,
         session -> jobs.unlessBusy(() -> new RecoveryMinimums(server).stopIfTooLow(session)));
+    checks.add("the release of PostgreSQL", 2, releases);
     checks.add("the standby's progress", 1, dispatcher.following().stalls());
   }
 
@@ -126,7 +130,11 @@ public final class PostgresEngine implements ManagedEngine {
     Observation look = observer.observe(isUrgent);
     PostgresStatus status = look.postgres().status();
     starts.saw(status);
-    needs.runIfDue(status == PostgresStatus.STANDBY);
+    needs.runIfDue(look.postgres());
+    observer
+        .serverInfo()
+        .filter(_ -> status.answers())
+        .ifPresent(info -> releases.saw(info, status == PostgresStatus.STANDBY));
     if (status.answers() && !isUrgent) {
       checks.runIfDue();
     }

@@ -24,6 +24,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.backup.BackupResult;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.health.NodeHealth;
+import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.state.Activity;
@@ -188,7 +189,7 @@ public final class HealthService implements Service, HealthAccess {
   private void switchOver(DatabaseState state) {
     List<ProtectiveSwitchover.Standby> standbys =
         context.otherReports().stream()
-            .filter(other -> other.impairment().isEmpty())
+            .filter(other -> other.impairment().isEmpty() && Mismatch.of(other).isEmpty())
             .map(this::probed)
             .toList();
     // Try a login on this node again, after the logins on the standbys. A faulty setting that all

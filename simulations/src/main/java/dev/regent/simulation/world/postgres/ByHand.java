@@ -98,6 +98,12 @@ public final class ByHand {
         List.of(new NodeReport.Warning(WarningCode.NEW_SESSIONS.text(), "new sessions fail"));
   }
 
+  /** Makes the node report that it runs an older minor release than the primary (A5). */
+  public void runOlderRelease() {
+    postgres.directory().orElseThrow().warnings =
+        List.of(new NodeReport.Warning(WarningCode.OLDER_RELEASE.text(), "it runs 17.6"));
+  }
+
   /** Makes the node report a damaged page in its data directory (Q1). */
   public void damagePage() {
     postgres.directory().orElseThrow().warnings =

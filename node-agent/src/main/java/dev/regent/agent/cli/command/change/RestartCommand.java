@@ -143,7 +143,7 @@ public final class RestartCommand extends DatabaseCommand {
      * the exit code.
      */
     private Optional<Integer> refusal(RestartPlan plan, JsonObject status) {
-      for (Step step : plan.checkedSteps()) {
+      for (Step step : plan.checkedSteps(status)) {
         NodeReply reply = trial(step, readyLimit());
         if (!(reply instanceof NodeReply.Answered answer) || answer.code() != 200) {
           return Optional.of(refused(step, reply, plan, status));

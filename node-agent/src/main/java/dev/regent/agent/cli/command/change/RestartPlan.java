@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.report.WarningCode;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,9 +85,25 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
    * switchover cannot be checked in advance. If the plan is not rolling, only its first step is
    * checked.
    */
-  List<Step> checkedSteps() {
+  List<Step> checkedSteps(JsonObject status) {
     long beforeSwitchover = steps.stream().takeWhile(step -> !step.isSwitchover()).count();
-    return steps.stream().limit(isRolling ? beforeSwitchover + 1 : 1).toList();
+    return steps.stream()
+        .limit(isRolling ? beforeSwitchover + 1 : 1)
+        .filter(step -> !step.isSwitchover() || !updatesStandby(status))
+        .toList();
+  }
+
+  /**
+   * Returns whether a restart in this plan gives a standby the release that a switchover needs
+   * (A5). The switchover would be refused before that restart.
+   */
+  private boolean updatesStandby(JsonObject status) {
+    return DataNodes.of(status).all().stream()
+        .filter(node -> !node.shown("node").equals(status.shown("primary")))
+        .filter(node -> steps.contains(new Step(RESTART, node.shown("node"))))
+        .flatMap(node -> node.objects("warnings").stream())
+        .filter(warning -> warning.shown("code").equals(WarningCode.OLDER_RELEASE.text()))
+        .anyMatch(warning -> warning.shown("message").endsWith(Mismatch.CURED_BY_RESTART));
   }
 
   RestartPlan rest() {

@@ -71,8 +71,10 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   /**
    * Something that a machine lacks for one database. Two machines that lack the same thing yield
    * equal findings.
+   *
+   * @param version the machine's version of the collation; empty if something is missing
    */
-  public record Finding(String database, Kind kind, String text) {
+  public record Finding(String database, Kind kind, String text, String version) {
     public boolean isMissing() {
       return kind == Kind.MISSING;
     }
@@ -133,7 +135,7 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
       if (!refused.state().equals(JobFailed.Sql.INTERNAL_ERROR)) {
         throw refused;
       }
-      return List.of(new Finding(database, Kind.MISSING, "the locale of database " + database));
+      return List.of(new Finding(database, Kind.MISSING, "the locale of database " + database, ""));
     }
   }
 
@@ -155,7 +157,7 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
   }
 
   private static Finding missing(String database, String what) {
-    return new Finding(database, Kind.MISSING, "%s (database %s)".formatted(what, database));
+    return new Finding(database, Kind.MISSING, "%s (database %s)".formatted(what, database), "");
   }
 
   private static List<Finding> version(
@@ -172,7 +174,8 @@ public record HostRequirements(Sessions sessions, Endpoint endpoint) {
                     recorded.isEmpty() ? "the primary's version" : "version " + recorded,
                     collation,
                     database,
-                    actual.isEmpty() ? "an unknown version" : actual)));
+                    actual.isEmpty() ? "an unknown version" : actual),
+            actual));
   }
 
   private static boolean works(SqlSession session, String oid) throws JobFailed {

@@ -1,11 +1,12 @@
 package dev.regent.agent.engine.postgres.health;
 
 import dev.regent.agent.engine.postgres.health.HostRequirements.Finding;
-import dev.regent.agent.engine.postgres.health.HostRequirements.Kind;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.slots.SlotFailover;
+import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
  * Warns when a standby's machine lacks something that the databases need: a library, a locale or a
@@ -29,17 +29,19 @@ public final class StandbyReadiness {
 
   private final ServerContext server;
   private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile boolean lacking;
+  private volatile boolean isFull;
+  private volatile boolean isMissing;
+  private volatile boolean differs;
   private volatile boolean standby;
   private Optional<Long> due = Optional.empty();
   private Duration pause = FIRST;
   private long lastRound;
 
-  /**
-   * The libraries, locales and collation versions that this machine lacked when the databases were
-   * last checked. The result is kept for the more frequent checks of free space alone.
-   */
-  private volatile List<Finding> ofDatabases = List.of();
+  /** The stream on which this standby last received WAL. */
+  private volatile Optional<PostgresView.Receiver> stream = Optional.empty();
+
+  /** The stream during which the collation versions were last compared with the primary's. */
+  private volatile Optional<PostgresView.Receiver> compared = Optional.empty();
 
   public StandbyReadiness(ServerContext server) {
     this.server = server;
@@ -49,13 +51,19 @@ public final class StandbyReadiness {
    * Starts a check if one is due. Called after each probe. A primary is checked only if its machine
    * lacked something while it was a standby, and only until nothing is lacking.
    */
-  public void runIfDue(boolean isStandby) {
-    if (due.isEmpty() || isStandby != standby) {
+  public void runIfDue(PostgresView view) {
+    boolean isStandby = view.status() == PostgresStatus.STANDBY;
+    Optional<PostgresView.Receiver> now = view.receiver().filter(PostgresView.Receiver::streaming);
+    boolean isNewStream = now.isPresent() && !now.equals(stream);
+    if (isNewStream) {
+      stream = now;
+    }
+    if (due.isEmpty() || isStandby != standby || isNewStream) {
       standby = isStandby;
       due = Optional.of(server.waits().now());
       pause = FIRST;
       lastRound = due.get();
-    } else if ((standby || lacking)
+    } else if ((standby || isFull || isMissing || differs)
         && server.waits().passed(lastRound, FIRST)
         && busy.compareAndSet(false, true)) {
       lastRound = server.waits().now();
@@ -72,29 +80,11 @@ public final class StandbyReadiness {
     try {
       Optional<String> volume = new VolumeCheck(server.layout()).warning();
       server.warnings().set(WarningCode.VOLUME_FULL, volume);
-      lacking |= volume.isPresent();
-      List<JobFailed> unchecked = new ArrayList<>();
+      isFull = volume.isPresent();
       if (all) {
-        ofDatabases = missing(unchecked::add);
-        unchecked.stream()
-            .findFirst()
-            .ifPresentOrElse(
-                one -> server.checks().failed(SUBJECT, one),
-                () -> server.checks().succeeded(SUBJECT));
+        checkDatabases();
+        server.checks().succeeded(SUBJECT);
       }
-      List<Finding> missing = ofDatabases;
-      lacking = volume.isPresent() || !missing.isEmpty();
-      server
-          .warnings()
-          .set(
-              WarningCode.CANNOT_SERVE,
-              missing.isEmpty()
-                  ? Optional.empty()
-                  : Optional.of(
-                      "This node could not serve clients correctly as the primary."
-                          + " Its machine lacks "
-                          + HostRequirements.describe(missing)
-                          + "."));
     } catch (JobFailed | IOException notNow) {
       server.checks().failed(SUBJECT, notNow);
     } finally {
@@ -102,21 +92,68 @@ public final class StandbyReadiness {
     }
   }
 
-  /**
-   * Returns what this machine lacks. A wrong collation version is not reported if the primary has
-   * the same wrong version, because a promotion would make nothing worse.
-   */
-  private List<Finding> missing(Consumer<JobFailed> unchecked) throws JobFailed, IOException {
+  private void checkDatabases() throws JobFailed, IOException {
+    List<JobFailed> unchecked = new ArrayList<>();
     List<Finding> found =
-        new HostRequirements(server.sessions(), server.sessions().own()).findings(unchecked);
-    List<Finding> missing =
-        new ArrayList<>(found.stream().filter(one -> one.kind() == Kind.MISSING).toList());
-    List<Finding> versions = found.stream().filter(one -> one.kind() != Kind.MISSING).toList();
+        new HostRequirements(server.sessions(), server.sessions().own()).findings(unchecked::add);
+    List<Finding> missing = found.stream().filter(Finding::isMissing).toList();
+    isMissing = !missing.isEmpty();
+    server
+        .warnings()
+        .set(
+            WarningCode.CANNOT_SERVE,
+            Optional.of(
+                    "This node could not serve clients correctly as the primary. Its machine lacks "
+                        + HostRequirements.describe(missing)
+                        + ".")
+                .filter(_ -> isMissing));
+    compareCollations(versionsIn(found), unchecked);
+    if (!unchecked.isEmpty()) {
+      throw unchecked.getFirst();
+    }
+  }
+
+  /**
+   * Updates the warning about collation versions. A standby that cannot ask its primary keeps the
+   * last result, because a failover needs it just then (A5).
+   */
+  private void compareCollations(List<Finding> own, List<JobFailed> unchecked) throws IOException {
+    Optional<PostgresView.Receiver> current = stream;
+    // The primary's versions change only when it restarts, which begins a new stream.
+    if (own.isEmpty() && !differs && current.equals(compared)) {
+      return;
+    }
+    Optional<List<Finding>> theirs = ofPrimary(unchecked).filter(_ -> unchecked.isEmpty());
+    if (theirs.isPresent()) {
+      warn(new CollationComparison(own, versionsIn(theirs.get())));
+      compared = current;
+    } else if (!standby || compared.isEmpty()) {
+      warn(CollationComparison.withRecorded(own));
+    }
+  }
+
+  private Optional<List<Finding>> ofPrimary(List<JobFailed> unchecked) throws IOException {
     Optional<Peer> primary = standby ? SlotFailover.primary(server) : Optional.empty();
-    missing.addAll(
-        primary.isPresent()
-            ? new HostRequirements(server.sessions(), primary.get().endpoint()).unshared(versions)
-            : versions.stream().filter(one -> one.kind() == Kind.OTHER_VERSION).toList());
-    return missing;
+    if (primary.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          new HostRequirements(server.sessions(), primary.get().endpoint())
+              .findings(unchecked::add));
+    } catch (JobFailed unreachable) {
+      unchecked.add(unreachable);
+      return Optional.empty();
+    }
+  }
+
+  private void warn(CollationComparison comparison) {
+    Optional<String> warning = comparison.warning();
+    differs = warning.isPresent();
+    server.warnings().set(WarningCode.COLLATION_VERSION, warning);
+  }
+
+  private static List<Finding> versionsIn(List<Finding> found) {
+    return found.stream().filter(one -> !one.isMissing()).toList();
   }
 }

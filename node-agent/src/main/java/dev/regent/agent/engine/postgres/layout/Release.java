@@ -49,6 +49,28 @@ public record Release(int major, int minor) {
         : Optional.empty();
   }
 
+  /** Reads a value of {@code server_version_num}, such as 170002. */
+  public static Optional<Release> ofNumber(String text) {
+    return Optional.of(text.strip())
+        .filter(number -> number.matches("[0-9]{6}"))
+        .map(Integer::parseInt)
+        .map(number -> new Release(number / 10_000, number % 10_000));
+  }
+
+  public int number() {
+    return major * 10_000 + minor;
+  }
+
+  /** Returns whether this is an earlier minor release of the same major version. */
+  public boolean isOlderThan(Release other) {
+    return major == other.major && minor < other.minor;
+  }
+
+  @Override
+  public String toString() {
+    return major + "." + minor;
+  }
+
   /** Names the fixes that this release lacks, and the first release that has them all. */
   public Optional<String> warning() {
     List<Fix> missing =

@@ -4,8 +4,6 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.archive.ArchiverPause;
 import dev.regent.agent.engine.postgres.archive.SegmentPadding;
-import dev.regent.agent.engine.postgres.health.HostRequirements;
-import dev.regent.agent.engine.postgres.health.HostRequirements.Finding;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
@@ -150,7 +148,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
       long segmentBytes = FlushPosition.segmentBytes(server.sql());
       Optional<Peer> target = target(job);
       if (target.isPresent()) {
-        requireTargetAble(target.get());
+        new TargetCheck(server, target.get()).run(isShuttingDown());
       }
       doShutdownWorkEarly(job, target, archiver);
       for (NodeId standby : receivers(job)) {
@@ -218,30 +216,8 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
         .toList();
   }
 
-  /**
-   * Fails if the target's machine lacks a library or locale that the databases need. Anything that
-   * this machine also lacks is ignored, because the switchover makes it no worse.
-   */
-  private void requireTargetAble(Peer target) throws JobFailed {
-    List<Finding> lacking;
-    try {
-      lacking =
-          new HostRequirements(server.sessions(), server.sessions().own())
-              .unshared(new HostRequirements(server.sessions(), target.endpoint()).findings());
-    } catch (JobFailed unknown) {
-      // Continue, because requireTargetNear finds out from pg_stat_replication whether the target
-      // is alive.
-      LOG.warn(
-          "Libraries and locales on {} were not checked: {}", target.node(), unknown.getMessage());
-      return;
-    }
-    if (!lacking.isEmpty()) {
-      throw JobFailed.retry(
-          ProblemCode.TARGET_UNFIT,
-          "%s could not serve clients correctly. Its machine lacks %s. Install that, or promote it"
-                  .formatted(target.node(), HostRequirements.describe(lacking))
-              + " anyway with regent failover and then run REINDEX where a collation differs.");
-    }
+  private boolean isShuttingDown() {
+    return server.warnings().now().stream().anyMatch(one -> one.is(WarningCode.STOPPING));
   }
 
   /**
@@ -253,8 +229,7 @@ public record Switchover(ServerContext server, PgBouncers pgbouncers, Drain drai
     if (blocker.isEmpty()) {
       return;
     }
-    if (job.immediateOnBound()
-        || server.warnings().now().stream().anyMatch(one -> one.is(WarningCode.STOPPING))) {
+    if (job.immediateOnBound() || isShuttingDown()) {
       LOG.warn("The switchover ends {}", blocker.get());
       return;
     }

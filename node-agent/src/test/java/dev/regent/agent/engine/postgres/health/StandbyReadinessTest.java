@@ -12,6 +12,7 @@ import dev.regent.agent.engine.postgres.server.Sessions;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.report.WarningCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -100,6 +101,7 @@ class StandbyReadinessTest {
       a.insert(1);
       TestNode.await(
           () -> b.observe().warnings().toString().contains("public.sorted"), "a warning of b");
+      assertThat(b.warning(WarningCode.COLLATION_VERSION)).contains("version 2.17");
     }
   }
 
