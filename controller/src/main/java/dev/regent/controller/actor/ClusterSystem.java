@@ -14,6 +14,7 @@ import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.journal.HistoryReader;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.role.view.Membership;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.voter.VoterInput;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
@@ -54,8 +55,7 @@ public final class ClusterSystem implements AutoCloseable {
   private final RestartingSystem<RootActor.Told> voters;
   private final CompletableFuture<RestartingSystem<ClusterHealth.Told>> membership =
       new CompletableFuture<>();
-  private final Thread joining =
-      Thread.ofPlatform().daemon().name("membership").unstarted(this::startMembership);
+  private final Thread joining = EssentialThreads.platform("membership", this::startMembership);
   private final List<Thread> sockets;
   private volatile ArteryRouter router;
 

@@ -1,6 +1,7 @@
 package dev.regent.controller.actor;
 
 import akka.actor.typed.ActorSystem;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.protocol.text.DurationFormat;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +44,11 @@ final class RestartingSystem<T> implements AutoCloseable {
     while (true) {
       try {
         return new RestartingSystem<>(maker);
-      } catch (RuntimeException | Error e) {
+      } catch (Exception | Error e) {
+        // Akka also throws checked exceptions that it does not declare, such as a timeout.
+        if (e instanceof InterruptedException stop) {
+          throw stop;
+        }
         LOG.error("The network layer could not start: {}", e.getMessage());
         Thread.sleep(pause);
         pause = min(pause.multipliedBy(2), LONGEST_PAUSE);
@@ -66,7 +71,8 @@ final class RestartingSystem<T> implements AutoCloseable {
     var _ =
         system
             .getWhenTerminated()
-            .whenComplete((done, failure) -> Thread.startVirtualThread(() -> renew(system)));
+            .whenComplete(
+                (_, _) -> EssentialThreads.virtual("network-restart", () -> renew(system)).start());
   }
 
   private void renew(ActorSystem<T> ended) {
@@ -99,7 +105,7 @@ final class RestartingSystem<T> implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
-    } catch (RuntimeException | Error e) {
+    } catch (Exception | Error e) {
       // Retry even after running out of threads or memory, or this node would have no voter and no
       // HTTP server.
       LOG.error("The network layer could not restart, and is tried again: {}", e.getMessage());

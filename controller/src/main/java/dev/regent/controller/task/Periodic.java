@@ -42,16 +42,14 @@ public final class Periodic {
 
   /** Runs {@code task} now and after every {@code interval}, on a new daemon thread. */
   public static Thread start(String name, Duration interval, Runnable task) {
-    return Thread.ofPlatform()
-        .daemon()
-        .name(name)
-        .start(() ->
-            repeat(
-                interval,
-                () -> {
-                  task.run();
-                  return interval;
-                }));
+    Supplier<Duration> step =
+        () -> {
+          task.run();
+          return interval;
+        };
+    Thread thread = EssentialThreads.platform(name, () -> repeat(interval, step));
+    thread.start();
+    return thread;
   }
 
   /**
@@ -69,7 +67,8 @@ public final class Periodic {
         pause = task.get();
         lastFailure = "";
         FAILING.remove(Thread.currentThread());
-      } catch (RuntimeException | Error failure) {
+      } catch (Exception | Error failure) {
+        // Akka's Scala code also throws checked exceptions that it does not declare.
         long now = System.nanoTime();
         FAILING.merge(Thread.currentThread(), new Failures(now, now, 1), Failures::and);
         if (!failure.toString().equals(lastFailure)) {

@@ -7,6 +7,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -31,13 +32,16 @@ class RestartingSystemTest {
       ActorSystem<?> first = up.take();
       first.terminate();
       assertThat(up.poll(20, TimeUnit.SECONDS)).isNotNull().isNotSameAs(first);
-      assertThat(starts).hasValue(3);
+      assertThat(starts).hasValue(4);
     }
   }
 
   private static ActorSystem<String> start(AtomicInteger starts) {
     if (starts.incrementAndGet() == 2) {
       throw new OutOfMemoryError("unable to create native thread");
+    }
+    if (starts.get() == 3) {
+      return new scala.util.Failure<ActorSystem<String>>(new TimeoutException("undeclared")).get();
     }
     return ActorSystem.create(Behaviors.empty(), "renewed");
   }

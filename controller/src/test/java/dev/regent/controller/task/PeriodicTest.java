@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -20,13 +21,14 @@ class PeriodicTest {
               switch (runs.incrementAndGet()) {
                 case 1 -> throw new StackOverflowError();
                 case 2 -> throw new IllegalStateException("broken");
-                case 3 -> {}
+                case 3 -> new scala.util.Failure<>(new TimeoutException("undeclared")).get();
+                case 4 -> {}
                 default -> Thread.currentThread().interrupt();
               }
             })
         .join();
 
-    assertThat(runs).hasValue(4);
+    assertThat(runs).hasValue(5);
   }
 
   @Test

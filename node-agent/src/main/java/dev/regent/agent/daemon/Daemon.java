@@ -27,6 +27,7 @@ import dev.regent.controller.actor.StartRefused;
 import dev.regent.controller.http.HttpServer;
 import dev.regent.controller.journal.Journal;
 import dev.regent.controller.journal.JournalRefused;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.WorkCounter;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.DatabaseName;
@@ -85,6 +86,7 @@ public final class Daemon implements AutoCloseable {
 
   private Daemon(Path file, LoadResult.Loaded settings) throws Refused {
     this.settings = settings;
+    EssentialThreads.supervise(this::lost);
     WorkCounter.FILE_VISITS.readFrom(Account::visits);
     WorkCounter.FSYNCS.readFrom(FileEntries::fsyncs);
     NodeDirectories directories = NodeDirectories.of(settings.local());
@@ -234,7 +236,10 @@ public final class Daemon implements AutoCloseable {
     services.start(new AddressWatch(settings.cluster(), settings.local().self(), cluster));
   }
 
-  /** Exits, because a daemon without its guard must not act (H3). The supervisor restarts it. */
+  /**
+   * Exits, because the daemon has lost an essential thread, or its guard, without which it must not
+   * act (H3). The supervisor restarts it.
+   */
   private void lost(String why) {
     if (exiting) {
       return;

@@ -5,6 +5,7 @@ import dev.regent.controller.actor.ClusterListener;
 import dev.regent.controller.http.DatabaseAccess;
 import dev.regent.controller.http.HttpOptions;
 import dev.regent.controller.http.HttpServer;
+import dev.regent.controller.task.EssentialThreads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ final class HttpService implements ClusterListener {
     if (turns.sharing() == HttpServer.Sharing.ALREADY) {
       // This is a platform thread, because on a virtual thread, loading Akka HTTP would occupy a
       // carrier thread that the agent needs.
-      Thread.ofPlatform().daemon().name("http-start").start(() -> bindInTurn(system));
+      EssentialThreads.platform("http-start", () -> bindInTurn(system)).start();
     } else {
       bind(system);
     }
@@ -68,35 +69,45 @@ final class HttpService implements ClusterListener {
       }
       HttpServer.warmUp(system, access, options).toCompletableFuture().join();
       bind(system);
-    } catch (RuntimeException failure) {
+    } catch (Exception failure) {
       failed(system, failure);
     }
   }
 
   private void bind(ActorSystem<?> system) {
-    var _ =
-        HttpServer.start(system, access, options, turns.sharing())
-            .whenCompleteAsync(
-                (binding, failure) -> {
-                  if (failure == null) {
-                    turns.bound(binding.localAddress());
-                    first.complete(null);
-                  } else {
-                    failed(system, failure);
-                  }
-                },
-                Thread::startVirtualThread);
+    try {
+      var _ =
+          HttpServer.start(system, access, options, turns.sharing())
+              .whenComplete((binding, failure) ->
+                  EssentialThreads.virtual(
+                          "http-bound",
+                          () -> {
+                            if (failure == null) {
+                              turns.bound(binding.localAddress());
+                              first.complete(null);
+                            } else {
+                              failed(system, failure);
+                            }
+                          })
+                      .start());
+    } catch (Exception failure) {
+      // Akka also throws checked exceptions that it does not declare, such as a timeout.
+      failed(system, failure);
+    }
   }
 
   private void failed(ActorSystem<?> system, Throwable failure) {
     LOG.error("no HTTP: {}", cause(failure).getMessage());
     first.completeExceptionally(failure);
-    boolean ended = system.getWhenTerminated().toCompletableFuture().isDone();
-    if (!ended) {
-      // Retry on a new thread. Binding waits for Akka's actors, so it must not run on their only
-      // thread.
-      Thread retry = Thread.ofPlatform().daemon().name("http-retry").unstarted(() -> up(system));
-      var _ = system.scheduler().scheduleOnce(PAUSE, retry::start, system.executionContext());
+
+    EssentialThreads.platform("http-retry", () -> retry(system)).start();
+  }
+
+  /** Tries again after a pause, unless the system has ended. Its successor then binds the port. */
+  private void retry(ActorSystem<?> system) {
+    LockSupport.parkNanos(PAUSE.toNanos());
+    if (!system.getWhenTerminated().toCompletableFuture().isDone()) {
+      up(system);
     }
   }
 

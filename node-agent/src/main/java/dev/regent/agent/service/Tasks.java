@@ -2,6 +2,7 @@ package dev.regent.agent.service;
 
 import dev.regent.controller.actor.voter.VoterView;
 import dev.regent.controller.task.BackgroundThreads;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.Periodic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +11,8 @@ import java.util.function.Consumer;
 
 /**
  * The threads and subscriptions of one service. A service may add a task at any time and from any
- * thread. Once the service has been stopped, no further task starts.
+ * thread. Once the service has been stopped, no further task starts. A task that throws ends the
+ * daemon ({@link EssentialThreads}).
  */
 public final class Tasks {
   private final BackgroundThreads threads = new BackgroundThreads();
@@ -37,12 +39,12 @@ public final class Tasks {
 
   /** Runs a loop that ends when its thread is interrupted, and returns that thread. */
   public Thread run(String name, Runnable loop) {
-    return threads.start(Thread.ofPlatform().daemon().name(name).unstarted(loop));
+    return threads.start(EssentialThreads.platform(name, loop));
   }
 
   /** Runs a loop on a virtual thread. It may wait, but must not block in a file or native call. */
   public void runVirtual(String name, Runnable loop) {
-    threads.start(Thread.ofVirtual().name(name).unstarted(loop));
+    threads.start(EssentialThreads.virtual(name, loop));
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.regent.controller.actor.transport;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
+import dev.regent.controller.task.EssentialThreads;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -106,16 +107,16 @@ public final class PeerSockets {
   public static List<Thread> watch(
       Set<Integer> ports, Optional<AddressFilter> filter, LongSupplier connections) {
     Thread watching =
-        Thread.ofPlatform()
-            .daemon()
-            .name("peer-sockets")
-            .start(() -> {
+        EssentialThreads.platform(
+            "peer-sockets",
+            () -> {
               try {
                 new PeerSockets(ports, filter).watch(connections);
               } catch (RuntimeException e) {
                 LOG.warn(SLOW_HEALING, e.getMessage());
               }
             });
+    watching.start();
     return Stream.concat(Stream.of(watching), filter.stream().map(AddressFilter::watch)).toList();
   }
 

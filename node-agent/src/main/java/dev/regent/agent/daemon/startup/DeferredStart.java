@@ -4,6 +4,7 @@ import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.ClusterSystem;
 import dev.regent.controller.serialization.WireFormat;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.ServerSettings;
@@ -23,23 +24,30 @@ public final class DeferredStart {
   public static void begin(ClusterSettings cluster, NodeId self, ClusterSystem system) {
     Optional<DatabaseSettings> voting =
         cluster.databases().stream().filter(one -> one.isVoter(self)).findFirst();
-    Thread.ofPlatform()
-        .daemon()
-        .name("deferred-start")
-        .start(() -> {
-          // Only voters join Akka Cluster, because any other member would change the majority that
-          // Akka counts.
-          if (voting.isPresent()) {
-            system.view(voting.get().name()).await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
-            system.join();
-          }
-          WireFormat.prepareForRoleChange(
-              voting
-                  .flatMap(one -> system.view(one.name()).state())
-                  .flatMap(voter -> voter.replica().accepted())
-                  .filter(entry ->
-                      entry.state().serverSettings().filter(ServerSettings::isLarge).isEmpty()));
-        });
+    EssentialThreads.platform(
+            "deferred-start",
+            () -> {
+              // Only voters join Akka Cluster, because any other member would change the majority
+              // that
+              // Akka counts.
+              if (voting.isPresent()) {
+                system
+                    .view(voting.get().name())
+                    .await(DeferredStart::hasHeardPrimary, LONGEST_WAIT);
+                system.join();
+              }
+              WireFormat.prepareForRoleChange(
+                  voting
+                      .flatMap(one -> system.view(one.name()).state())
+                      .flatMap(voter -> voter.replica().accepted())
+                      .filter(entry ->
+                          entry
+                              .state()
+                              .serverSettings()
+                              .filter(ServerSettings::isLarge)
+                              .isEmpty()));
+            })
+        .start();
   }
 
   private static boolean hasHeardPrimary(VoterState voter) {

@@ -7,6 +7,7 @@ import dev.regent.agent.guard.wire.FromGuard;
 import dev.regent.agent.guard.wire.ToGuard;
 import dev.regent.agent.guard.wire.Wire;
 import dev.regent.agent.linux.process.Failure;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.Token;
@@ -55,9 +56,7 @@ public final class GuardClient extends CommandedGuard {
    */
   public static GuardClient takeOver(Path socket) throws IOException {
     GuardClient client = new GuardClient(Connection.open(socket));
-    Thread reader = new Thread(client::listen, "guard-pipe");
-    reader.setDaemon(true);
-    reader.start();
+    EssentialThreads.platform("guard-pipe", client::listen).start();
     try {
       FromGuard word = client.connection.welcome().get(WELCOME.toMillis(), TimeUnit.MILLISECONDS);
       client.accept(word);

@@ -20,6 +20,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the backup repository periodically, on a thread of its own. The primary lists the whole
@@ -27,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * repository after a promotion. If there is a second repository, every node lists it.
  */
 final class CatalogWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogWatch.class);
   private static final Duration INTERVAL = Duration.ofMinutes(5);
   private static final Duration RETRY = Duration.ofSeconds(30);
 
@@ -153,6 +156,11 @@ final class CatalogWatch implements AutoCloseable {
       trouble = Optional.empty();
     } catch (BackupFailed failed) {
       trouble = Optional.of("cannot read the backup repository: " + failed.reason());
+    } catch (RuntimeException unforeseen) {
+      LOG.error("Reading the backup repository failed with an internal error", unforeseen);
+      trouble =
+          Optional.of(
+              "cannot read the backup repository: an internal error, which is in the daemon's log");
     } finally {
       answered = asked;
     }

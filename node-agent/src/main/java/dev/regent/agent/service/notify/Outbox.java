@@ -1,6 +1,7 @@
 package dev.regent.agent.service.notify;
 
 import dev.regent.agent.service.notify.core.Notification;
+import dev.regent.controller.task.EssentialThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Outbox implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+  private static final String INTERNAL_ERROR = "an internal error, which is in the daemon's log";
   private static final int MOST_WAITING = 500;
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
@@ -45,7 +47,8 @@ final class Outbox implements AutoCloseable {
   Outbox(String name, Receiver receiver) {
     this.name = name;
     this.receiver = receiver;
-    this.thread = Thread.ofPlatform().daemon().name("notify-" + name).start(this::run);
+    this.thread = EssentialThreads.platform("notify-" + name, this::run);
+    thread.start();
   }
 
   String name() {
@@ -88,7 +91,7 @@ final class Outbox implements AutoCloseable {
   /** Tries once to deliver a message, bypassing the queue, and returns the error if that fails. */
   Optional<String> test(OutgoingMessage message) {
     try {
-      return receiver.deliver(message).map(Undelivered::why);
+      return attempt(message).map(Undelivered::why);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
       return Optional.of("the daemon is stopping");
@@ -153,10 +156,22 @@ final class Outbox implements AutoCloseable {
    * texts, and each has its own limit.
    */
   private Optional<Undelivered> deliver(OutgoingMessage message) throws InterruptedException {
-    Optional<Undelivered> failure = receiver.deliver(message);
+    Optional<Undelivered> failure = attempt(message);
     Optional<OutgoingMessage> shorter =
         failure.filter(Undelivered::refused).flatMap(_ -> message.shortened());
-    return shorter.isPresent() ? receiver.deliver(shorter.get()) : failure;
+    return shorter.isPresent() ? attempt(shorter.get()) : failure;
+  }
+
+  /** An internal error counts as a refusal, because the message may have caused it. */
+  private Optional<Undelivered> attempt(OutgoingMessage message) throws InterruptedException {
+    try {
+      return receiver.deliver(message);
+    } catch (RuntimeException unforeseen) {
+      if (!error.equals(Optional.of(INTERNAL_ERROR))) {
+        LOG.error("A notification for {} failed with an internal error", name, unforeseen);
+      }
+      return Optional.of(new Undelivered(INTERNAL_ERROR, true));
+    }
   }
 
   private synchronized Optional<OutgoingMessage> firstExcept(Set<String> subjects) {

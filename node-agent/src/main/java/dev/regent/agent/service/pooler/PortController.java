@@ -2,6 +2,7 @@ package dev.regent.agent.service.pooler;
 
 import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.service.pooler.core.PortOutage;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.pooler.PoolerPort;
 import dev.regent.protocol.pooler.PoolerReport;
@@ -81,7 +82,7 @@ final class PortController implements AutoCloseable {
     this.status = new PortStatus(node);
     this.pools = new PoolWatch(files, serversInUse);
     this.target = new PortTarget(files, node, pools, this::isStopped);
-    this.thread = Thread.ofPlatform().daemon().name("pooler-" + files.port()).unstarted(this::run);
+    this.thread = EssentialThreads.platform("pooler-" + files.port(), this::run);
   }
 
   void start() {

@@ -4,6 +4,7 @@ import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings.Peer;
 import dev.regent.agent.engine.postgres.sql.MaintenanceDatabase;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.protocol.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class ServerWatch implements AutoCloseable {
     this.key = key;
     this.state = state;
     this.changed = changed;
-    this.thread = Thread.ofPlatform().daemon().name("watch-" + server.node()).unstarted(this::run);
+    this.thread = EssentialThreads.platform("watch-" + server.node(), this::run);
   }
 
   /**
@@ -105,7 +106,7 @@ final class ServerWatch implements AutoCloseable {
               now.activity() == MachineState.Activity.PAUSED || now.answered().isPresent();
           LockSupport.parkNanos((isUrgent ? URGENT_INTERVAL : CALM_INTERVAL).toNanos());
         }
-      } catch (JobFailed | IOException failed) {
+      } catch (JobFailed | IOException | RuntimeException failed) {
         publish(Optional.empty());
         if (!isFailing) {
           LOG.warn("Cannot ask {} for its role: {}", server.node(), failed.getMessage());

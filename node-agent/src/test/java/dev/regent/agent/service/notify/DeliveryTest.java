@@ -57,6 +57,24 @@ class DeliveryTest {
   }
 
   @Test
+  void anInternalErrorDoesNotEndTheDeliveries() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    Outbox.Receiver failsOnce =
+        message -> {
+          if (attempts.incrementAndGet() == 1) {
+            throw new IllegalStateException("broken");
+          }
+          accepted.add(message.content().subject());
+          return Optional.empty();
+        };
+    try (Outbox outbox = new Outbox("chat", failsOnce)) {
+      outbox.add(message(Notice.Kind.BEGAN, "first", "text"));
+
+      assertThat(next()).contains("first");
+    }
+  }
+
+  @Test
   void aRefusedMessageHoldsBackOnlyItsOwnEnd() throws Exception {
     AtomicInteger status = new AtomicInteger(400);
     try (Outbox outbox = outbox(body -> body.contains("forbidden") ? status.get() : 200)) {

@@ -6,7 +6,6 @@ import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.process.SessionOptions;
 import dev.regent.agent.engine.postgres.process.ToolRunner;
 import dev.regent.agent.engine.postgres.server.Sessions;
-import dev.regent.agent.linux.files.Account;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.text.DurationFormat;
 import java.io.IOException;
@@ -97,7 +96,7 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
 
   <T> Ended<T> run(Output<T> reader, Started started) throws BackupFailed {
     try {
-      Account account = settings.account();
+
       Process process = builder().start();
       try {
         started.accept(process);
@@ -105,7 +104,7 @@ record PgBackRestProcess(PostgresSettings settings, List<String> command, Durati
         return await(process, reader);
       } finally {
         if (process.isAlive()) {
-          account.killGroup(process.pid());
+          ToolRunner.kill(process);
         }
       }
     } catch (IOException failed) {

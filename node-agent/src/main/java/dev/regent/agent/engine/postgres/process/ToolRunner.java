@@ -168,12 +168,14 @@ public final class ToolRunner {
   private String runUntil(Tool tool, List<String> command, String input, Ending ending)
       throws JobFailed, IOException {
     condition.require();
-    Path output = output(tool);
-    Process process = start(command, output);
-    note(process);
+    Process process = start(command, output(tool));
     try {
+      note(process);
       return finish(tool, process, input, ending);
     } finally {
+      if (process.isAlive()) {
+        kill(process);
+      }
       forgetNoted();
     }
   }
@@ -214,7 +216,7 @@ public final class ToolRunner {
       Thread.currentThread().interrupt();
       throw JobFailed.retry(ProblemCode.CANCELLED, tool.name() + " was cancelled");
     } finally {
-      Libc.killGroup(process.pid());
+      kill(process);
     }
     Path output = output(tool);
     String text = files.readTail(output, MOST_OUTPUT_BYTES);
@@ -231,6 +233,15 @@ public final class ToolRunner {
               + ")");
     }
     return text;
+  }
+
+  /**
+   * Kills a program from {@link #builder} and its process group. The program itself is killed
+   * first, because it has no group of its own just after its start.
+   */
+  public static void kill(Process process) {
+    process.toHandle().destroyForcibly();
+    Libc.killGroup(process.pid());
   }
 
   /** Returns the file that receives what the program prints. */

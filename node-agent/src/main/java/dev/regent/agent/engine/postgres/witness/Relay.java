@@ -10,6 +10,7 @@ import dev.regent.agent.engine.witness.core.Stall;
 import dev.regent.agent.engine.witness.core.StandbyWatch;
 import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.agent.engine.witness.store.StoreClient;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.MonotonicTime;
@@ -144,21 +145,21 @@ final class Relay implements AutoCloseable {
   }
 
   private void repeat(String name, Supplier<Duration> attempt) {
-    Thread.ofPlatform()
-        .daemon()
-        .name(name)
-        .start(() ->
-            Periodic.repeat(
-                SLOW,
-                () -> {
-                  if (isClosed) {
-                    Thread.currentThread().interrupt();
-                    return Duration.ZERO;
-                  }
-                  return StoreRules.mayRelay(order, server.config().isOpen())
-                      ? attempt.get()
-                      : RETRY;
-                }));
+    EssentialThreads.platform(
+            name,
+            () ->
+                Periodic.repeat(
+                    SLOW,
+                    () -> {
+                      if (isClosed) {
+                        Thread.currentThread().interrupt();
+                        return Duration.ZERO;
+                      }
+                      return StoreRules.mayRelay(order, server.config().isOpen())
+                          ? attempt.get()
+                          : RETRY;
+                    }))
+        .start();
   }
 
   private Duration stream() {

@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.witness.store;
 
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Token;
@@ -34,8 +35,7 @@ public final class StoreServer implements Closeable {
    */
   private final Semaphore threads = new Semaphore(3 * MOST_CONNECTIONS);
 
-  private final Thread acceptor =
-      Thread.ofPlatform().daemon().name("wal-store-port").unstarted(this::accept);
+  private final Thread acceptor = EssentialThreads.platform("wal-store-port", this::accept);
   private final WalStore store;
   private final Access access;
 

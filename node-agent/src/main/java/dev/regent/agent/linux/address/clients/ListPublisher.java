@@ -4,6 +4,7 @@ import dev.regent.agent.linux.address.ConnectionTable;
 import dev.regent.agent.linux.address.NewConnections;
 import dev.regent.agent.linux.address.clients.core.Connections;
 import dev.regent.agent.linux.address.clients.core.MessageBudget;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
@@ -41,8 +42,7 @@ final class ListPublisher implements AutoCloseable {
     this.link = link;
     this.budget = new MessageBudget(link.clock().get());
     NewConnections arrivals = new NewConnections(address);
-    this.reporter =
-        Thread.ofPlatform().daemon().name("new-clients").unstarted(() -> report(arrivals));
+    this.reporter = EssentialThreads.platform("new-clients", () -> report(arrivals));
     reporter.start();
   }
 

@@ -6,6 +6,7 @@ import dev.regent.agent.linux.address.clients.core.Connections;
 import dev.regent.agent.linux.address.clients.core.KnownClients;
 import dev.regent.agent.linux.address.clients.core.Takeover;
 import dev.regent.agent.linux.process.Failure;
+import dev.regent.controller.task.EssentialThreads;
 import dev.regent.controller.task.Periodic;
 import dev.regent.protocol.MonotonicTime;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class TrackedAddress implements AutoCloseable {
   private final ClientListFile file;
   private final KnownClients none;
   private final AtomicReference<KnownClients> known;
-  private final Thread thread = Thread.ofPlatform().daemon().name("clients").unstarted(this::run);
+  private final Thread thread = EssentialThreads.platform("clients", this::run);
   private volatile Optional<ListPublisher> publisher = Optional.empty();
   private Optional<Takeover> takeover = Optional.empty();
   private MonotonicTime nextGeneration = MonotonicTime.ZERO;
