@@ -1,6 +1,7 @@
 package dev.regent.protocol.text;
 
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -47,15 +48,42 @@ public final class Secrets {
               WORD),
           pattern("://[^\\s/:@]*+:", "[^\\s/]+(?=@)"));
 
+  /** Matches the reason that the operating system gave for a failure, at the end of a message. */
+  private static final Pattern SYSTEM_ERROR =
+      Pattern.compile(
+          "(?:^|:) (?:No such file or directory|Permission denied|Operation not permitted"
+              + "|No space left on device|Disk quota exceeded|Read-only file system"
+              + "|Input/output error|Not a directory|Is a directory|File exists"
+              + "|Cannot allocate memory|Too many open files|Invalid argument|Exec format error"
+              + "|Connection refused|Address already in use|Cannot assign requested address)"
+              + "(?=\\.?$| \\()");
+
   private Secrets() {}
 
   /** The text with {@link #HIDDEN} in place of everything that looks like a secret. */
   public static String hide(String text) {
     String result = TranslatedLog.hide(text);
     for (Pattern pattern : PATTERNS) {
-      result = pattern.matcher(result).replaceAll("$1" + HIDDEN);
+      result =
+          pattern
+              .matcher(result)
+              .replaceAll(found ->
+                  Matcher.quoteReplacement(
+                      found.group(1) + standIn(found.group().substring(found.group(1).length()))));
     }
     return result;
+  }
+
+  /**
+   * Returns what is shown in place of text that may hold a secret. The operating system's reason
+   * for a failure stays, because it explains an outage and is no secret.
+   */
+  static String standIn(String hidden) {
+    Matcher reason = SYSTEM_ERROR.matcher(hidden);
+    if (!reason.find()) {
+      return HIDDEN;
+    }
+    return reason.start() == 0 ? reason.group() : HIDDEN + reason.group();
   }
 
   private static Pattern entry(String before) {

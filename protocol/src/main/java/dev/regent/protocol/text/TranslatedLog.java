@@ -85,7 +85,9 @@ final class TranslatedLog {
             || !value.find();
     return isKept
         ? entry.group()
-        : entry.group(1) + message.substring(0, value.end()) + Secrets.HIDDEN;
+        : entry.group(1)
+            + message.substring(0, value.end())
+            + Secrets.standIn(message.substring(value.end()));
   }
 
   /**

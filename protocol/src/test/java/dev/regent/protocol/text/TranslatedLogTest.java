@@ -44,4 +44,20 @@ class TranslatedLogTest {
   void englishEntriesAndHarmlessErrorsStayWhole(String entry) {
     assertThat(Secrets.hide(PREFIX + entry + NEXT)).isEqualTo(PREFIX + entry + NEXT);
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "LOG:  could not execute command \"upload hush\"",
+        "FATAL:  data directory \"/srv/the hush\"",
+        "ATAL:  could not access file \"hush\"",
+        "LOG:  stat",
+        "LOG:  konnte Datei »hush« nicht öffnen"
+      })
+  void theOperatingSystemsReasonStays(String entry) {
+    String reason = ": No such file or directory" + NEXT;
+    String shown = Secrets.hide(PREFIX + entry + reason);
+
+    assertThat(shown).doesNotContain("hush").endsWith(reason).isEqualTo(Secrets.hide(shown));
+  }
 }
