@@ -10,7 +10,9 @@ import dev.regent.agent.cli.terminal.Units;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -33,6 +35,7 @@ final class CompletionWaiter {
   private final OutcomeReporter outcome;
   private final String path;
   private final Patience patience;
+  private final Map<String, Integer> sightings = new HashMap<>();
   private String phase = "";
   private Duration phaseSince = Duration.ZERO;
   private String told = "";
@@ -230,6 +233,17 @@ final class CompletionWaiter {
       ProgressText.of(node)
           .ifPresent(
               text -> outcome.step(status.shown("phase"), node.shown("node") + " is " + text));
+      tellProblem(node, status.shown("phase"));
     }
+  }
+
+  /** Prints a node's problem once, when it is seen for the second time and so has lasted. */
+  private void tellProblem(JsonObject node, String phaseName) {
+    String name = node.shown("node");
+    node.object("problem")
+        .filter(_ -> node.is("reportFresh"))
+        .filter(
+            problem -> sightings.merge(name + " " + problem.shown("code"), 1, Integer::sum) == 2)
+        .ifPresent(problem -> outcome.step(phaseName, name + ": " + problem.shown("message")));
   }
 }

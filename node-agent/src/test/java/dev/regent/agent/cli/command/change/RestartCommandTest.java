@@ -80,6 +80,18 @@ class RestartCommandTest {
     }
   }
 
+  @Test
+  void aServerThatDoesNotStartIsReportedWhileTheCommandWaits() {
+    String problem =
+        "\"task\":\"restart\",\"problem\":{\"code\":\"died-at-start\",\"message\":\"no server.crt\"},";
+    String failing = revised(ON_A, "3.20").replaceFirst("(\"node\":\"b\",)", "$1" + problem);
+    node.withOrders(ON_A, failing).onCommand("restart", 202, Bodies.accepted("3.18"));
+
+    Cli.Run run = Cli.run("restart", "--node", "b", "--timeout", "7s", "--url", node.url());
+
+    assertThat(run.out()).containsOnlyOnce("b: no server.crt");
+  }
+
   /** Each step needs a standby that could take over meanwhile. */
   @Test
   void aRollingRestartStopsIfRedundancyDoesNotReturn() {
