@@ -20,14 +20,16 @@ class HttpAddressesTest {
 
     assertThat(HttpAddresses.read(written(file)))
         .contains(
-            file.loaded().cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList());
+            new HttpAddresses(
+                file.loaded().cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList(),
+                Path.of(file.loaded().local().runDirectory())));
   }
 
   /** A command that only asks another node does not need a complete, valid configuration. */
   @Test
   void anErrorInAnUnrelatedSettingIsIgnored() throws IOException {
     assertThat(HttpAddresses.read(written(NodeFile.good(directory).with("self = a", "self = x"))))
-        .hasValueSatisfying(nodes -> assertThat(nodes).hasSize(3));
+        .hasValueSatisfying(found -> assertThat(found.nodes()).hasSize(3));
   }
 
   @Test

@@ -229,6 +229,8 @@ public final class Daemon implements AutoCloseable {
   }
 
   private void startWatches(NodeDirectories directories) {
+    directories.recordAddress(
+        settings.cluster().node(settings.local().self()).orElseThrow().host());
     DiskCheck disk = new DiskCheck(List.of(directories.state(), directories.run()));
     services.start(disk.watch(found -> access.warn(WarningCode.NOT_WRITABLE, found)));
     services.start(

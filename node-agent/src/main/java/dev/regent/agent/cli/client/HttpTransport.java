@@ -2,6 +2,7 @@ package dev.regent.agent.cli.client;
 
 import dev.regent.agent.cli.client.IdleConnections.Connection;
 import dev.regent.agent.linux.process.Failure;
+import dev.regent.agent.linux.process.OwnAddress;
 import dev.regent.config.settings.NodeSettings;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -37,14 +39,21 @@ public final class HttpTransport implements AutoCloseable {
   /** A node as the local configuration describes it, and sockets that accept only its key. */
   record Way(NodeSettings node, SSLSocketFactory sockets) {}
 
+  private interface Resolver {
+    InetSocketAddress resolve(String host, int port);
+  }
+
   private record Request(
       URI node, String head, String body, int patienceMillis, boolean keepAlive) {}
 
   private final Map<URI, Way> ways;
   private final Optional<String> token;
   private final IdleConnections idle;
+  private final Resolver resolver;
 
-  private HttpTransport(Map<URI, Way> ways, Optional<String> token, boolean keepsConnections) {
+  private HttpTransport(
+      Map<URI, Way> ways, Optional<String> token, boolean keepsConnections, Resolver resolver) {
+    this.resolver = resolver;
     this.ways = Map.copyOf(ways);
     this.token = token;
     this.idle = new IdleConnections(keepsConnections);
@@ -52,12 +61,12 @@ public final class HttpTransport implements AutoCloseable {
 
   /** Returns a transport for the nodes of an unsecured cluster, or for a proxy in front of them. */
   public static HttpTransport open() {
-    return new HttpTransport(Map.of(), Optional.empty(), false);
+    return new HttpTransport(Map.of(), Optional.empty(), false, InetSocketAddress::new);
   }
 
   /** Returns a transport for the nodes of a secured cluster; see {@link Credentials}. */
   static HttpTransport secured(Map<URI, Way> ways, Optional<String> token) {
-    return new HttpTransport(ways, token, false);
+    return new HttpTransport(ways, token, false, InetSocketAddress::new);
   }
 
   /**
@@ -66,7 +75,12 @@ public final class HttpTransport implements AutoCloseable {
    * each read would take CPU time from that role change, and so prolong the outage.
    */
   public HttpTransport keepingConnections() {
-    return new HttpTransport(ways, token, true);
+    return new HttpTransport(ways, token, true, resolver);
+  }
+
+  /** Returns a transport that needs no name server to reach the daemon with this run directory. */
+  HttpTransport onNode(Path runDirectory) {
+    return new HttpTransport(ways, token, idle.isOpen(), new OwnAddress(runDirectory)::resolve);
   }
 
   @Override
@@ -127,7 +141,7 @@ public final class HttpTransport implements AutoCloseable {
     Socket plain = new Socket();
     Connection connection = new Connection(plain, plain);
     try {
-      plain.connect(new InetSocketAddress(host(node), port(node)), CONNECT_MILLIS);
+      plain.connect(resolver.resolve(host(node), port(node)), CONNECT_MILLIS);
       plain.setSoTimeout(request.patienceMillis());
       if (node.getScheme().equals("https")) {
         connection = new Connection(plain, encrypted(plain, node));

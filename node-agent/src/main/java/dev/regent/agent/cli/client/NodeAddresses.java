@@ -128,13 +128,14 @@ public final class NodeAddresses {
 
   public static Found configured(String source, Path file, Terminal terminal) {
     return HttpAddresses.read(file)
-        .map(NodeAddresses::open)
+        .map(found -> open(found.nodes(), found.runDirectory()))
         .orElseGet(() -> whole(source, file, terminal));
   }
 
-  private static Found open(List<Endpoint> nodes) {
+  private static Found open(List<Endpoint> nodes, Path run) {
     return new Found.Good(
-        nodes.stream().map(node -> URI.create("http://" + node)).toList(), HttpTransport.open());
+        nodes.stream().map(node -> URI.create("http://" + node)).toList(),
+        HttpTransport.open().onNode(run));
   }
 
   /**
@@ -150,13 +151,16 @@ public final class NodeAddresses {
   }
 
   private static Found nodes(String source, LoadResult.Loaded settings, Terminal terminal) {
+    Path run = Path.of(settings.local().runDirectory());
     if (settings.cluster().security().isEmpty()) {
-      return open(settings.cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList());
+      return open(
+          settings.cluster().nodes().stream().map(NodeSettings::httpEndpoint).toList(), run);
     }
     try {
       Credentials pass = Credentials.find(settings, terminal);
       Map<URI, HttpTransport.Way> ways = pass.ways(settings);
-      return new Found.Good(List.copyOf(ways.keySet()), HttpTransport.secured(ways, pass.token()));
+      return new Found.Good(
+          List.copyOf(ways.keySet()), HttpTransport.secured(ways, pass.token()).onNode(run));
     } catch (IOException nothing) {
       return new Found.Bad(
           "cannot contact the nodes of %s: %s".formatted(source, Failure.describe(nothing)));

@@ -1,5 +1,6 @@
 package dev.regent.agent.daemon.security;
 
+import dev.regent.agent.linux.process.OwnAddress;
 import dev.regent.config.settings.NodeSettings;
 import dev.regent.controller.tls.MemberTls;
 import java.io.IOException;
@@ -21,22 +22,25 @@ public final class LocalHttpProxy {
 
   private final MemberTls tls;
   private final NodeSettings self;
+  private final OwnAddress own;
 
-  private LocalHttpProxy(MemberTls tls, NodeSettings self) {
+  private LocalHttpProxy(MemberTls tls, NodeSettings self, OwnAddress own) {
+    this.own = own;
     this.tls = tls;
     this.self = self;
   }
 
   /** Returns the service that listens on a socket in the run directory. */
   public static RootSocket socket(Path run, MemberTls tls, NodeSettings self) {
-    LocalHttpProxy proxy = new LocalHttpProxy(tls, self);
+    LocalHttpProxy proxy = new LocalHttpProxy(tls, self, new OwnAddress(run));
     return new RootSocket(
         run, "http.sock", caller -> Thread.ofVirtual().start(() -> proxy.passOn(caller)));
   }
 
   private void passOn(SocketChannel caller) {
     try (caller;
-        Socket node = tls.socketsTo(self.id()).createSocket(self.host(), self.httpsPort())) {
+        Socket node = tls.socketsTo(self.id()).createSocket()) {
+      node.connect(own.resolve(self.host(), self.httpsPort()));
       Thread answers = Thread.ofVirtual().start(() -> answer(node, caller));
       Channels.newInputStream(caller).transferTo(node.getOutputStream());
       node.shutdownOutput();

@@ -1,6 +1,7 @@
 package dev.regent.agent.daemon.startup;
 
 import dev.regent.agent.guard.GuardFiles;
+import dev.regent.agent.linux.process.OwnAddress;
 import dev.regent.agent.linux.process.TraversableDirectories;
 import dev.regent.agent.linux.systemd.ServiceUnit;
 import dev.regent.config.load.LoadResult;
@@ -8,6 +9,7 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.controller.journal.PrivateFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -80,6 +82,15 @@ public record NodeDirectories(Path state, Path run, Path log) {
           state,
           run,
           e.getMessage());
+    }
+  }
+
+  /** Records the address of this node's host for the command line; see {@link OwnAddress}. */
+  public void recordAddress(String host) {
+    try {
+      new OwnAddress(run).record(host, InetAddress.getByName(host));
+    } catch (IOException e) {
+      LOG.warn("Cannot record the address of {} in {}: {}", host, run, e.getMessage());
     }
   }
 
