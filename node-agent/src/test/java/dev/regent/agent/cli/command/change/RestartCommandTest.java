@@ -83,7 +83,8 @@ class RestartCommandTest {
   @Test
   void aServerThatDoesNotStartIsReportedWhileTheCommandWaits() {
     String problem =
-        "\"task\":\"restart\",\"problem\":{\"code\":\"died-at-start\",\"message\":\"no server.crt\"},";
+        "\"task\":\"restart\","
+            + "\"problem\":{\"code\":\"died-at-start\",\"message\":\"no server.crt\"},";
     String failing = revised(ON_A, "3.20").replaceFirst("(\"node\":\"b\",)", "$1" + problem);
     node.withOrders(ON_A, failing).onCommand("restart", 202, Bodies.accepted("3.18"));
 
