@@ -26,6 +26,7 @@ public enum WarningCode {
   DAMAGED_PAGES("damaged-pages"),
   DISK_SPACE("disk-space"),
   EXCLUDED("excluded"),
+  FOREIGN_TIMELINE("foreign-timeline"),
   GUARD("guard"),
   HOOK("hook"),
   HOST_NAMES("host-names"),

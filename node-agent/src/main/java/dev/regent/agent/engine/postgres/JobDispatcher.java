@@ -4,6 +4,7 @@ import static dev.regent.agent.engine.postgres.server.JobRunner.done;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.archive.BacklogArchiver;
 import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
 import dev.regent.agent.engine.postgres.auth.ClientAccess;
@@ -22,6 +23,7 @@ import dev.regent.agent.engine.postgres.recovery.WalReceiverStop;
 import dev.regent.agent.engine.postgres.restore.RestoreSwap;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
 import dev.regent.agent.engine.postgres.server.FastShutdown;
+import dev.regent.agent.engine.postgres.server.JobRunner;
 import dev.regent.agent.engine.postgres.server.ProgramVersion;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.settings.SettingsCheck;
@@ -30,13 +32,18 @@ import dev.regent.agent.engine.postgres.standby.Rejoin;
 import dev.regent.agent.engine.postgres.upgrade.MajorUpgrade;
 import dev.regent.agent.engine.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.agent.engine.postgres.witness.WitnessLink;
+import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.NodeTask;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalInt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes each job of a {@link PostgresEngine} to the class for it. One job runs at a time. */
 final class JobDispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(JobDispatcher.class);
+
   /** How long a former primary delays its start: roughly the duration of a promotion. */
   private static final Duration SUCCESSOR_FIRST = Duration.ofMillis(500);
 
@@ -74,6 +81,8 @@ final class JobDispatcher {
     this.unarchived = new UnarchivedWal(server);
     this.backlog = new BacklogArchiver(server, unarchived);
     this.following = new FollowJob(server, backlog, subscriptions, cascading);
+    // An earlier daemon may have died in the middle of joining a primary.
+    new ArchiveGate(server).close();
   }
 
   DataDirectory directory() {
@@ -147,7 +156,7 @@ final class JobDispatcher {
       case Job.Restart _ -> done(this::restart);
       case Job.Reinitialize copy -> {
         backlog.follow(copy.follow().upstream().endpoint());
-        yield done(() -> rejoin().reinitialize(copy));
+        yield join(() -> rejoin().reinitialize(copy));
       }
       case Job.RestoreStep step -> done(() -> restoreStep(step));
       case Job.UpgradeStep step -> done(() -> upgradeStep(step));
@@ -158,7 +167,29 @@ final class JobDispatcher {
 
   private JobResult follow(Job.Follow job) throws JobFailed, IOException {
     hasSuccessor = false;
-    return done(() -> following.run(job, rejoin()));
+    return join(() -> following.run(job, rejoin()));
+  }
+
+  /**
+   * Runs a job that may let the server read the archive. If the job fails or is canceled, that
+   * ends, because a server that waits for the archive may not answer the role change (A3).
+   */
+  private JobResult join(JobRunner.Step step) throws JobFailed, IOException {
+    try {
+      return done(step);
+    } catch (JobFailed | IOException failed) {
+      boolean isCancelled = Thread.interrupted();
+      try {
+        new ArchiveGate(server).close();
+      } catch (IOException notClosed) {
+        LOG.warn("Could not end the server's use of the archive: {}", Failure.describe(notClosed));
+      } finally {
+        if (isCancelled) {
+          Thread.currentThread().interrupt();
+        }
+      }
+      throw failed;
+    }
   }
 
   /**

@@ -54,6 +54,7 @@ final class Titles {
           entry("damaged-pages", "Node %s has damaged pages"),
           entry("disk-space", "Node %s is running out of disk space"),
           entry("excluded", "Node %s reports an excluded node"),
+          entry("foreign-timeline", "Node %s has found a foreign timeline in the WAL archive"),
           entry("guard", "The guard of %s needs attention"),
           entry("heartbeat", "The cluster is serving"),
           entry("hook", "A hook failed on %s"),

@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres.archive;
 
+import dev.regent.agent.engine.postgres.backup.BackgroundPush;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;

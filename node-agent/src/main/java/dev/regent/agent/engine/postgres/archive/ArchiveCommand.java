@@ -23,11 +23,7 @@ record ArchiveCommand(ServerContext server, String command) {
   /** Runs the command as PostgreSQL's user in the data directory, as the archiver would. */
   void run(Path file) throws JobFailed, IOException {
     String name = UnarchivedWal.name(file);
-    // If the path has characters that are special to a shell, %p becomes a path through
-    // /proc/self/fd instead. Quoting is not possible, because the command may or may not have its
-    // own quotes around %p.
-    String path =
-        PLAIN_PATH.matcher(file.toString()).matches() ? file.toString() : "/proc/self/fd/9/" + name;
+    String path = pathOf(file);
     String expanded =
         PLACEHOLDER
             .matcher(command)
@@ -41,5 +37,16 @@ record ArchiveCommand(ServerContext server, String command) {
     List<String> words =
         List.of("/bin/sh", "-c", SCRIPT, "sh", data, String.valueOf(file.getParent()), expanded);
     server.helpers().runBeside(TOOL, words, "", LIMIT);
+  }
+
+  /**
+   * Returns the value of {@code %p} for a command that has the file's directory open as descriptor
+   * 9. That descriptor is used if the path has characters that are special to a shell. Quoting is
+   * not possible, because the command may or may not have its own quotes around {@code %p}.
+   */
+  static String pathOf(Path file) {
+    return PLAIN_PATH.matcher(file.toString()).matches()
+        ? file.toString()
+        : "/proc/self/fd/9/" + file.getFileName();
   }
 }

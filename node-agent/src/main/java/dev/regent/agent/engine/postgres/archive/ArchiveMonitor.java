@@ -6,6 +6,7 @@ import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
 import dev.regent.agent.engine.postgres.wal.SkippedTimelines;
 import dev.regent.agent.linux.process.Libc;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +29,7 @@ public final class ArchiveMonitor {
   private final ServerContext server;
   private final ArchiveStatus status;
   private final SkippedTimelines skipped;
+  private final ForeignTimelines foreign;
   private Optional<Long> lookedAt = Optional.empty();
   private Optional<ArchiverHealth> health = Optional.empty();
 
@@ -35,6 +37,16 @@ public final class ArchiveMonitor {
     this.server = server;
     this.status = new ArchiveStatus(server.layout().wal(), server.files());
     this.skipped = new SkippedTimelines(server.layout(), server.files());
+    this.foreign = new ForeignTimelines(server);
+  }
+
+  /** Returns the highest timeline above this server's own that was found in the archive. */
+  public Optional<TimelineId> archivedTimeline() {
+    return foreign.highest();
+  }
+
+  public void close() {
+    foreign.forget();
   }
 
   public void lookSometimes(SqlSession session, boolean inRecovery) {
@@ -53,6 +65,11 @@ public final class ArchiveMonitor {
       throws JobFailed, IOException {
     List<String> row = session.row(QUERY);
     String mode = row.getFirst();
+    if (mode.equals("off")) {
+      foreign.forget();
+    } else {
+      foreign.searchIfDue(session, inRecovery);
+    }
     boolean isAtWork = mode.equals("always") || (mode.equals("on") && !inRecovery);
     if (!isAtWork) {
       health = Optional.empty();

@@ -5,7 +5,6 @@ import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.PeriodicChecks;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
-import dev.regent.agent.engine.postgres.wal.FlushPosition;
 import dev.regent.agent.engine.postgres.wal.SetAsideWal;
 import dev.regent.agent.engine.postgres.wal.TimelineHistory;
 import dev.regent.protocol.Endpoint;
@@ -94,29 +93,15 @@ public final class BacklogArchiver implements PeriodicChecks.Check, AutoCloseabl
   }
 
   private void collect(SqlSession session) throws JobFailed, IOException {
-    List<String> row =
-        session.row(
-            "SELECT current_setting('archive_mode'), pg_is_in_recovery(),"
-                + " current_setting('restore_command') <> ''"
-                + " AND current_setting('primary_conninfo') = ''");
+    List<String> row = session.row("SELECT current_setting('archive_mode'), pg_is_in_recovery()");
     if (!row.getFirst().equals("on")) {
       // There is nothing to collect. With "off" nothing is archived, and with "always" a standby
       // itself keeps and archives what it receives.
       withoutArchive = Optional.of(session);
-    } else if (row.get(1).equals("f")) {
-      if (server.files().exists(server.layout().archivedNote())) {
-        ArchivePosition position = new ArchivePosition(server);
-        kept.keepReceived(position.unknown(session));
-        position.forget();
-      }
-    } else if (row.getLast().equals("t") && !kept.waiting().isEmpty()) {
-      // A former primary may replay its successor's WAL from the archive before it rejoins. Save
-      // its unarchived files now and not only when it rejoins, because a server in recovery removes
-      // old segments even if they are not archived.
-      try (SqlSession walSender = server.sessions().remote(server.sessions().own())) {
-        kept.keepWaiting(
-            TimelineHistory.read(walSender, FlushPosition.identify(walSender).timeline()));
-      }
+    } else if (row.get(1).equals("f") && server.files().exists(server.layout().archivedNote())) {
+      ArchivePosition position = new ArchivePosition(server);
+      kept.keepReceived(position.unknown(session));
+      position.forget();
     }
   }
 

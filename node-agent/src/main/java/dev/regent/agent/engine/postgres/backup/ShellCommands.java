@@ -1,12 +1,11 @@
 package dev.regent.agent.engine.postgres.backup;
 
-import dev.regent.agent.engine.postgres.archive.BackgroundPush;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Writes the shell commands through which PostgreSQL and SSH run pgBackRest. */
-final class ShellCommands {
+/** Writes the shell commands through which PostgreSQL and SSH reach the WAL archive. */
+public final class ShellCommands {
   /**
    * Shell code that sets {@code $a} if the file may be archived asynchronously. pgBackRest's
    * background process sends every file that is waiting in pg_wal, and no other. A file outside
@@ -55,11 +54,11 @@ final class ShellCommands {
    * Quotes a command for a setting such as {@code archive_command}. PostgreSQL expands {@code %}
    * sequences in it, and then passes it to the shell.
    */
-  static String forSetting(List<String> words) {
+  public static String forSetting(List<String> words) {
     return quoted(words).replace("%", "%%");
   }
 
-  static String quoted(List<String> words) {
+  public static String quoted(List<String> words) {
     return words.stream()
         .map(word -> word.matches("[\\w=/.-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
         .collect(Collectors.joining(" "));

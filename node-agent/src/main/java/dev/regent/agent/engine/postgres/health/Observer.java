@@ -104,6 +104,7 @@ public final class Observer {
   }
 
   public void close() {
+    archiving.close();
     slots.close();
   }
 
@@ -141,7 +142,7 @@ public final class Observer {
         server.copying().now(),
         Optional.empty(),
         server.copying().step().or(() -> replaying),
-        Optional.empty(),
+        archiving.archivedTimeline(),
         Optional.empty());
   }
 

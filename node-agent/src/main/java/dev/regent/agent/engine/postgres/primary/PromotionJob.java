@@ -2,6 +2,7 @@ package dev.regent.agent.engine.postgres.primary;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
 import dev.regent.agent.engine.postgres.recovery.Replay;
@@ -80,6 +81,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     ConfigFiles.Dynamic wanted =
         config.dynamic().followingNothing().withSync(ConfigFiles.standbyNames(job.initial()));
     config.writeDynamic(wanted);
+    new ArchiveGate(server).close();
     config.writeHba(false);
     sync.promotingUnder(job.initial());
     if (config.needsReload()) {
@@ -91,7 +93,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
     if (server.guard().promote(job.token()) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to promote: " + reason);
     }
-    // The archive may supply more WAL to replay, so wait for as long as there is progress.
+    // Local WAL may be left to replay, so wait for as long as there is progress.
     Replay replay = new Replay(server);
     if (!server.waits().whileAdvancing(() -> !server.isInRecovery(), replay::done, PROMOTING)) {
       throw JobFailed.retry(

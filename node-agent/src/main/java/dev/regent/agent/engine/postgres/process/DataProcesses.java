@@ -2,6 +2,7 @@ package dev.regent.agent.engine.postgres.process;
 
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.linux.files.Account;
+import dev.regent.agent.linux.process.Libc;
 import dev.regent.agent.linux.process.ProcessStat;
 import dev.regent.agent.linux.process.ProcessUsage;
 import dev.regent.agent.linux.process.Processes;
@@ -153,6 +154,20 @@ public record DataProcesses(Layout layout) {
   /** Returns the startup process and the programs that it runs. */
   public List<Long> recovering() {
     return startupProcesses().flatMap(pid -> WorkWatch.withDescendants(pid).stream()).toList();
+  }
+
+  /**
+   * Kills the programs that a {@code restore_command} is running, without waiting for them. The
+   * shell that the startup process has started for the command is spared.
+   */
+  public void killRestoring() {
+    List<Long> startup = startupProcesses().toList();
+    startup.stream()
+        .flatMap(pid -> WorkWatch.withDescendants(pid).stream().skip(1))
+        .flatMap(pid -> ProcessStat.read(pid).stream())
+        .filter(process -> !startup.contains(process.parent()))
+        .toList()
+        .forEach(process -> signal(process.pid(), Libc.SIGKILL));
   }
 
   private Stream<Long> startupProcesses() {

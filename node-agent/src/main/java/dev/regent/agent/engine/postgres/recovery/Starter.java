@@ -1,6 +1,8 @@
 package dev.regent.agent.engine.postgres.recovery;
 
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.agent.engine.postgres.commits.CommitLibrary;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.job.Waits;
@@ -116,6 +118,10 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     server.sessions().dropWorking();
     directory.putStandbySignal(server.layout().data());
     new SkippedTimelines(server.layout(), server.files()).removeUnused();
+    ArchiveGate archive = new ArchiveGate(server);
+    if (upstream.isEmpty()) {
+      archive.prepareStartAlone();
+    }
     ConfigFiles.Dynamic dynamic = server.config().following(upstream);
     CommitLibrary library = new CommitLibrary(server);
     library.reset();
@@ -127,6 +133,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     Map<String, String> overrides = new LinkedHashMap<>(new RecoveryMinimums(server).raised());
     overrides.putAll(library.prepare(major));
     overrides.putAll(new VolatileDirectories(server).create());
+    overrides.put(RestoreCommand.SETTING, archive.setting());
     server.files().keepFromOthers(server.settings().logFile());
     if (server.guard().start(command(overrides)) instanceof Guard.Answer.Refused(String reason)) {
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to start: " + reason);

@@ -1,6 +1,7 @@
 package dev.regent.agent.engine.postgres.recovery;
 
 import dev.regent.agent.engine.Job;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.server.ConfigFiles;
@@ -16,8 +17,8 @@ import java.util.List;
 
 /**
  * Stops the receipt of WAL durably (S2). Afterwards primary_conninfo is empty on disk, no WAL
- * receiver is running, and none can start. The marker file that records this promise, the cut, is
- * written last, so that its presence proves all of this.
+ * receiver is running, none can start, and the archive supplies nothing (A3). The marker file that
+ * records this promise, the cut, is written last, so that its presence proves all of this.
  */
 public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   private static final Duration STEP = Duration.ofMillis(2);
@@ -47,6 +48,7 @@ public record WalReceiverStop(ServerContext server, DataDirectory directory) {
   public void stop() throws JobFailed, IOException {
     ConfigFiles config = server.config();
     config.writeDynamic(config.dynamic().followingNothing());
+    new ArchiveGate(server).close();
     if (server.processes().postmaster().isEmpty()) {
       // The server is not running, so it receives no WAL. Starter.startAlone sets no upstream
       // either.

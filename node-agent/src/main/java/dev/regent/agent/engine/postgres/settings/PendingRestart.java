@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres.settings;
 
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.agent.engine.postgres.commits.CommitLibrary;
 import dev.regent.agent.engine.postgres.commits.CommitLibraryCheck;
 import dev.regent.agent.engine.postgres.job.JobFailed;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Warns about changed settings that take effect only after a restart. */
 public record PendingRestart(ServerContext server) implements PeriodicChecks.Check {
@@ -22,6 +22,15 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
           + " WHERE f.name = s.name ORDER BY f.seqno DESC LIMIT 1), boot_val)"
           + " FROM pg_settings s WHERE pending_restart ORDER BY name";
 
+  /**
+   * Tests for a standby that uses the archive without Regent's control (A3), because an earlier
+   * release or another program started it.
+   */
+  private static final String READS_ARCHIVE_FREELY =
+      "SELECT CASE WHEN pg_is_in_recovery() AND current_setting('restore_command') <> '' THEN"
+          + " (SELECT source <> 'command line' FROM pg_settings WHERE name = 'restore_command')"
+          + " ELSE false END";
+
   @Override
   public void run(SqlSession session) throws JobFailed, IOException {
     List<List<String>> changed = new ArrayList<>(session.rows(CHANGED));
@@ -29,15 +38,21 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
       changed.removeIf(row -> row.getFirst().equals(CommitLibrary.PRELOAD));
       new CommitLibraryCheck(server).pendingLibraries(session).ifPresent(changed::add);
     }
+    // Up to version 13, PostgreSQL takes the override on the command line for a pending change.
+    changed.removeIf(row -> row.getFirst().equals(RestoreCommand.SETTING));
     changed.addAll(DelayedReplay.notInForce(server, session));
+    List<String> texts = new ArrayList<>(changed.stream().map(PendingRestart::text).toList());
+    if (session.isTrue(READS_ARCHIVE_FREELY)) {
+      texts.add("restore_command comes under Regent's control, which a safe failover needs,");
+    }
     server
         .warnings()
         .set(
             WarningCode.PENDING_RESTART,
-            changed.isEmpty()
+            texts.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                    changed.stream().map(PendingRestart::text).collect(Collectors.joining(", "))
+                    String.join(", ", texts)
                         + " at its next start; to apply that without losing a write, run regent"
                         + " restart --pending once the cluster is redundant"));
   }

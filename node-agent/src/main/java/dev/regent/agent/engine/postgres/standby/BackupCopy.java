@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres.standby;
 
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.process.Tool;
@@ -80,12 +81,9 @@ record BackupCopy(ServerContext server) {
     server.warnings().set(WarningCode.COPY_PROGRAM, Optional.of(text + ": " + why));
   }
 
-  /**
-   * Removes the program's {@code restore_command} once the standby streams. A promotion would wait
-   * for that command, and stopping the WAL receiver for a failover would not stop it from fetching
-   * WAL (S2).
-   */
+  /** Removes the program's {@code restore_command} once the standby streams. */
   void finish() throws JobFailed, IOException {
+    new ArchiveGate(server).close();
     server.sql().run("ALTER SYSTEM RESET restore_command");
     server.reloadProven();
     server.files().delete(Layout.restoredMarker(server.layout().data()));

@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres.standby;
 
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.server.ControlFile;
 import dev.regent.agent.engine.postgres.server.ServerContext;
@@ -39,16 +40,18 @@ record RecoveryWalCheck(ServerContext server) {
 
   /**
    * Returns the position from which neither this node nor the primary has the WAL that recovery
-   * needs. Returns empty if there is no such gap, or if a restore_command may supply the WAL.
+   * needs. Returns empty if there is no such gap, or if the server may now read it from the
+   * archive.
    */
   Optional<Lsn> gap(UpstreamServer upstream) throws JobFailed, IOException {
+    new ArchiveGate(server).close();
     WalSupply supply = WalSupply.of(server, upstream);
     Lsn beginning = beginning();
     Lsn missing = supply.firstMissing(beginning);
     // The beginning is read again, because a running server may just have removed the segment at a
     // restartpoint.
     return supply.ensureFrom(missing)
-            || !server.startValue("restore_command").isEmpty()
+            || supply.useArchive(missing)
             || !beginning().equals(beginning)
         ? Optional.empty()
         : Optional.of(missing);
@@ -56,14 +59,12 @@ record RecoveryWalCheck(ServerContext server) {
 
   /**
    * Returns whether the first segment that recovery needs is missing from pg_wal. It returns false
-   * without checking if the server is running, if backup_label exists, or if this node's own
-   * configuration sets restore_command. A restore_command that is set elsewhere is not considered.
+   * without checking if the server is running, or if backup_label exists.
    */
   boolean lacksBeginning() throws JobFailed, IOException {
     boolean needed =
         server.processes().postmaster().isEmpty()
-            && server.files().notExists(server.layout().data().resolve("backup_label"))
-            && !server.settings().extraSettings().containsKey("restore_command");
+            && server.files().notExists(server.layout().data().resolve("backup_label"));
     String first = needed ? ControlFile.read(server).fields().getOrDefault(FIRST, "") : "";
     return !first.isEmpty() && !isHere(first);
   }

@@ -2,6 +2,7 @@ package dev.regent.agent.engine.postgres.standby;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.Job.Upstream;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
 import dev.regent.agent.engine.postgres.archive.UnarchivedWal;
 import dev.regent.agent.engine.postgres.backup.DeltaRestore;
 import dev.regent.agent.engine.postgres.job.JobFailed;
@@ -192,6 +193,7 @@ public record Rejoin(
     WalPosition end = server.end();
     TimelineHistory history = upstream.history();
     Lsn theirs = upstream.flushed();
+    WalSupply supply = new WalSupply(server, upstream, history, theirs);
     if (!history.contains(end)) {
       lostWal.requireNoLoss(job, end);
       requirePermission(job, ProblemCode.DIVERGED, divergedText(job, end, history));
@@ -199,11 +201,12 @@ public record Rejoin(
     } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {
       requirePermission(job, ProblemCode.AHEAD, end + " here is ahead of " + theirs + " there");
       rebuild(job, upstream, copy);
-    } else if (!new WalSupply(server, upstream, history, theirs).ensureFrom(end.lsn())) {
+    } else if (!supply.ensureFrom(end.lsn()) && !supply.catchUpFromArchive(end.lsn())) {
       requirePermission(
           job, ProblemCode.WAL_GONE, job.upstream().node() + " has no WAL from " + end);
       repairOrRebuild(job, upstream, copy);
-    } else if (Versions.reloadsUpstream(server.layout())) {
+    } else if (Versions.reloadsUpstream(server.layout())
+        && server.processes().postmaster().isPresent()) {
       streaming().attach(job, upstream);
     } else {
       streaming().start(job, upstream);
@@ -285,6 +288,10 @@ public record Rejoin(
       throws JobFailed, IOException {
     boolean isBackup = copy.isUnprovenBackup();
     BackupCopy backup = new BackupCopy(server);
+    new ArchiveGate(server).close();
+    if (isBackup) {
+      var _ = WalSupply.of(server, upstream).useArchive(new RecoveryWalCheck(server).beginning());
+    }
     try {
       streaming().start(job, upstream);
     } catch (JobFailed failed) {

@@ -1,5 +1,7 @@
 package dev.regent.agent.engine.postgres.standby;
 
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
+import dev.regent.agent.engine.postgres.archive.ArchiveSupply;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.wal.ArchiveStatus;
@@ -65,6 +67,38 @@ record WalSupply(
       }
     }
     return true;
+  }
+
+  /**
+   * Lets a server that is not consistent yet read the WAL from this position on from the archive,
+   * and returns whether the archive may have it.
+   */
+  boolean useArchive(Lsn from) throws JobFailed, IOException {
+    boolean isOpen = archive().open(from);
+    if (isOpen) {
+      prepareForArchive();
+    }
+    return isOpen;
+  }
+
+  /**
+   * Lets a running standby read the WAL from this position on from the archive, and returns whether
+   * the archive has it. The standby may be stopped afterwards.
+   */
+  boolean catchUpFromArchive(Lsn from) throws JobFailed, IOException {
+    return archive().delivers(from) && useArchive(from);
+  }
+
+  private ArchiveSupply archive() {
+    return new ArchiveSupply(server, upstream.session(), history);
+  }
+
+  /** Fetches the history files from the primary, because the archive never supplies one (A3). */
+  private void prepareForArchive() throws JobFailed, IOException {
+    if (new ArchiveGate(server).needsRestart()) {
+      var _ = new PatientShutdown(server).stopOrKill();
+    }
+    fetchHistories(history.timeline());
   }
 
   /** Returns the start of the first segment, from this position on, that pg_wal lacks here. */
@@ -176,6 +210,8 @@ record WalSupply(
     ArchiveStatus status = new ArchiveStatus(server.layout().wal(), server.files());
     String name = String.valueOf(file.getFileName());
     if (!status.isDone(name)) {
+      // A restored backup can lack this directory until PostgreSQL has started.
+      server.files().makeDirectory(status.directory());
       status.settle(name);
     }
   }

@@ -7,6 +7,8 @@ import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.TestVolumes;
 import dev.regent.agent.engine.postgres.VolumeLayouts;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.message.Remedy;
 import java.io.IOException;
@@ -194,7 +196,8 @@ class BackupRepairTest {
   private void assertFollows() throws Exception {
     assertThat(b.observe().directoryIntact()).isTrue();
     assertThat(b.query("SELECT sum(n) FROM cold")).isEqualTo("6");
-    assertThat(b.query("SHOW restore_command")).isEmpty();
+    assertThat(b.query(RestoreCommand.CONFIGURED)).isEmpty();
+    assertThat(new ArchiveGate(b.engine.server()).setting()).as("the gate is closed").isEmpty();
   }
 
   private String failure(Remedy remedy) {

@@ -6,6 +6,8 @@ import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.JobResult;
 import dev.regent.agent.engine.postgres.TestNode;
 import dev.regent.agent.engine.postgres.VolumeLayouts;
+import dev.regent.agent.engine.postgres.archive.ArchiveGate;
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.agent.linux.files.TestFiles;
 import dev.regent.protocol.backup.BackupType;
 import dev.regent.protocol.message.Remedy;
@@ -101,7 +103,8 @@ class FasterFromBackupsTest {
   private void assertFollows() throws Exception {
     assertThat(b.observe().directoryIntact()).isTrue();
     assertThat(b.query("SELECT sum(n) + (SELECT count(*) FROM big) FROM cold")).isEqualTo("400003");
-    assertThat(b.query("SHOW restore_command")).isEmpty();
+    assertThat(b.query(RestoreCommand.CONFIGURED)).isEmpty();
+    assertThat(new ArchiveGate(b.engine.server()).setting()).as("the gate is closed").isEmpty();
   }
 
   private Path bundles() throws IOException {

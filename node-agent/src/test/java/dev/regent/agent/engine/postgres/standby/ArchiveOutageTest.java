@@ -115,7 +115,7 @@ class ArchiveOutageTest {
   }
 
   @Test
-  void onAFormerPrimaryThatFollowsThroughItsRestoreCommand() throws Exception {
+  void onAFormerPrimaryThatHasARestoreCommand() throws Exception {
     String only = segmentThatOnlyThePrimaryHas();
     set(a, "restore_command = 'cp %s/%%f %%p'".formatted(archive));
     a.must(new Job.StopForSwitchover(b.id, TestNode.LIMIT, false), JobResult.Stopped.class);
@@ -125,7 +125,8 @@ class ArchiveOutageTest {
     addRow(b);
     a.must(new Job.Start());
 
-    await("a kept segment", () -> Files.exists(kept(a).resolve(only)));
+    write(a, "CHECKPOINT");
+    assertThat(wal(a).resolve(only)).exists();
     a.follow(b, Remedy.NONE);
     assertEveryRowIsRestored(b);
   }

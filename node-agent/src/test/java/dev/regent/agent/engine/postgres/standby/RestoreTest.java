@@ -129,6 +129,12 @@ class RestoreTest {
 
   /** Restores the backup, and returns its recovery state and its rows. */
   static String restored(TestNode node, Path backup, Path archive) throws Exception {
+    return whileRestored(node, backup, archive, () -> {});
+  }
+
+  /** Like {@link #restored}, and does more work before the restored server stops. */
+  static String whileRestored(TestNode node, Path backup, Path archive, Runnable work)
+      throws Exception {
     Files.createFile(backup.resolve("recovery.signal"));
     Files.write(
         backup.resolve("postgresql.conf"),
@@ -151,13 +157,14 @@ class RestoreTest {
             return seen[0].startsWith("f");
           },
           "the end of the recovery, see " + log);
+      work.run();
       return seen[0];
     } finally {
       run(node, "pg_ctl", "-D", backup.toString(), "-m", "immediate", "stop");
     }
   }
 
-  private static String ask(TestNode node, Path backup, String sql) {
+  static String ask(TestNode node, Path backup, String sql) {
     try {
       return run(node, "psql", "-XAt", "-h", backup.toString(), "-U", "postgres", "-c", sql)
           .strip();

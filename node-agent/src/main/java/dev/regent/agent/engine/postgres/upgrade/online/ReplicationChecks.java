@@ -1,5 +1,6 @@
 package dev.regent.agent.engine.postgres.upgrade.online;
 
+import dev.regent.agent.engine.postgres.archive.RestoreCommand;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.layout.Versions;
@@ -82,7 +83,7 @@ public record ReplicationChecks(ServerContext server) {
    * names, so recovery could fetch the wrong version's file.
    */
   Optional<String> restoreCommand() throws JobFailed {
-    return databases().column("SHOW restore_command").stream()
+    return databases().column(RestoreCommand.CONFIGURED).stream()
         .filter(command -> !command.isEmpty())
         .findFirst()
         .map(_ ->

@@ -1,4 +1,4 @@
-package dev.regent.agent.engine.postgres.archive;
+package dev.regent.agent.engine.postgres.backup;
 
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.linux.process.Killer;
@@ -15,12 +15,12 @@ public record BackgroundPush(Layout layout) {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /** Returns the prefix of the command-line option by which these processes are recognized. */
-  public String spoolOption() {
+  String spoolOption() {
     return "--spool-path=" + spool() + "/";
   }
 
   /** Returns whether the current backup repository has asynchronous archiving turned on. */
-  boolean isEnabled() throws IOException {
+  public boolean isEnabled() throws IOException {
     return layout
         .files()
         .read(layout.repository())
@@ -33,7 +33,7 @@ public record BackgroundPush(Layout layout) {
    * Kills the processes, so that they archive neither WAL that a failover has left out of the new
    * primary's history, nor a file that a rewind overwrites (D3).
    */
-  void stop() throws IOException {
+  public void stop() throws IOException {
     if (layout.files().exists(spool())) {
       Killer.Outcome outcome = layout.files().account().killAllWith(spoolOption(), LIMIT);
       if (!outcome.isGone()) {
