@@ -78,6 +78,7 @@ public enum WarningCode {
   SUBSCRIBER_AHEAD("subscriber-ahead"),
   SUBSCRIPTION_GAP("subscription-gap"),
   UNARCHIVED_WAL("unarchived-wal"),
+  UNARCHIVED_WAL_DROPPED("unarchived-wal-dropped"),
   UNLINKED("unlinked"),
   TRUST("trust"),
   UNSIGNED_ORDERS("unsigned-orders"),

@@ -111,6 +111,7 @@ final class Titles {
           entry("test", "This is a test from %s"),
           entry("trust", "The keys or secrets of %s need attention"),
           entry("unarchived-wal", "Node %s holds WAL that may not be archived"),
+          entry("unarchived-wal-dropped", "Standby %s lacks WAL that is not archived yet"),
           entry("unsigned-orders", "Node %s refuses unsigned orders"),
           entry("unsigned-settings", "Node %s refuses unsigned settings"),
           entry("upgrade-copy", "The upgrade's copy on %s is not following"),

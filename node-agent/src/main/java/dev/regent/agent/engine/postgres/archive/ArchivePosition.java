@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * How far the primary has archived its WAL, as a standby last saw it.
@@ -31,22 +32,43 @@ public record ArchivePosition(ServerContext server) {
    * ignored, because they may be archived in any order.
    */
   private static final String QUERY =
-      "SELECT coalesce(max(last_archived_wal), '') FROM pg_stat_archiver"
+      "SELECT coalesce(max(last_archived_wal), ''), current_setting('archive_mode')"
+          + " FROM pg_stat_archiver"
           + " WHERE left(last_archived_wal, 8) = left(pg_walfile_name(pg_current_wal_lsn()), 8)";
 
   /** Records the position on a standby, using a session to its primary. */
   public void note(SqlSession primary) throws JobFailed, IOException {
-    String last = primary.value(QUERY);
-    if (WalFiles.isSegment(last)) {
+    List<String> row = primary.row(QUERY);
+    String last = row.getFirst();
+    boolean isNoted = server.files().exists(server.layout().archivedNote());
+    if (row.getLast().equals("off")) {
+      if (isNoted) {
+        forget();
+      }
+    } else if (WalFiles.isSegment(last)) {
       server.files().replaceIfDifferent(server.layout().archivedNote(), last + "\n");
-    } else if (!server.files().exists(server.layout().archivedNote())) {
+    } else if (!isNoted || last.endsWith(".backup")) {
       noteBeforeOldestWaiting(primary);
     }
   }
 
   /**
+   * Returns the start of the first segment that this standby would have to archive after a
+   * promotion. With {@code archive_mode = always}, PostgreSQL keeps track of that itself.
+   */
+  public Optional<Lsn> firstUnarchived(SqlSession own) throws JobFailed, IOException {
+    String last = server.files().read(server.layout().archivedNote()).orElse("").strip();
+    if (!WalFiles.isSegment(last) || !own.constant("SHOW archive_mode").equals("on")) {
+      return Optional.empty();
+    }
+    long segmentBytes = FlushPosition.segmentBytes(own);
+    return Optional.of(new Lsn(WalFiles.startOf(last, segmentBytes).value() + segmentBytes));
+  }
+
+  /**
    * Records the position just before the primary's oldest unarchived segment. This covers a primary
    * that has archived nothing on its timeline yet, whose successor must still archive the backlog.
+   * It also covers one whose last archived file is the history file of a base backup.
    */
   private void noteBeforeOldestWaiting(SqlSession primary) throws JobFailed, IOException {
     for (List<String> row :

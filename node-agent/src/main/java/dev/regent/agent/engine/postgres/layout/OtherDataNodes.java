@@ -58,6 +58,11 @@ public final class OtherDataNodes {
     return now().stream().filter(peer -> primary.equals(Optional.of(peer.node()))).findFirst();
   }
 
+  /** Returns whether this standby's primary is not one of the data nodes. */
+  public boolean followsOtherSite() {
+    return primary.isPresent() && primary().isEmpty();
+  }
+
   public void follow(NodeId node) {
     primary = Optional.of(node);
   }

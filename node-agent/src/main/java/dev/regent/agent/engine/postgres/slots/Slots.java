@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A standby periodically advances its slots to its own replay position, so that they retain WAL
  * for a failover, but not forever. On a primary, the WAL senders advance them. A slot that has lost
- * its WAL is recreated, and its peer may then have to be reinitialized.
+ * its WAL is recreated, and its peer may then have to be reinitialized. A standby's slots also keep
+ * the WAL that the primary has not archived ({@link ArchiveHold}).
  */
 public final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
@@ -34,11 +35,14 @@ public final class Slots {
 
   private final ServerContext server;
   private final SlotFailover following;
+  private final ArchiveHold hold;
+  private Optional<Lsn> unarchived = Optional.empty();
   private Optional<Long> maintainedAt = Optional.empty();
 
   public Slots(ServerContext server) {
     this.server = server;
     this.following = new SlotFailover(server);
+    this.hold = new ArchiveHold(server);
   }
 
   public void maintainSometimes(SqlSession session, boolean inRecovery) {
@@ -47,6 +51,9 @@ public final class Slots {
       return;
     }
     maintainedAt = Optional.of(server.waits().now());
+    server
+        .checks()
+        .run("the WAL that the archive needs", () -> unarchived = hold.limit(session, inRecovery));
     for (Peer peer : server.peers().now()) {
       String slot = PostgresSettings.slotOf(peer.node());
       server
@@ -58,8 +65,7 @@ public final class Slots {
     }
   }
 
-  private static void maintain(SqlSession session, String slot, boolean inRecovery)
-      throws JobFailed {
+  private void maintain(SqlSession session, String slot, boolean inRecovery) throws JobFailed {
     if (inRecovery) {
       dropIfHoldingVacuum(session, slot);
     }
@@ -142,11 +148,14 @@ public final class Slots {
         reached);
   }
 
-  private static void advance(SqlSession session, String slot) throws JobFailed {
+  private void advance(SqlSession session, String slot) throws JobFailed {
+    Sql replayed = Sql.of("pg_last_wal_replay_lsn()");
+    Sql target = unarchived.map(limit -> Sql.of("least(?, ?)", replayed, limit)).orElse(replayed);
     session.run(
-        "SELECT pg_replication_slot_advance(slot_name, pg_last_wal_replay_lsn())"
-            + " FROM pg_replication_slots WHERE slot_name = ?"
-            + " AND NOT active AND restart_lsn < pg_last_wal_replay_lsn()",
-        slot);
+        "SELECT pg_replication_slot_advance(slot_name, ?) FROM pg_replication_slots"
+            + " WHERE slot_name = ? AND NOT active AND restart_lsn < ?",
+        target,
+        slot,
+        target);
   }
 }

@@ -149,6 +149,36 @@ class ArchiveOutageTest {
   }
 
   @Test
+  void onAStandbyThroughRestartpointsIfThePrimarysDiskIsLost() throws Exception {
+    String first = addRow(a);
+    for (int round = 0; round < 2; round++) {
+      addRow(a);
+      write(a, "CHECKPOINT");
+      awaitReplay(b, a);
+      // A new engine maintains the slots at its first probe.
+      b.restartEngine();
+      b.observe();
+      write(b, "CHECKPOINT");
+    }
+    assertThat(wal(b).resolve(first)).exists();
+
+    a.guard.kill(false);
+    b.cut();
+    lead(b, 3);
+    assertEveryRowIsRestored(b);
+  }
+
+  @Test
+  void aStandbyThatGivesItUpSaysSoUntilItIsArchived() throws Exception {
+    segmentThatOnlyThePrimaryHas();
+    awaitWarning(b, "code=unarchived-wal-dropped");
+
+    endOutage();
+    a.query("SELECT pg_reload_conf()");
+    await("the end of the warning", () -> !warnings(b).contains("unarchived-wal-dropped"));
+  }
+
+  @Test
   void withTheHistoryFilesOfSeveralSwitchoversAndRecyclingForcedOn() throws Exception {
     set(a, "wal_recycle = on");
     String only = segmentThatOnlyThePrimaryHas();
@@ -215,7 +245,9 @@ class ArchiveOutageTest {
 
   private String segmentThatOnlyThePrimaryHas() throws Exception {
     String segment = addRow(a);
+    b.engine.server().needsRoom().set(true);
     awaitRemoval(segment, b, a);
+    b.engine.server().needsRoom().set(false);
     return segment;
   }
 
