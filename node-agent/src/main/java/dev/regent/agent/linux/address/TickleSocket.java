@@ -52,12 +52,25 @@ public final class TickleSocket implements AutoCloseable {
     return new TickleSocket(socket, own, sequence);
   }
 
-  /** Returns false if the packet was refused, as when there is no route to the client. */
+  /**
+   * Sends two ACKs, and returns false if they were refused, as when there is no route to the
+   * client. Connection tracking, as NAT uses it, passes an ACK only if its acknowledgment number
+   * lies in the past. That is true for one of two numbers that are 2^31 apart.
+   */
   public boolean send(byte[] client, int clientPort, int serverPort) {
+    return send(client, clientPort, serverPort, 0)
+        && send(client, clientPort, serverPort, Integer.MIN_VALUE);
+  }
+
+  private boolean send(byte[] client, int clientPort, int serverPort, int acknowledged) {
     // The checksum also covers the two addresses.
     int tcp = 2 * own.length;
     ByteBuffer packet = ByteBuffer.allocate(tcp + TCP_BYTES).put(own).put(client);
-    packet.putShort((short) serverPort).putShort((short) clientPort).putInt(sequence).putInt(0);
+    packet
+        .putShort((short) serverPort)
+        .putShort((short) clientPort)
+        .putInt(sequence)
+        .putInt(acknowledged);
     packet.putShort(ACK_WITHOUT_OPTIONS).putShort(WINDOW);
     packet.putShort(
         tcp + CHECKSUM, InternetChecksum.of(packet, 0, packet.limit(), TCP + TCP_BYTES));

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends one bare TCP ACK to each client of an address's previous holder. The client's answer makes
+ * Sends bare TCP ACKs to each client of an address's previous holder. The client's answer makes
  * this machine's kernel reset the connection, so the client reconnects at once; see {@link
  * TickleSocket}.
  */
@@ -19,7 +19,7 @@ final class TickleRound {
    * cannot be resolved stay in their socket's buffer for seconds, so with a single socket they
    * would block the packets for all other clients.
    */
-  private static final int BATCH = 64;
+  private static final int BATCH = 32;
 
   /**
    * The pause between batches. It keeps the burst from overflowing the queues of switches, and the
@@ -30,7 +30,7 @@ final class TickleRound {
   private TickleRound() {}
 
   /**
-   * Returns how many packets the kernel refused to send.
+   * Returns for how many connections the kernel refused to send.
    *
    * @throws IOException if the address has left this machine
    */

@@ -156,13 +156,33 @@ class ClientTrackerTest {
       Await.until(
           LIMIT,
           "both sequence numbers were tried",
-          () -> network.counter(NEAR, "InSegs") >= before + 2);
+          () -> network.counter(NEAR, "InSegs") >= before + 4);
 
       second.write(ByteBuffer.wrap(new byte[] {42}));
       try (var accepted = server.accept()) {
         assertThat(accepted.getInputStream().read()).isEqualTo(42);
       }
     }
+  }
+
+  /** Each connection has its own sequence numbers, and so accepts only some ACK numbers. */
+  @Test
+  void connectionsEndAlsoBehindNat() throws Exception {
+    network.run(
+        Host.ROUTER,
+        """
+        nft add table ip nat
+        nft add chain ip nat out '{ type nat hook postrouting priority 100; }'
+        nft add rule ip nat out oifname near masquerade
+        """);
+    serve(IPV4);
+    List<SocketChannel> clients = connect(FAR, 40);
+    publish(40);
+    network.unplug(OLD);
+
+    takeOver();
+
+    awaitReset(clients);
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.Optional;
  * <p>If the previous holder has failed, nothing has closed its connections, and a client that is
  * waiting for a reply would wait until its own timeout. The client's kernel answers the ACK, and
  * the new holder's kernel, which does not know the connection, replies with a reset. The client can
- * then reconnect at once. The ACKs are sent in several rounds, each of which is one ACK for every
+ * then reconnect at once. The ACKs are sent in several rounds, each of which covers every
  * connection.
  *
  * @param round how many rounds have been sent
