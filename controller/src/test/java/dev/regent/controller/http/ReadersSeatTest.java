@@ -9,6 +9,7 @@ import dev.regent.controller.voter.VoterState;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,12 @@ class ReadersSeatTest {
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty()))))
+        .hasValue(Samples.A);
+  }
+
+  @Test
+  void aStandbyWithoutALinkLeavesTheReadersAddressToThePrimary() {
+    assertThat(seat(with(Reports.standby().withWarning(WarningCode.VIP.text(), "eth1 is down"))))
         .hasValue(Samples.A);
   }
 

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A secured cluster with virtual addresses, on hosts of its own. */
@@ -29,13 +30,28 @@ record AddressCluster(LabHosts hosts, LocalCluster cluster) {
 
   static <T> T with(Path directory, ClusterPlan.Vip vip, Function<AddressCluster, T> work)
       throws IOException {
+    return with(directory, vip, _ -> {}, work);
+  }
+
+  /** Changes the hosts' networks with {@code wiring} before the cluster starts. */
+  static <T> T with(
+      Path directory,
+      ClusterPlan.Vip vip,
+      Consumer<LabHosts> wiring,
+      Function<AddressCluster, T> work)
+      throws IOException {
     try {
       LabHosts.check();
     } catch (CannotStart missing) {
       abort(String.valueOf(missing.getMessage()));
     }
     LabSetup setup = new LabSetup("moved", directory.resolve("lab"), System.out::println);
-    return LabHosts.with(setup, hosts -> work.apply(start(hosts, vip)));
+    return LabHosts.with(
+        setup,
+        hosts -> {
+          wiring.accept(hosts);
+          return work.apply(start(hosts, vip));
+        });
   }
 
   private static AddressCluster start(LabHosts hosts, ClusterPlan.Vip vip) {

@@ -9,6 +9,7 @@ import dev.regent.simulation.demo.ArchivedClasses;
 import dev.regent.simulation.harness.cluster.ClusterPlan;
 import dev.regent.simulation.harness.control.ClusterStatus;
 import dev.regent.simulation.harness.control.CommandAnswer;
+import dev.regent.simulation.harness.hosts.LabHosts;
 import dev.regent.simulation.harness.os.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,6 +86,52 @@ class MovedAddressTest {
 
           return assertThat(sessions).allSatisfy(MovedAddressTest::isReset);
         });
+  }
+
+  @Test
+  void addressesLeaveANodeWhoseLinkToTheClientsIsDown() throws IOException {
+    var vip = new ClusterPlan.Vip(List.of("203.0.113.100/24"), "eth1", List.of());
+    AddressCluster.with(
+        directory,
+        vip,
+        MovedAddressTest::addClientNetwork,
+        lab -> {
+          command(lab, "enable-pooler", Map.of("address", "203.0.113.101/24"));
+          NodeId first = lab.primary();
+          NodeId other = dataNode(lab, node -> !node.equals(first));
+          awaitOnlyOn(lab, first, "203.0.113.101/");
+
+          lab.hosts().run(first, List.of("ip", "link", "set", "cable", "down"), "");
+
+          awaitOnlyOn(lab, other, "203.0.113.101/");
+          return lab;
+        });
+  }
+
+  /** Gives each data node a device eth1, whose link is down while its peer "cable" is down. */
+  private static void addClientNetwork(LabHosts hosts) {
+    for (NodeId node : hosts.dataNodes()) {
+      String commands =
+          """
+          link add eth1 up type veth peer name cable
+          link set cable up
+          address add 203.0.113.%d/24 dev eth1
+          """
+              .formatted(hosts.dataNodes().indexOf(node) + 1);
+      hosts.run(node, List.of("ip", "-batch", "-"), commands);
+    }
+  }
+
+  private static void awaitOnlyOn(AddressCluster lab, NodeId holder, String address) {
+    Await.until(
+        LIMIT,
+        holder + " has " + address,
+        () ->
+            lab.hosts().dataNodes().stream()
+                .filter(
+                    node -> lab.hosts().run(node, List.of("ip", "address"), "").contains(address))
+                .toList()
+                .equals(List.of(holder)));
   }
 
   /** A command is refused while the previous one is still under way. */

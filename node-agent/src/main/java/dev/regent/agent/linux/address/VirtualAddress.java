@@ -82,6 +82,15 @@ public final class VirtualAddress {
     }
   }
 
+  /** Returns whether the device exists, is up, and has a carrier. */
+  public boolean hasLink() {
+    try {
+      return card().isUp();
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
   /**
    * Adds the address or changes its lifetime, and announces it to the neighbors.
    *

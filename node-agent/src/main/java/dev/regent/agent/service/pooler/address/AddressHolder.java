@@ -38,7 +38,9 @@ final class AddressHolder {
   private Optional<LocalAddress> local = Optional.empty();
   private Optional<String> obstacle = Optional.empty();
   private Optional<String> objection = Optional.empty();
+  private Optional<String> linkProblem = Optional.empty();
   private AddressChoice choice;
+  private MonotonicTime linkAt;
   private MonotonicTime checkAt;
   private MonotonicTime renewAt;
   private MonotonicTime lastHeld;
@@ -64,6 +66,7 @@ final class AddressHolder {
     this.text = text;
     this.node = node;
     this.choice = AddressChoice.start(false, now);
+    this.linkAt = now;
     this.checkAt = now;
     this.renewAt = now;
     this.lastHeld = now;
@@ -80,7 +83,7 @@ final class AddressHolder {
   }
 
   boolean canHold() {
-    return obstacle.isEmpty();
+    return obstacle.isEmpty() && linkProblem.isEmpty();
   }
 
   /**
@@ -96,6 +99,10 @@ final class AddressHolder {
       act(choice.action(view), view);
     } catch (IOException unable) {
       fail(String.valueOf(unable.getMessage()), view.now());
+    }
+    if (view.now().isAtLeast(linkAt)) {
+      linkAt = view.now().plus(RENEWAL);
+      linkProblem = local.flatMap(LocalAddress::linkProblem);
     }
     if (choice.holds() || AddressChoice.isHeldElsewhere(view)) {
       lastHeld = view.now();
@@ -128,7 +135,10 @@ final class AddressHolder {
           release(
               AddressChoice.isHeldElsewhere(view)
                   ? "another node holds it"
-                  : "this node's pooler does not work (%s)".formatted(view.verdict().text()));
+                  : problem()
+                      .orElse(
+                          "this node's pooler does not work (%s)"
+                              .formatted(view.verdict().text())));
     }
   }
 
@@ -173,16 +183,21 @@ final class AddressHolder {
     return choice.holds();
   }
 
+  private Optional<String> problem() {
+    return linkProblem.or(() -> obstacle);
+  }
+
   /** Returns what an operator should know about the address. */
   Optional<String> warning(MonotonicTime now) {
     MonotonicTime due =
         MonotonicTime.max(lastHeld, choice.firstWorked().orElse(lastHeld.plus(FIRST_START)))
             .plus(PATIENCE);
-    return obstacle.or(() ->
-        now.isBefore(due)
-            ? Optional.empty()
-            : Optional.of(
-                "no node reports that it holds the pooler's address %s%s"
-                    .formatted(text, objection.map("; "::concat).orElse(""))));
+    return problem()
+        .or(() ->
+            now.isBefore(due)
+                ? Optional.empty()
+                : Optional.of(
+                    "no node reports that it holds the pooler's address %s%s"
+                        .formatted(text, objection.map("; "::concat).orElse(""))));
   }
 }

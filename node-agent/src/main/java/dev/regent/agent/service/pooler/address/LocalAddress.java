@@ -25,10 +25,12 @@ final class LocalAddress {
   private static final long NET_ADMIN_AND_NET_RAW = 1L << 12 | 1L << 13;
 
   private final String text;
+  private final String device;
   private final VirtualAddress address;
 
   private LocalAddress(String text, String device) {
     this.text = text;
+    this.device = device;
     this.address = new VirtualAddress(text, device, "the pooler's address");
   }
 
@@ -62,6 +64,15 @@ final class LocalAddress {
         .mapToLong(line -> Long.parseUnsignedLong(line.replaceFirst("CapEff:\\s*", ""), 16))
         .findFirst()
         .orElse(0);
+  }
+
+  /** Says so if clients cannot reach the address on this machine, because its link is down. */
+  Optional<String> linkProblem() {
+    return address.hasLink()
+        ? Optional.empty()
+        : Optional.of(
+            "the link of the network device %s is down, so clients cannot reach %s on this node"
+                .formatted(device, text));
   }
 
   /** Returns whether this daemon or an earlier one has put the address on the device. */

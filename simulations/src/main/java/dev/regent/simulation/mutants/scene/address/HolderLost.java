@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * E1: the pooler's address moves when its holder is lost, is stopping, or has no working pooler.
+ * E1: the pooler's address moves when its holder is lost, is stopping, or has no working pooler or
+ * link.
  */
 public final class HolderLost implements Directed {
   @Override
@@ -16,6 +17,7 @@ public final class HolderLost implements Directed {
     machineIsLostAndReturns();
     holderStops();
     poolerFails();
+    linkGoesDown();
     firstHolder();
   }
 
@@ -46,6 +48,17 @@ public final class HolderLost implements Directed {
     network.run(5).requireHolder(network.a, "the address stays unless a move would help");
     network.c.verdict = PoolerVerdict.SERVING;
     network.run(1).requireHolder(network.c, "the address goes to a pooler that works");
+  }
+
+  private static void linkGoesDown() {
+    ModelNetwork network = ModelNetwork.settled();
+    network.a.canHold = false;
+    network.run(0.5).a.canHold = true;
+    network.run(3).nodes.forEach(node -> node.canHold = false);
+    network.run(5).requireHolder(network.a, "the address stays unless another node has a link");
+    network.c.canHold = true;
+    network.run(1).requireHolder(network.c, "the address goes to a node with a link");
+    network.requireMoves(1, "a short loss of the link moves nothing");
   }
 
   private static void firstHolder() {

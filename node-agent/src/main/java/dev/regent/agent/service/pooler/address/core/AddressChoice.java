@@ -131,14 +131,16 @@ public record AddressChoice(
       return Action.RELEASE;
     }
     boolean hasSuccessor = view.heard().stream().anyMatch(Peer::isReady);
+    boolean lasts = failingSince.filter(since -> hasLasted(since, GRACE)).isPresent();
     return switch (view.verdict()) {
-      case SERVING, WAITING -> keep(view);
+      // A working pooler fails its clients only if the machine cannot hold the address.
+      case SERVING, WAITING -> lasts && hasSuccessor ? Action.RELEASE : keep(view);
       case STARTING -> Action.NONE;
       case STOPPING -> hasSuccessor ? Action.HAND_OVER : keep(view);
       case CUT_OFF -> Action.RELEASE;
       case PRIMARY_UNREACHABLE, NO_PRIMARY, DOWN -> {
         boolean mayHaveSuccessor = hasSuccessor || view.heard().size() < view.others().size();
-        boolean lasts = failingSince.filter(since -> hasLasted(since, GRACE)).isPresent();
+
         yield mayHaveSuccessor && lasts ? Action.RELEASE : Action.RENEW;
       }
     };
@@ -249,7 +251,8 @@ public record AddressChoice(
   }
 
   private static boolean works(AddressView view) {
-    return view.verdict().takesClients() || view.verdict() == PoolerVerdict.STARTING;
+    return view.canHold()
+        && (view.verdict().takesClients() || view.verdict() == PoolerVerdict.STARTING);
   }
 
   private boolean isSteady(AddressView view) {

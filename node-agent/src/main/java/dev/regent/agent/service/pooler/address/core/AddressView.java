@@ -12,8 +12,8 @@ import java.util.Optional;
  * What a data node knows when it decides about the pooler's address.
  *
  * @param verdict whether clients should use this node's pooler, and if not, why
- * @param canHold whether the machine has a network device in the address's subnet, and may
- *     configure it
+ * @param canHold whether the machine has a network device in the address's subnet, whose link is
+ *     up, and may configure it
  * @param paused whether automatic failover is paused, so that a primary serves without a majority
  * @param primary the node that may be the primary according to the ledger
  * @param others the other data nodes
