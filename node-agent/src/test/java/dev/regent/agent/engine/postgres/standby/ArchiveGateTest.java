@@ -14,6 +14,8 @@ import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.layout.Versions;
 import dev.regent.agent.engine.postgres.primary.ReservedTimelinesTest;
 import dev.regent.agent.engine.postgres.server.RegentSettings;
+import dev.regent.agent.engine.postgres.settings.PendingRestart;
+import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.agent.engine.sql.Quote;
 import dev.regent.agent.linux.files.TestFiles;
 import dev.regent.protocol.Lsn;
@@ -136,6 +138,8 @@ class ArchiveGateTest {
     addRow(a);
     awaitReplay(b, a);
     Files.createFile(archive.resolve("hang"));
+    write(b, "ALTER SYSTEM SET restore_command = 'sleep 1000'");
+    b.must(new Job.Reload(b.next()));
     a.restartEngine();
     await("a search that hangs", () -> Files.exists(archive.resolve("hanging")));
 
@@ -230,6 +234,27 @@ class ArchiveGateTest {
     b.must(new Job.Start());
 
     assertHasEveryRow(b);
+  }
+
+  @Test
+  void onlyAStandbyThatWasStartedWithoutTheGateAsksForARestart() throws Exception {
+    b.must(new Job.Reload(b.next()));
+    assertThat(pendingRestart(b)).isEmpty();
+
+    b.guard.kill(false);
+    Layout layout = Layout.of(b.settings);
+    String files = "-c config_file=" + layout.config();
+    String log = b.settings.logFile().toString();
+    RestoreTest.run(b, "pg_ctl", "-D", layout.data().toString(), "-o", files, "-l", log, "start");
+
+    assertThat(pendingRestart(b)).contains("restore_command comes under Regent's control");
+  }
+
+  private static String pendingRestart(TestNode node) throws Exception {
+    try (SqlSession session = node.engine.server().sessions().fresh()) {
+      new PendingRestart(node.engine.server()).run(session);
+    }
+    return node.warning(WarningCode.PENDING_RESTART);
   }
 
   /** Stops the standby, and returns the second of the segments that only the archive then has. */

@@ -192,7 +192,7 @@ class RestoreTest {
   }
 
   /** Runs a program as PostgreSQL's user. */
-  private static String run(TestNode node, String program, String... arguments)
+  static String run(TestNode node, String program, String... arguments)
       throws JobFailed, IOException {
     List<String> command = new ArrayList<>(List.of(node.settings.program(program)));
     command.addAll(List.of(arguments));
