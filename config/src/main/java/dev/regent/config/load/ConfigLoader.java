@@ -2,12 +2,14 @@ package dev.regent.config.load;
 
 import com.typesafe.config.ConfigObject;
 import dev.regent.config.settings.ClusterSettings;
+import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.SettingsHash;
 import dev.regent.config.settings.check.InvalidSettings;
 import dev.regent.config.settings.local.LocalRules;
 import dev.regent.config.settings.local.LocalSettings;
 import dev.regent.config.trust.TrustFile;
 import dev.regent.config.trust.TrustOverlay;
+import dev.regent.protocol.DatabaseName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,6 +106,17 @@ public final class ConfigLoader {
               .toList());
     }
     ClusterSettings written = cluster.settings();
-    return new LoadResult.Loaded(changed.orElse(written), local, SettingsHash.of(written));
+    return new LoadResult.Loaded(
+        changed.orElse(written),
+        local,
+        SettingsHash.of(written),
+        withDefaultMode(written, findings));
+  }
+
+  private static List<DatabaseName> withDefaultMode(ClusterSettings cluster, Findings findings) {
+    return cluster.databases().stream()
+        .map(DatabaseSettings::name)
+        .filter(name -> !findings.isWritten("regent.cell.databases[%s].mode".formatted(name)))
+        .toList();
   }
 }

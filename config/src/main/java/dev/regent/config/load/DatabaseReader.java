@@ -8,7 +8,9 @@ import dev.regent.config.settings.VipSettings;
 import dev.regent.config.settings.timing.RoleTimings;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProfileName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +51,15 @@ final class DatabaseReader {
     return new DataNodeSettings(
         node,
         new Endpoint(host, copy.value("port", Forms.PORT)),
-        copy.value("priority", Forms.PRIORITY));
+        copy.value("priority", Forms.PRIORITY),
+        new NodeTags(
+            copy.value("never-primary", Forms.YES_OR_NO),
+            copy.value("never-synchronous", Forms.YES_OR_NO),
+            copy.value("no-readers", Forms.YES_OR_NO),
+            false,
+            Optional.empty(),
+            Optional.of(copy.value("delay", Forms.DELAY)).filter(Duration::isPositive),
+            Optional.empty()));
   }
 
   private Optional<String> hostOf(NodeId id) {

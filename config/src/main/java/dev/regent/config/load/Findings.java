@@ -43,6 +43,10 @@ final class Findings {
     values.put(key, shown);
   }
 
+  boolean isWritten(String key) {
+    return places.containsKey(key);
+  }
+
   /** Reports an unusable value, unless it or a section around it has been reported already. */
   void refuse(String key, String wrong, String allowed) {
     if (!isUnusable(key)) {

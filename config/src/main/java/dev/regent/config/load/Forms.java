@@ -20,6 +20,7 @@ import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.KeyDigest;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
 import dev.regent.protocol.ProfileName;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Zone;
@@ -154,6 +155,16 @@ final class Forms {
   static final Form<Duration> WAIT =
       new Form<>(
           "a duration with a unit, such as 500 ms or 10 s, or 0 s", Duration.ZERO, Forms::wait);
+  static final Form<Duration> DELAY =
+      new Form<>(
+          "a duration from 1 ms to 24 days, such as 1 h, or 0 s",
+          Duration.ZERO,
+          text ->
+              wait(text)
+                  .filter(delay -> delay.isZero() || delay.toMillis() > 0)
+                  .filter(delay -> delay.compareTo(NodeTags.LONGEST_DELAY) <= 0));
+  static final Form<Boolean> YES_OR_NO =
+      new Form<>("yes or no", false, text -> hocon(text, config -> config.getBoolean("it")));
   static final Form<Long> SIZE =
       new Form<>("a size with a unit, such as 1 MiB, or a number of bytes", 0L, Forms::size);
 

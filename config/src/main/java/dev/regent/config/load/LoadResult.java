@@ -2,6 +2,7 @@ package dev.regent.config.load;
 
 import dev.regent.config.settings.ClusterSettings;
 import dev.regent.config.settings.local.LocalSettings;
+import dev.regent.protocol.DatabaseName;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -12,8 +13,13 @@ public sealed interface LoadResult {
    *
    * @param settingsHash the hash of the shared settings as the files have them, before the trust
    *     list is applied; it must be equal on all nodes (L6)
+   * @param withDefaultMode the databases for which the files name no replication mode
    */
-  record Loaded(ClusterSettings cluster, LocalSettings local, String settingsHash)
+  record Loaded(
+      ClusterSettings cluster,
+      LocalSettings local,
+      String settingsHash,
+      List<DatabaseName> withDefaultMode)
       implements LoadResult {}
 
   /**

@@ -46,7 +46,17 @@ record Schema(String where, String nameKey, List<String> keys) {
               "site",
               "timings"));
   static final Schema DATA_NODE =
-      element("regent.cell.databases[].data-nodes[]", List.of("node", "host", "port", "priority"));
+      element(
+          "regent.cell.databases[].data-nodes[]",
+          List.of(
+              "node",
+              "host",
+              "port",
+              "priority",
+              "never-primary",
+              "never-synchronous",
+              "no-readers",
+              "delay"));
   static final Schema SITE = section("regent.cell.databases[].site", "number", "other-nodes");
   static final Schema OTHER_NODE =
       element("regent.cell.databases[].site.other-nodes[]", List.of("node", "host", "port"));

@@ -9,6 +9,7 @@ import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.Invariants;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.NodeTags;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,10 @@ public record ClusterSettings(
                     .map(copy -> new Member.Copy(copy.endpoint(), copy.priority())),
                 database.isVoter(node.id()),
                 false,
-                Optional.empty(),
+                database
+                    .dataNode(node.id())
+                    .map(DataNodeSettings::firstTags)
+                    .filter(tags -> !tags.equals(NodeTags.NONE)),
                 Optional.empty(),
                 node.zone()))
         .toList();

@@ -3,9 +3,11 @@ package dev.regent.config.settings;
 import dev.regent.config.settings.timing.ElectionTimings;
 import dev.regent.config.settings.timing.LeaseTimings;
 import dev.regent.config.settings.timing.RoleTimings;
+import dev.regent.protocol.NodeTags;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 
@@ -102,8 +104,18 @@ public final class SettingsHash {
         .collect(Collectors.joining());
   }
 
+  /** The tags appear only if there are any, so that the hash equals that of older releases. */
   private static String text(DataNodeSettings copy) {
-    return "copy %s,%s,%d".formatted(copy.node(), copy.endpoint(), copy.priority());
+    NodeTags tags = copy.firstTags();
+    String restrictions =
+        ",%b,%b,%b,%d"
+            .formatted(
+                tags.neverPrimary(),
+                tags.neverSynchronous(),
+                tags.noReaders(),
+                tags.delay().map(Duration::toMillis).orElse(0L));
+    return "copy %s,%s,%d".formatted(copy.node(), copy.endpoint(), copy.priority())
+        + (tags.equals(NodeTags.NONE) ? "" : restrictions);
   }
 
   /**

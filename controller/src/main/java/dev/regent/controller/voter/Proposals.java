@@ -12,6 +12,7 @@ import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +86,17 @@ final class Proposals {
         && view.state().phase() instanceof Phase.Primary
         && hasZones(turn.setup().members())
         && OperatorCommands.older(turn, Format.ZONES).isEmpty();
+  }
+
+  /**
+   * Returns whether the members must be recorded now because the configuration file restricts some
+   * of them. That precedes every command and decision, so no resume restarts a delayed standby
+   * without its delay, and an excluded node never becomes synchronous.
+   */
+  static boolean areTagsDue(Turn turn, DatabaseState state) {
+    return state.members().isEmpty()
+        && (state.phase() instanceof Phase.Primary || state.phase() instanceof Phase.Paused)
+        && turn.setup().members().stream().anyMatch(member -> member.tags().isPresent());
   }
 
   private static boolean hasZones(List<Member> members) {

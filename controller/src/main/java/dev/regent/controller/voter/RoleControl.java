@@ -37,7 +37,8 @@ final class RoleControl {
     // This node's address differs from the one in the ledger, so it has used the addresses in its
     // configuration file to reach the others. It is the leader, so a majority has answered at those
     // addresses. They are therefore right, and are recorded in the ledger (M19).
-    if (turn.setup().hasMoved(leading.committed().state())) {
+    if (turn.setup().hasMoved(leading.committed().state())
+        || Proposals.areTagsDue(turn, leading.committed().state())) {
       Proposals.recordMembers(turn);
       return;
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Lists the settings of PostgreSQL 13 to 19 that can interfere with Regent, and how Regent treats
@@ -38,6 +39,14 @@ public final class ServerParameters {
   private static final Duration LONGEST_READER = Duration.ofMinutes(5);
   private static final Duration LONGEST_CHECKPOINT = Duration.ofMinutes(15);
 
+  private static final Pattern PROTECTIVE =
+      Pattern.compile(
+          "archive_(mode|command|library|timeout)|restore_command"
+              + "|synchronous_(commit|standby_names)"
+              + "|synchronized_standby_slots|sync_replication_slots|hot_standby_feedback"
+              + "|wal_(level|sync_method|keep_size|keep_segments)|max_slot_wal_keep_size"
+              + "|summarize_wal|default_transaction_read_only|ssl(_.*)?");
+
   private static final Map<String, ServerParameter> ALL = new TreeMap<>();
 
   static {
@@ -61,6 +70,14 @@ public final class ServerParameters {
         .map(ServerParameter::treatment)
         .filter(how -> how instanceof Treatment.Owned || how instanceof Treatment.Ordered)
         .isPresent();
+  }
+
+  /**
+   * Returns whether the operator may rely on this setting to protect the data, so that a takeover
+   * must not drop it.
+   */
+  public static boolean protectsData(String name) {
+    return PROTECTIVE.matcher(name.toLowerCase(Locale.ROOT)).matches();
   }
 
   /** Returns the settings that always have one value in a major version. */

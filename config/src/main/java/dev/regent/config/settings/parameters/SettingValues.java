@@ -40,7 +40,7 @@ public final class SettingValues {
    * Parses a duration, in which a bare number counts in {@code unit}. Returns nothing for a
    * negative duration or for other text.
    */
-  static Optional<Duration> time(String value, String unit) {
+  public static Optional<Duration> time(String value, String unit) {
     Matcher amount = AMOUNT.matcher(value.strip());
     if (!amount.matches() || value.strip().startsWith("-")) {
       return Optional.empty();

@@ -81,7 +81,8 @@ public final class FirstGrant {
   private static NodeId firstInOrder(RoleView view) {
     return view.settings().dataNodes().stream()
         .max(
-            Comparator.comparingInt(DataNodeSettings::priority)
+            Comparator.comparing((DataNodeSettings one) -> one.firstTags().mayLead())
+                .thenComparingInt(DataNodeSettings::priority)
                 .thenComparing(DataNodeSettings::node, Comparator.reverseOrder()))
         .orElseThrow()
         .node();

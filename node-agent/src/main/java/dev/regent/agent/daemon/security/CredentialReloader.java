@@ -81,7 +81,7 @@ public final class CredentialReloader implements Supplier<ClusterSettings> {
     loaded = content;
     switch (ConfigLoader.loadWithoutTrustList(file)) {
       case LoadResult.Invalid invalid -> complain(invalid.message());
-      case LoadResult.Loaded(var cluster, var _, var _) -> {
+      case LoadResult.Loaded(var cluster, var _, var _, var _) -> {
         if (cluster.security().isPresent()) {
           known = cluster;
           complaint = "";

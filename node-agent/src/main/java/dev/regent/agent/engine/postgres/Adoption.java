@@ -236,6 +236,26 @@ public final class Adoption {
     }
   }
 
+  /** What a server does to protect its data, apart from replication. */
+  public record Safeguards(boolean archives, boolean hasChecksums) {}
+
+  /** Asks another data node's server, which must admit Regent's roles. */
+  public Safeguards safeguardsOf(NodeId node) throws IOException {
+    PostgresSettings.Peer peer =
+        settings.peers().stream().filter(one -> one.node().equals(node)).findFirst().orElseThrow();
+    try (Sessions sessions = new Sessions(settings);
+        SqlSession session = sessions.remote(peer.endpoint())) {
+      List<String> row =
+          session.row(
+              "SELECT current_setting('archive_mode') <> 'off' AND concat("
+                  + "current_setting('archive_command'), current_setting('archive_library', true))"
+                  + " <> '', current_setting('data_checksums') = 'on'");
+      return new Safeguards(row.get(0).equals("t"), row.get(1).equals("t"));
+    } catch (JobFailed failed) {
+      throw new IOException("%s does not answer: %s".formatted(node, failed.getMessage()), failed);
+    }
+  }
+
   private static Neighbour ask(Sessions sessions, PostgresSettings.Peer peer) {
     try (SqlSession session = sessions.remote(peer.endpoint())) {
       boolean writable = !session.isTrue("SELECT pg_is_in_recovery()");

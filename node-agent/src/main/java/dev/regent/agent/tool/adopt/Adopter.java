@@ -7,6 +7,8 @@ import dev.regent.agent.engine.postgres.Adoption;
 import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.sql.PlainSql;
 import dev.regent.agent.guard.GuardFiles;
+import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.protocol.NodeTags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +29,7 @@ public final class Adopter implements Takeover {
   private static final String SYNCHRONOUS = "synchronous_standby_names";
 
   private final Postmaster server;
+  private final LocalServer local;
   private final PlainSql sql;
   private final ServerFacts facts;
   private final PostgresSettings settings;
@@ -45,7 +48,12 @@ public final class Adopter implements Takeover {
     List<String> prefix =
         settings.container().isPresent() ? settings.byHand() : PlainSql.as(server.osUser());
     this.sql = new PlainSql(server.programs(), prefix, server.socket(), server.port(), role);
-    this.facts = ServerFacts.ask(sql);
+    this.local = local;
+    this.facts =
+        ServerFacts.ask(
+            sql,
+            local.database().dataNodes().stream()
+                .anyMatch(node -> node.firstTags().delay().isPresent()));
   }
 
   /**
@@ -91,12 +99,45 @@ public final class Adopter implements Takeover {
     List<Finding> findings =
         new ArrayList<>(new TakeoverCheck(server, facts, settings, upgrade.isPresent()).findings());
     if (settings.container().isEmpty()) {
-      findings.addAll(StartCheck.ofOptions(sql, facts.major()));
+      findings.addAll(StartCheck.ofOptions(sql, facts.major(), settings.extraSettings().keySet()));
       findings.addAll(StartCheck.ofMachine(server));
+      findings.addAll(StartCheck.ofWatchdog(local.settings().local().watchdog(), settings));
     }
     upgrade.ifPresent(planned -> findings.addAll(planned.findings(facts.major(), settings)));
-    findings.addAll(TopologyCheck.findings(facts, adoption.neighbours()));
+    List<Adoption.Neighbour> others = adoption.neighbours();
+    findings.addAll(TopologyCheck.findings(facts, others));
+    findings.addAll(RetentionCheck.findings(sql, facts, settings));
+    NodeTags tags = local.database().dataNode(settings.node()).orElseThrow().firstTags();
+    findings.addAll(facts.standby() ? ofStandby(tags, others) : ofPrimary(tags));
     findings.addAll(managers(guard));
+    return findings;
+  }
+
+  private List<Finding> ofPrimary(NodeTags tags) throws IOException {
+    DatabaseSettings database = local.database();
+    boolean isModeChosen = !local.settings().withDefaultMode().contains(database.name());
+    List<Finding> findings =
+        new ArrayList<>(
+            SynchronousCheck.ask(sql, facts).findings(database, settings.node(), isModeChosen));
+    if (!tags.mayLead()) {
+      findings.add(
+          Finding.obstacle(
+                  "this is the primary, but cluster.conf has never-primary or a delay for it")
+              .endedBy("remove that key, or make another node the primary first"));
+    }
+    return findings;
+  }
+
+  private List<Finding> ofStandby(NodeTags tags, List<Adoption.Neighbour> others)
+      throws IOException {
+    List<Finding> findings = new ArrayList<>(ReplayCheck.findings(sql, facts, tags));
+    for (Adoption.Neighbour other : others) {
+      if (other.writable() && tags.mayLead()) {
+        findings.addAll(
+            ReplayCheck.comparedWith(
+                adoption.safeguardsOf(other.node()), facts, settings.extraSettings()));
+      }
+    }
     return findings;
   }
 

@@ -37,9 +37,28 @@ record ServerFacts(
           + " 'ident_file', 'listen_addresses', 'max_replication_slots', 'max_wal_senders', 'port',"
           + " 'primary_slot_name', 'server_version', 'server_version_num', 'ssl', 'ssl_cert_file',"
           + " 'synchronous_commit', 'synchronous_standby_names', 'unix_socket_directories',"
-          + " 'wal_level', 'wal_log_hints')";
+          + " 'wal_level', 'wal_log_hints', 'archive_library', 'recovery_min_apply_delay',"
+          + " 'wal_keep_size', 'max_slot_wal_keep_size')";
 
-  static ServerFacts ask(PlainSql sql) throws IOException {
+  private static final String STANDBYS =
+      "SELECT application_name, coalesce(host(client_addr), 'socket'), state, sync_state,"
+          + " CASE WHEN pg_is_in_recovery() THEN 0 ELSE pg_current_wal_lsn() - CASE"
+          + " WHEN ?::boolean AND replay_lsn IS NOT NULL THEN flush_lsn ELSE replay_lsn END"
+          + " END::bigint FROM pg_stat_replication ORDER BY 1, 2";
+
+  private static final String UPSTREAM =
+      "SELECT sender_host || ':' || sender_port, status, (latest_end_lsn - CASE"
+          + " WHEN current_setting('recovery_min_apply_delay') = '0' THEN pg_last_wal_replay_lsn()"
+          + " ELSE pg_last_wal_receive_lsn() END)::bigint FROM pg_stat_wal_receiver"
+          + " WHERE status <> 'connecting'";
+
+  /**
+   * Asks the server.
+   *
+   * @param hasDelayedNode whether a data node replays late on purpose. The standbys' lags are then
+   *     those of receiving the WAL.
+   */
+  static ServerFacts ask(PlainSql sql, boolean hasDelayedNode) throws IOException {
     Map<String, String> settings = new TreeMap<>();
     sql.rows(SETTINGS).forEach(row -> settings.put(row.get(0), row.get(1)));
     List<String> self =
@@ -59,15 +78,8 @@ record ServerFacts(
         sql.rows(
             "SELECT slot_name, slot_type, CASE WHEN active THEN 'active' ELSE 'inactive' END"
                 + " FROM pg_replication_slots ORDER BY 1"),
-        sql.rows(
-            "SELECT application_name, coalesce(host(client_addr), 'socket'), state, sync_state,"
-                + " CASE WHEN pg_is_in_recovery() THEN 0 ELSE"
-                + " pg_current_wal_lsn() - replay_lsn END::bigint"
-                + " FROM pg_stat_replication ORDER BY 1, 2"),
-        sql.rows(
-            "SELECT sender_host || ':' || sender_port, status,"
-                + " (latest_end_lsn - pg_last_wal_replay_lsn())::bigint FROM pg_stat_wal_receiver"
-                + " WHERE status <> 'connecting'"),
+        sql.rows(STANDBYS, Boolean.toString(hasDelayedNode)),
+        sql.rows(UPSTREAM),
         sql.rows(
             "SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace"
                 + " WHERE pg_tablespace_location(oid) <> ''"),

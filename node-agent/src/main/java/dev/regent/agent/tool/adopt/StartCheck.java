@@ -1,11 +1,16 @@
 package dev.regent.agent.tool.adopt;
 
+import dev.regent.agent.engine.postgres.layout.PostgresSettings;
 import dev.regent.agent.engine.postgres.process.ProgramEnvironment;
 import dev.regent.agent.engine.postgres.sql.PlainSql;
+import dev.regent.agent.linux.files.PathControl;
+import dev.regent.config.settings.local.WatchdogSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -14,14 +19,18 @@ import java.util.regex.Pattern;
  */
 final class StartCheck {
   /**
-   * Selects the command-line settings whose value is in no configuration file. Regent sets
-   * cluster_name itself, and does not need external_pid_file.
+   * Selects the command-line settings whose value is neither in a file nor the default. Regent sets
+   * cluster_name itself, and does not need external_pid_file. No file can override the command
+   * line, so Regent could not change a synchronous_standby_names that is there.
    */
   private static final String ONLY_ON_COMMAND_LINE =
-      "SELECT name FROM pg_settings s WHERE source = 'command line'"
-          + " AND name NOT IN ('cluster_name', 'external_pid_file') AND NOT EXISTS"
-          + " (SELECT FROM pg_file_settings f WHERE lower(f.name) = lower(s.name)"
-          + " AND f.setting IN (s.setting, current_setting(s.name))) ORDER BY 1";
+      "RESET synchronous_commit; RESET default_transaction_read_only;"
+          + " SELECT name FROM pg_settings s WHERE source = 'command line'"
+          + " AND name NOT IN ('cluster_name', 'external_pid_file')"
+          + " AND (name = 'synchronous_standby_names' OR NOT coalesce("
+          + "(SELECT bool_or(f.setting IN (s.setting, current_setting(s.name)))"
+          + " FROM pg_file_settings f WHERE lower(f.name) = lower(s.name)),"
+          + " setting IS NOT DISTINCT FROM boot_val)) ORDER BY 1";
 
   /**
    * The environment variables that need no warning, because shells, sudo and systemd set them for
@@ -34,14 +43,31 @@ final class StartCheck {
 
   private StartCheck() {}
 
-  static List<Finding> ofOptions(PlainSql sql, int major) throws IOException {
+  static List<Finding> ofOptions(PlainSql sql, int major, Set<String> configured)
+      throws IOException {
     List<String> names =
-        sql.rows(ONLY_ON_COMMAND_LINE).stream()
+        sql.settings(ONLY_ON_COMMAND_LINE).stream()
             .map(List::getFirst)
-            .filter(name -> !ServerParameters.isOwned(name))
+            .filter(name -> !ServerParameters.isOwned(name) || ServerParameters.protectsData(name))
+            .filter(name -> !configured.contains(name))
             .filter(name -> !ServerParameters.fixed(major).containsKey(name))
             .toList();
-    return lost(names, "these settings on its command line", "put them into postgresql.conf");
+    List<Finding> findings = new ArrayList<>();
+    for (String name : names.stream().filter(ServerParameters::protectsData).toList()) {
+      findings.add(
+          Finding.obstacle(
+                  "%s is on PostgreSQL's command line, which Regent does not keep".formatted(name))
+              .endedBy(
+                  ServerParameters.isOwned(name)
+                      ? "move it to postgresql.conf, and restart PostgreSQL"
+                      : "put the same value into postgresql.conf"));
+    }
+    findings.addAll(
+        lost(
+            names.stream().filter(name -> !ServerParameters.protectsData(name)).toList(),
+            "these settings on its command line",
+            "put them into postgresql.conf"));
+    return findings;
   }
 
   /**
@@ -69,6 +95,26 @@ final class StartCheck {
               "systemctl edit regent, and add those that it needs"));
     }
     return findings;
+  }
+
+  /**
+   * Warns if Patroni could open the kernel watchdog and Regent is not to use it. Patroni uses the
+   * device without being told, so its files need not show that.
+   */
+  static List<Finding> ofWatchdog(WatchdogSettings watchdog, PostgresSettings server)
+      throws IOException {
+    Path device = Path.of(watchdog.device());
+    boolean wasUsable =
+        watchdog.mode() == WatchdogSettings.Mode.OFF
+            && server.files().exists(server.dataDirectory().resolve("patroni.dynamic.json"))
+            && server.files().exists(device)
+            && PathControl.of(device).changeableBy(server.account()).isPresent();
+    return wasUsable
+        ? List.of(
+            Finding.warning(
+                    "Patroni may have used the watchdog %s, and Regent will not".formatted(device))
+                .endedBy("to keep it, set regent.node.watchdog.mode = automatic"))
+        : List.of();
   }
 
   private static List<Finding> lost(List<String> names, String what, String remedy) {

@@ -2,6 +2,8 @@ package dev.regent.agent.tool.importer;
 
 import com.typesafe.config.ConfigUtil;
 import dev.regent.config.load.QuotedValue;
+import dev.regent.config.settings.timing.Profile;
+import dev.regent.protocol.NodeTags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +27,9 @@ record ConfigurationText(
   private static final String INCLUDE = "include required(\"" + SHARED_FILE + "\")\n";
   private static final int CLUSTER_PORT = 7400;
   private static final int HTTPS_PORT = 7481;
+
+  private static final long RESTART_DEADLINE_SECONDS =
+      Profile.DEFAULT.roles().restartDeadline().toSeconds();
 
   /** A node that only votes. */
   record Witness(String name, String host) {}
@@ -66,12 +71,21 @@ record ConfigurationText(
     String ports =
         ", cluster-port = %d, https-port = %d"
             .formatted(CLUSTER_PORT + earlier, HTTPS_PORT + earlier);
-    return "{ name = %s, role = data, host = %s, http-port = %d%s }"
+    String zone =
+        member
+            .file()
+            .get("site")
+            .text()
+            .filter(site -> replication.usesSites() && !site.isEmpty())
+            .map(site -> ", zone = " + quote(site))
+            .orElse("");
+    return "{ name = %s, role = data, host = %s, http-port = %d%s%s }"
         .formatted(
             quote(member.name()),
             quote(member.host()),
             member.httpPort(),
-            earlier > 0 ? ports : "");
+            earlier > 0 ? ports : "",
+            zone);
   }
 
   private Stream<String> witnessNodes() {
@@ -82,8 +96,14 @@ record ConfigurationText(
   }
 
   private static String asDataNode(PatroniMember member) {
-    return "{ node = %s, port = %d, priority = %d }"
-        .formatted(quote(member.name()), member.port(), member.tags().priority());
+    NodeTags tags = member.restrictions();
+    String restrictions =
+        (tags.neverPrimary() ? ", never-primary = yes" : "")
+            + (tags.neverSynchronous() ? ", never-synchronous = yes" : "")
+            + (tags.noReaders() ? ", no-readers = yes" : "")
+            + tags.delay().map(delay -> ", delay = %d ms".formatted(delay.toMillis())).orElse("");
+    return "{ node = %s, port = %d, priority = %d%s }"
+        .formatted(quote(member.name()), member.port(), member.tags().priority(), restrictions);
   }
 
   private String voters() {
@@ -100,6 +120,13 @@ record ConfigurationText(
       lines.add("confirmations = " + replication.confirmations());
     }
     replication.maxLag().ifPresent(bytes -> lines.add("max-lag = " + bytes));
+    long seconds = replication.restartFirst().toSeconds();
+    if (seconds > 0) {
+      lines.add("# As under Patroni, a crashed primary first gets time to restart.");
+      lines.add(
+          "timings { restart-first = %d s, restart-deadline = %d s }"
+              .formatted(seconds, Math.max(seconds, RESTART_DEADLINE_SECONDS)));
+    }
     return lines;
   }
 
@@ -117,7 +144,6 @@ record ConfigurationText(
     add(node, "hook-user", Optional.of("postgres").filter(_ -> hasHook));
     List<String> settings = new ArrayList<>();
     member
-        .parameters()
         .settings()
         .forEach(
             (key, value) -> add(settings, quote(key), Optional.of(QuotedValue.protect(value))));

@@ -70,10 +70,11 @@ final class KeyMappings {
         UNNEEDED,
         "Regent's timing profile replaces it.",
         "ttl loop_wait retry_timeout primary_start_timeout master_start_timeout"
-            + " primary_stop_timeout master_stop_timeout");
+            + " primary_stop_timeout master_stop_timeout primary_race_backoff");
     add(UNNEEDED, "A node keeps its slot until it is removed.", DCS + "member_slots_ttl");
     addUnder(DCS, UNNEEDED, "Permanent slots follow the primary.", "slots permanent_slots");
     add(UNNEEDED, "Regent always does this.", DCS + "check_timeline");
+    add(UNNEEDED, "Regent always does this.", DCS + "manage_synchronized_standby_slots");
     add(UNNEEDED, "Regent has no external store that could fail.", DCS + "failsafe_mode");
     add(UNNEEDED, "It applies only when a database cluster is created.", "bootstrap");
     add(UNNEEDED, "Regent derives the watchdog timeout from the lease.", "watchdog.safety_margin");
@@ -110,7 +111,12 @@ final class KeyMappings {
         MANUAL,
         "Set copy-program to a script that restores your backup.",
         "create_replica_methods create_replica_method pgbackrest barman wal_e");
-    add(MANUAL, "Set restore_command if your standbys need it.", "postgresql.recovery_conf");
+    add(MANUAL, "Each member's own recovery_conf replaces this one.", "postgresql.recovery_conf");
+    add(
+        MANUAL,
+        "Replication verifies certificates only in a secured cluster: docs/security.md",
+        "postgresql.authentication.replication.sslmode");
+    add(MANUAL, "To keep each commit in two sites, give each node a zone: docs/zones.md", "site");
     add(MANUAL, "Set up a second site: docs/second-site.md", DCS + "standby_cluster");
     add(MANUAL, "Set up TLS and API tokens: docs/security.md", "restapi");
     add(MANUAL, "Name the source each time: regent reinit --from NODE", "tags.clonefrom");
@@ -122,7 +128,14 @@ final class KeyMappings {
         DCS,
         UNSUPPORTED,
         "Regent has no such setting.",
-        "ignore_slots maximum_lag_on_syncnode max_timelines_history");
+        "ignore_slots maximum_lag_on_syncnode max_timelines_history synchronous_cross_site");
+    addUnder(
+        "postgresql.",
+        UNSUPPORTED,
+        "Regent has no settings or rules that depend on the role. Give all roles the same ones.",
+        "parameters_primary parameters_replica parameters_standby_leader pg_hba_primary"
+            + " pg_hba_replica pg_hba_standby_leader pg_ident_primary pg_ident_replica"
+            + " pg_ident_standby_leader");
     add(UNSUPPORTED, "Regent calls only on_role_change.", "postgresql.callbacks");
     add(UNSUPPORTED, "Regent calls no script before a stop.", "postgresql.before_stop");
     add(UNSUPPORTED, "Regent publishes no proxy address.", "postgresql.proxy_address");

@@ -36,6 +36,8 @@ final class MemberReport {
     MemberReport report = new MemberReport(member);
     replication.fates().forEach(report::note);
     member.tags().fates().forEach(report::note);
+    member.recovery().fates().forEach(report::note);
+    report.noteRewind();
     report.noteHook(PatroniMember.ON_ROLE_CHANGE, "on-role-change");
     report.noteHook(PatroniMember.PRE_PROMOTE, "pre-promote");
     report.noteDirectory("postgresql.data_dir", "data-directory");
@@ -54,6 +56,16 @@ final class MemberReport {
     if (member.program(path).isEmpty()) {
       String text = "Regent calls an absolute path without arguments. Wrap it in a script and set ";
       note(new KeyMapping(source, MANUAL, text + "regent.node." + key));
+    }
+  }
+
+  private void noteRewind() {
+    for (String path :
+        List.of("postgresql.use_pg_rewind", PatroniFile.DCS + ".postgresql.use_pg_rewind")) {
+      if (!member.file().get(path).isTruthy()) {
+        String text = "Regent rewinds an old primary by itself, and keeps its diverged WAL.";
+        note(new KeyMapping(path, KeyMapping.Kind.UNSUPPORTED, text));
+      }
     }
   }
 

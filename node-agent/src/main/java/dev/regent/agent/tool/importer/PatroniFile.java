@@ -18,7 +18,14 @@ record PatroniFile(Path file, YamlValue root) {
   static final String DCS = "bootstrap.dcs";
 
   /** The keys under {@code postgresql} that a member inherits from the dynamic configuration. */
-  private static final List<String> INHERITED = List.of("bin_dir", "callbacks", "pre_promote");
+  private static final List<String> INHERITED =
+      List.of(
+          "bin_dir",
+          "callbacks",
+          "pre_promote",
+          "recovery_conf",
+          "parameters_primary",
+          "parameters_replica");
 
   static PatroniFile read(Path path) throws Unreadable {
     YamlValue root = new YamlValue.Mapping(Map.of());

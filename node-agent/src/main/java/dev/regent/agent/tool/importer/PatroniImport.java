@@ -48,12 +48,15 @@ public final class PatroniImport {
     List<YamlValue> dynamic =
         files.stream().map(file -> file.get(PatroniFile.DCS)).filter(YamlValue::isTruthy).toList();
     YamlValue dcs = dynamic.isEmpty() ? new YamlValue.Null() : dynamic.getFirst();
-    PatroniReplication replication = PatroniReplication.of(dcs, files.size());
     List<PatroniMember> members = new ArrayList<>();
-    Set<KeyMapping> fates = new LinkedHashSet<>();
     for (PatroniFile file : files) {
       members.add(PatroniMember.of(file.withDynamicConfiguration(dcs)));
-      fates.addAll(MemberReport.of(members.getLast(), replication));
+      Protections.requireKept(members.getLast());
+    }
+    PatroniReplication replication = replication(dcs, members);
+    Set<KeyMapping> fates = new LinkedHashSet<>();
+    for (PatroniMember member : members) {
+      fates.addAll(MemberReport.of(member, replication));
     }
     if (dynamic.stream().anyMatch(other -> !other.equals(dcs))) {
       String text = "The files differ here. The first was used; check patronictl show-config.";
@@ -62,6 +65,16 @@ public final class PatroniImport {
     return new PatroniImport(
         outputs(new ConfigurationText(scope(files), replication, members, witnesses(witnesses))),
         List.copyOf(fates));
+  }
+
+  private static PatroniReplication replication(YamlValue dcs, List<PatroniMember> members)
+      throws Unreadable {
+    long able = members.stream().filter(member -> !member.tags().isNeverSynchronous()).count();
+    PatroniReplication replication =
+        PatroniReplication.of(dcs, (int) able, Protections.requiredByParameters(members));
+    Protections.requireStandbys(replication, members);
+    Protections.requireSites(replication, members.getFirst().file());
+    return replication;
   }
 
   private static String scope(List<PatroniFile> files) throws Unreadable {
@@ -94,7 +107,7 @@ public final class PatroniImport {
     List<Output> outputs = new ArrayList<>();
     outputs.add(new Output(ConfigurationText.SHARED_FILE, text.shared(), false));
     for (PatroniMember member : text.members()) {
-      boolean hasSettings = !member.parameters().settings().isEmpty();
+      boolean hasSettings = !member.settings().isEmpty();
       outputs.add(new Output(fileOf(member.name()), text.dataNode(member), hasSettings));
     }
     for (ConfigurationText.Witness witness : text.witnesses()) {

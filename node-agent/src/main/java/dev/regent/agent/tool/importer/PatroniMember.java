@@ -1,8 +1,12 @@
 package dev.regent.agent.tool.importer;
 
 import dev.regent.config.settings.check.ValueFormats;
+import dev.regent.protocol.NodeTags;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +19,8 @@ record PatroniMember(
     String host,
     int port,
     int httpPort,
-    PatroniParameters parameters) {
+    PatroniParameters parameters,
+    RecoveryConf recovery) {
   static final String PRE_PROMOTE = "postgresql.pre_promote";
   static final String ON_ROLE_CHANGE = "postgresql.callbacks.on_role_change";
 
@@ -49,7 +54,20 @@ record PatroniMember(
         host,
         server.port(),
         rest.map(PatroniAddress::port).orElse(REST_API_PORT),
-        PatroniParameters.of(file));
+        PatroniParameters.of(file),
+        RecoveryConf.of(file));
+  }
+
+  /** Returns the node's PostgreSQL settings. */
+  Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>(parameters.settings());
+    settings.putAll(recovery.settings());
+    return settings;
+  }
+
+  /** Returns the node's restrictions. */
+  NodeTags restrictions() {
+    return tags().restrictions(Optional.of(recovery.delay()).filter(Duration::isPositive));
   }
 
   static Optional<PatroniAddress> listen(PatroniFile file) throws Unreadable {
@@ -96,10 +114,13 @@ record PatroniMember(
 
   /**
    * Returns the watchdog mode as Patroni's {@code parse_mode} reads it. Any unknown value means
-   * off, even {@code on}.
+   * off, even {@code on}. Patroni's default is automatic, but takes effect only where PostgreSQL's
+   * user may open the device. Regent runs as root, so it assumes that default only for a file that
+   * has the section.
    */
   Optional<String> watchdogMode() throws Unreadable {
     return file.text("watchdog.mode")
+        .or(() -> Optional.of("automatic").filter(_ -> file.get("watchdog").isTruthy()))
         .map(mode -> mode.toLowerCase(Locale.ROOT))
         .map(mode ->
             List.of("require", "required").contains(mode)

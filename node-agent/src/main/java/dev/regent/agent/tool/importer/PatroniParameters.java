@@ -92,6 +92,13 @@ record PatroniParameters(Map<String, String> settings, List<KeyMapping> fates) {
           section, IGNORED, "A key here is not the name of a PostgreSQL setting.");
     }
     String path = section + "." + name;
+    if (name.equals(PatroniReplication.NAMES)) {
+      return new KeyMapping(
+          path, IMPORTED, "mode and confirmations, unless synchronous_mode is on");
+    }
+    if (name.equals("recovery_min_apply_delay")) {
+      return new KeyMapping(path, IGNORED, "Patroni takes a delay only from recovery_conf.");
+    }
     if (isSetByRegent(name)) {
       return new KeyMapping(path, UNNEEDED, "Regent sets this itself.");
     }

@@ -5,6 +5,8 @@ import static dev.regent.agent.tool.importer.KeyMapping.Kind.UNNEEDED;
 
 import dev.regent.config.patroni.PatroniValues;
 import dev.regent.config.settings.DataNodeSettings;
+import dev.regent.protocol.NodeTags;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +27,22 @@ record PatroniTags(String node, YamlValue tags) {
             + DEFAULT_PRIORITY;
   }
 
-  /**
-   * Returns the lines of the import report for the tags. Regent keeps such properties in the ledger
-   * and not in files, so the operator must run a command for each tag that is on.
-   */
+  NodeTags restrictions(Optional<Duration> delay) {
+    return new NodeTags(
+        cause("nofailover", "failover_priority").isPresent(),
+        isNeverSynchronous(),
+        tags.get("noloadbalance").isTruthy(),
+        false,
+        Optional.empty(),
+        delay,
+        Optional.empty());
+  }
+
+  boolean isNeverSynchronous() {
+    return cause("nosync", "sync_priority").isPresent();
+  }
+
+  /** Returns the lines of the import report for the tags. */
   List<KeyMapping> fates() {
     List<KeyMapping> fates = new ArrayList<>();
     for (String tag : List.of("nofailover", "nosync", "noloadbalance", "clonefrom", "nostream")) {
@@ -37,11 +51,11 @@ record PatroniTags(String node, YamlValue tags) {
       }
     }
     cause("nofailover", "failover_priority")
-        .ifPresent(tag -> fates.add(command(tag, "--never-primary yes")));
+        .ifPresent(tag -> fates.add(imported(tag, "never-primary")));
     cause("nosync", "sync_priority")
-        .ifPresent(tag -> fates.add(command(tag, "--never-synchronous yes")));
+        .ifPresent(tag -> fates.add(imported(tag, "never-synchronous")));
     if (tags.get("noloadbalance").isTruthy()) {
-      fates.add(command("noloadbalance", "--no-readers yes"));
+      fates.add(imported("noloadbalance", "no-readers"));
     }
     Optional.of(tags.get("replicatefrom"))
         .filter(YamlValue::isTruthy)
@@ -63,6 +77,10 @@ record PatroniTags(String node, YamlValue tags) {
 
   private Optional<Long> number(String tag) {
     return tags.get(tag).text().flatMap(PatroniValues::parseInteger);
+  }
+
+  private static KeyMapping imported(String tag, String key) {
+    return new KeyMapping("tags." + tag, KeyMapping.Kind.IMPORTED, key);
   }
 
   private KeyMapping command(String tag, String option) {

@@ -77,9 +77,9 @@ record ClusterFile(Path place, String text) {
   /** Returns whether this text is valid, includes the new machine, and keeps all earlier nodes. */
   private boolean has(ClusterMachine machine, DatabaseName database, Path node) throws IOException {
     return load(Files.readString(node), SharedFileName.beside(node), text)
-            instanceof LoadResult.Loaded(ClusterSettings cluster, var _, var _)
+            instanceof LoadResult.Loaded(ClusterSettings cluster, var _, var _, var _)
         && ConfigLoader.load(node)
-            instanceof LoadResult.Loaded(ClusterSettings before, var _, var _)
+            instanceof LoadResult.Loaded(ClusterSettings before, var _, var _, var _)
         && cluster.nodes().containsAll(before.nodes())
         && cluster.node(machine.name()).isPresent()
         && cluster.security().flatMap(it -> it.key(machine.name())).isPresent()

@@ -77,19 +77,23 @@ class PatroniImportTest {
         .filteredOn(fate -> fate.path().endsWith("on_role_change"))
         .allMatch(fate -> fate.text().contains("runs as the user postgres"));
     assertThat(fate(read, "postgresql.paramters.jit")).contains(KeyMapping.Kind.UNKNOWN);
-    assertThat(fate(read, "tags.nosync")).contains(KeyMapping.Kind.MANUAL);
+    assertThat(fate(read, "tags.nosync")).contains(KeyMapping.Kind.IMPORTED);
     assertThat(fate(read, "tags.nofailover")).contains(KeyMapping.Kind.UNNEEDED);
     assertThat(read.fates().toString()).doesNotContain("se#cret");
   }
 
   @Test
   void aTagBecomesTheCommandForItsOwnNode() throws Exception {
-    assertThat(PatroniImport.of(members(2), List.of()).fates())
+    List<Path> files = members(2);
+    for (Path file : files) {
+      Files.writeString(file, Files.readString(file).replace("nosync: true", "replicatefrom: x"));
+    }
+    assertThat(PatroniImport.of(files, List.of()).fates())
         .filteredOn(fate -> fate.kind() == KeyMapping.Kind.MANUAL)
         .map(KeyMapping::text)
         .containsExactly(
-            "After regent resume, run: regent set-node --node db1 --never-synchronous yes",
-            "After regent resume, run: regent set-node --node db2 --never-synchronous yes");
+            "After regent resume, run: regent set-node --node db1 --follows x",
+            "After regent resume, run: regent set-node --node db2 --follows x");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class PatroniSemanticsTest {
   void readsTheSynchronousMode(String value, boolean synchronous, boolean strict) throws Exception {
     YamlValue dcs = yaml("{synchronous_mode: %s}".formatted(value));
     ProtectionMode ifSynchronous = strict ? ProtectionMode.PROTECTION : ProtectionMode.AVAILABILITY;
-    assertThat(PatroniReplication.of(dcs, 2).mode())
+    assertThat(PatroniReplication.of(dcs, 2, 0).mode())
         .isEqualTo(synchronous ? ifSynchronous : ProtectionMode.PERFORMANCE);
   }
 
@@ -121,21 +122,25 @@ class PatroniSemanticsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          nofailover: 'false'                     | 0   | --never-primary yes
-          nofailover: 1, failover_priority: 5     | 0   | --never-primary yes
-          failover_priority: '0'                  | 0   | --never-primary yes
+          nofailover: 'false'                     | 0   | never-primary
+          nofailover: 1, failover_priority: 5     | 0   | never-primary
+          failover_priority: '0'                  | 0   | never-primary
           nofailover: no, failover_priority: 0x3  | 102 | ``
           nosync: 0, noloadbalance: ''            | 100 | ``
-          sync_priority: 0                        | 100 | --never-synchronous yes
+          sync_priority: 0                        | 100 | never-synchronous
           replicatefrom: db.2                     | 100 | --follows db-2
           """)
   void readsTags(String tags, int priority, String option) throws Exception {
     PatroniTags read = new PatroniTags("a", yaml("{" + tags + "}"));
     assertThat(read.priority()).isEqualTo(priority);
     assertThat(read.fates())
-        .filteredOn(fate -> fate.kind() == KeyMapping.Kind.MANUAL)
+        .filteredOn(fate -> fate.kind() != KeyMapping.Kind.UNNEEDED)
         .map(fate -> fate.text().replaceFirst(".* --node a ", ""))
         .isEqualTo(option.isEmpty() ? List.of() : List.of(option));
+    assertThat(read.restrictions(Optional.empty()).neverPrimary())
+        .isEqualTo(option.equals("never-primary"));
+    assertThat(read.restrictions(Optional.empty()).neverSynchronous())
+        .isEqualTo(option.equals("never-synchronous"));
   }
 
   @ParameterizedTest
@@ -148,10 +153,13 @@ class PatroniSemanticsTest {
   @Test
   void callbacksAreCommandLinesAndMayComeFromTheDynamicConfiguration() throws Exception {
     String dcs = "postgresql: {callbacks: {on_role_change: '\"/opt/my hook\"'}}";
-    ImportedCluster cluster = imported(member("", dcs, "pre_promote: /bin/gate -v"));
+    ImportedCluster cluster = imported(member("", dcs, "pre_promote: /bin/gate"));
     assertThat(cluster.loaded().local().hooks().onRoleChange()).contains("/opt/my hook");
-    assertThat(cluster.loaded().local().hooks().prePromote()).isEmpty();
-    assertThat(cluster.manualSteps()).endsWith("regent.node.pre-promote");
+    assertThat(cluster.loaded().local().hooks().prePromote()).contains("/bin/gate");
+
+    cluster = imported(member("", "", "callbacks: {on_role_change: /bin/moved -v}"));
+    assertThat(cluster.loaded().local().hooks().onRoleChange()).isEmpty();
+    assertThat(cluster.manualSteps()).endsWith("regent.node.on-role-change");
   }
 
   @Test
