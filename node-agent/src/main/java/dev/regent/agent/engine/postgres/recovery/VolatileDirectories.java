@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates the directories that PostgreSQL needs but does not create itself. They are usually below
  * /run, which a reboot empties. Without Regent, Debian's pg_ctlcluster would create them again.
+ * Like that program, this class also removes the lock files that a power loss has left without
+ * content.
  */
 record VolatileDirectories(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(VolatileDirectories.class);
@@ -30,6 +32,9 @@ record VolatileDirectories(ServerContext server) {
    * override. The configuration files must have been written.
    */
   Map<String, String> create() throws JobFailed, IOException {
+    int port = server.settings().endpoint().port();
+    removeIfEmpty(server.layout().postmasterPid());
+    removeIfEmpty(server.layout().socketLock(port));
     if (server.settings().container().isPresent()) {
       // The configured paths are inside the container, so nothing is created on the host.
       return Map.of();
@@ -37,11 +42,25 @@ record VolatileDirectories(ServerContext server) {
     for (String entry :
         server.settings().extraSettings().getOrDefault(SOCKETS, "").split(",", -1)) {
       if (entry.strip().startsWith("/")) {
-        createForSockets(Path.of(entry.strip()).normalize());
+        Path directory = Path.of(entry.strip()).normalize();
+        createForSockets(directory);
+        removeIfEmpty(directory.resolve(server.layout().socketLock(port).getFileName()));
       }
     }
     boolean keepsStatistics = !RemovedSettings.isGone(STATISTICS, Versions.of(server.layout()));
     return keepsStatistics ? createForStatistics(server.startValue(STATISTICS)) : Map.of();
+  }
+
+  /**
+   * Removes a lock file that is empty or begins with a zero byte, which PostgreSQL refuses to
+   * replace. No postmaster is about to fill it, because no process of the data directory is left.
+   */
+  private void removeIfEmpty(Path lock) throws IOException {
+    if (server.files().isRegularFile(lock)
+        && (server.files().size(lock) == 0 || server.files().readAt(lock, 0, 1).get(0) == 0)) {
+      LOG.warn("Removed the empty lock file {}", lock);
+      server.files().delete(lock);
+    }
   }
 
   /**

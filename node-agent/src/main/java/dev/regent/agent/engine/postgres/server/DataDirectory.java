@@ -46,6 +46,13 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
    */
   public static final String BEING_REPAIRED = "repaired";
 
+  /**
+   * Regent's files that may remain when an operator empties the directory. {@code rm -r *} skips
+   * the hidden ones, and Regent may create standby.signal for a start just afterward.
+   */
+  private static final List<String> LEFTOVERS =
+      List.of(Layout.SIGNAL, ".regent_owner", ".regent_restored", ".regent_release");
+
   private static final Path SIGNAL_TARGET = Path.of("/dev/null");
 
   public static DataDirectory of(ServerContext server) {
@@ -53,12 +60,18 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
-   * Returns whether there is no database. A directory that holds only standby.signal counts as
-   * empty, because Regent may have created that file for a start just after the directory was
-   * emptied.
+   * Returns whether there is no database. A directory that holds only {@link #LEFTOVERS} counts as
+   * empty.
    */
   public boolean isAbsent() throws IOException {
-    return files.holdsOnly(layout.place(), Layout.SIGNAL);
+    return files.holdsOnly(layout.place(), LEFTOVERS.toArray(String[]::new));
+  }
+
+  /** Empties a directory in which {@link #isAbsent} has found no database. */
+  public void removeLeftovers() throws IOException {
+    for (String name : LEFTOVERS) {
+      files.deleteUnsynced(layout.data().resolve(name));
+    }
   }
 
   /**
@@ -80,7 +93,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
 
   /** Moves a complete directory into place, after {@link #isAbsent} has found no database there. */
   public void replaceAbsent(Path whole) throws IOException {
-    files.deleteUnsynced(layout.standbySignal());
+    removeLeftovers();
     // The rename replaces an empty directory atomically, so a link to it never dangles.
     files.rename(whole, layout.place());
   }

@@ -94,6 +94,7 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
         || !server().waits().until(this::knowsRepository, KEYS_STEP, KEYS_LIMIT)) {
       return false;
     }
+    copy.directory().removeLeftovers();
     Optional<DeltaRestore> found = search(volumes, false);
     if (found.isEmpty() || !savePrimarysFiles()) {
       return false;

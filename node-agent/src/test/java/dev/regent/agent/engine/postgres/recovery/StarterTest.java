@@ -30,6 +30,8 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("process")
 class StarterTest {
@@ -207,6 +209,42 @@ class StarterTest {
       } finally {
         parent.destroyForcibly();
       }
+    }
+  }
+
+  /** A file system may store a file's name, or its name and size, before its content. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 80})
+  void lockFilesWithoutContentHoldUpNoStart(int zeroBytes) throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.must(new Job.Bootstrap());
+      a.must(new Job.Start());
+      a.guard.kill(false);
+      Layout layout = Layout.of(a.settings);
+      for (Path lock : List.of(layout.postmasterPid(), layout.socketLock(a.endpoint.port()))) {
+        a.settings.files().write(lock, "\0".repeat(zeroBytes));
+      }
+
+      a.must(new Job.Start());
+    }
+  }
+
+  @Test
+  void aStandbyWhoseVisibleFilesWereDeletedIsCopiedAgain() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      b.follow(a, Remedy.COPY);
+      b.guard.kill(false);
+      String data = b.settings.dataDirectory().toString();
+      assertThat(as(b, "sh", "-c", "cd $0 && touch .regent_release && rm -r ./*", data).waitFor())
+          .isZero();
+
+      b.follow(a, Remedy.COPY);
+
+      assertThat(b.query("SELECT count(*) FROM rows")).isEqualTo("0");
     }
   }
 
