@@ -57,8 +57,11 @@ public record ArchivePosition(ServerContext server) {
    * promotion. With {@code archive_mode = always}, PostgreSQL keeps track of that itself.
    */
   public Optional<Lsn> firstUnarchived(SqlSession own) throws JobFailed, IOException {
+    if (!own.constant("SHOW archive_mode").equals("on")) {
+      return Optional.empty();
+    }
     String last = server.files().read(server.layout().archivedNote()).orElse("").strip();
-    if (!WalFiles.isSegment(last) || !own.constant("SHOW archive_mode").equals("on")) {
+    if (!WalFiles.isSegment(last)) {
       return Optional.empty();
     }
     long segmentBytes = FlushPosition.segmentBytes(own);

@@ -123,6 +123,9 @@ class ArchiveGateTest {
     lead(b, 3);
     awaitArchived(addRow(b));
 
+    // The first start is a crash recovery, which reads pg_wal first. The second one is not.
+    a.must(new Job.Start());
+    a.guard.kill(false);
     a.must(new Job.Start());
     assertThat(a.view().flushed().timeline()).isEqualTo(new TimelineId(2));
     assertThat(a.query("SELECT id FROM rows")).as("the diverged row").isEqualTo("0");
