@@ -38,6 +38,11 @@ public final class Programs {
         .orElse(BESIDE.resolve(Integer.toString(major)).resolve("bin"));
   }
 
+  /** Returns the directory of a minor release's binaries, such as 17.6, which may not exist. */
+  public static Path release(String version) {
+    return BESIDE.resolve(version).resolve("bin");
+  }
+
   /** Returns the directories of all major versions on this machine. */
   public static List<Path> all() {
     return IntStream.rangeClosed(OLDEST, NEWEST)
