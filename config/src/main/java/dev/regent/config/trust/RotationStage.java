@@ -3,7 +3,7 @@ package dev.regent.config.trust;
 /**
  * The stages in which the cluster's secrets are replaced: the nodes' keys, the passwords of
  * Regent's roles, and the certificate authority. Nodes that are in adjacent stages can log in to
- * each other (A4).
+ * each other (Y4).
  */
 public enum RotationStage {
   /** Each node replaces its key. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** K6, A5: a machine is excluded while it runs, and a rotation ends the old sessions. */
+/** K6, Y5: a machine is excluded while it runs, and a rotation ends the old sessions. */
 @Tag("process")
 @Tag("exclusion")
 @ResourceLock("real nodes")

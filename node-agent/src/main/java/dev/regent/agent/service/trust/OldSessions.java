@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Ends the sessions of Regent's roles that logged in with the old passwords, after a rotation of
- * secrets has replaced them (A5). A standby gets the new passwords by WAL replay, so on a delayed
+ * secrets has replaced them (Y5). A standby gets the new passwords by WAL replay, so on a delayed
  * standby the sessions may be ended hours later.
  */
 final class OldSessions {

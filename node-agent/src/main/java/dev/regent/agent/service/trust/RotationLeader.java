@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * Advances a rotation, which replaces the nodes' keys, the passwords of Regent's roles and the
  * certificate authority in stages. It begins each {@link RotationStage} when the nodes are ready
- * for it (A4). Only the node with the primary of the first configured database cluster does this.
+ * for it (Y4). Only the node with the primary of the first configured database cluster does this.
  */
 final class RotationLeader {
   /**
@@ -91,7 +91,7 @@ final class RotationLeader {
 
   /**
    * Returns false while the rotation is in the stage that changes the passwords and still waits for
-   * a node. Until then, the sessions that used the old passwords must not be ended (A5).
+   * a node. Until then, the sessions that used the old passwords must not be ended (Y5).
    */
   boolean havePasswords(TrustEntry.Rotation rotation) {
     return rotation.stage() != RotationStage.PASSWORDS || obstacles(rotation).isEmpty();

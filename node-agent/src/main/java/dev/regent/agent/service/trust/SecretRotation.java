@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries out this data node's part of a rotation, which replaces the passwords of Regent's roles
  * and the certificate authority in stages. It brings the node to the {@code RotationStage} that the
- * trust list names (A4).
+ * trust list names (Y4).
  */
 final class SecretRotation {
   private static final Logger LOG = LoggerFactory.getLogger(SecretRotation.class);

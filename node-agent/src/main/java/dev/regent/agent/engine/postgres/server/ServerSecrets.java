@@ -38,7 +38,7 @@ public record ServerSecrets(ServerContext server) {
 
   /**
    * Ends the sessions of Regent's roles that began before this time, because they may have logged
-   * in with the old passwords (A5).
+   * in with the old passwords (Y5).
    *
    * @return false if the call must be repeated later, because a login that began before that time
    *     could still finish
