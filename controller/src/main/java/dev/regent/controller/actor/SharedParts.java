@@ -5,12 +5,14 @@ import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.controller.actor.transport.SenderProofs;
 import dev.regent.controller.actor.voter.DatabaseSetup;
 import dev.regent.controller.actor.voter.VoterLogic;
+import dev.regent.controller.journal.AcknowledgedWalFile;
 import dev.regent.controller.journal.MarkFile;
 import dev.regent.controller.voter.VoterSetup;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.Endpoint;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.SenderProof;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +75,7 @@ record SharedParts(
             given.machine(),
             cluster().members(database),
             Optional.empty());
+    Path directory = given.state().resolve(database.name().name());
     return new DatabaseSetup(
         Objects.requireNonNull(logic.get(database.name())),
         voter,
@@ -80,7 +83,8 @@ record SharedParts(
         given.wall(),
         given.random(),
         given.journal()::diagnosis,
-        new MarkFile(given.state().resolve(database.name().name())),
+        new MarkFile(directory),
+        new AcknowledgedWalFile(directory),
         given.keepers().apply(database.name()));
   }
 }

@@ -81,6 +81,7 @@ final class RequiredRole {
       case Command.Schedule later -> by(later.command(), scheduled);
       case Command.Cancel cancel -> toCancel(cancel, scheduled);
       case Command.Failover failover when failover.acceptDataLoss() -> AccessRole.ADMIN;
+      case Command.Resume resume when resume.acceptDataLoss().isPresent() -> AccessRole.ADMIN;
       case Command.Switchover _, Command.Failover _, Command.OfDrain _ -> AccessRole.OPERATOR;
       case Command.Pause _,
           Command.Resume _,

@@ -4,6 +4,7 @@ import dev.regent.controller.role.choice.Candidates;
 import dev.regent.controller.role.choice.FetchWait;
 import dev.regent.controller.role.choice.Misreading;
 import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RequiredWal;
 import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.choice.Succession;
 import dev.regent.controller.role.view.LeaderMemory;
@@ -121,8 +122,7 @@ final class GrantDecision {
       return new RoleDecision.Hold(Reason.WAITING_FOR_WITNESS_WAL);
     }
     if (best.isEmpty()) {
-      boolean lagging = view.state().mode() == ProtectionMode.PERFORMANCE && !answers.isEmpty();
-      return new RoleDecision.Hold(lagging ? Reason.CANDIDATES_LAG : Reason.WAITING_FOR_CANDIDATES);
+      return new RoleDecision.Hold(whyNone(view, answers));
     }
     if (Misreading.awaitsHolder(view, revoked, best.get(), answers)) {
       return new RoleDecision.Hold(Reason.WAITING_FOR_CANDIDATES);
@@ -136,6 +136,15 @@ final class GrantDecision {
             reason(view, revoked, chosen),
             Candidates.describe(answers, candidates),
             possiblyLost(view, revoked, chosen)));
+  }
+
+  private static Reason whyNone(RoleView view, List<NodeReport> answers) {
+    if (view.state().mode() == ProtectionMode.PERFORMANCE && !answers.isEmpty()) {
+      return Reason.CANDIDATES_LAG;
+    }
+    return !answers.isEmpty() && answers.stream().noneMatch(one -> RequiredWal.isOn(view, one))
+        ? Reason.WAITING_FOR_ACKNOWLEDGED_WAL
+        : Reason.WAITING_FOR_CANDIDATES;
   }
 
   /**
@@ -203,7 +212,10 @@ final class GrantDecision {
             .filter(report -> !isHolder(report, revoked))
             .filter(report -> without.contains(report) || isNoLessFar(report, revoked, answers))
             .toList();
-    return Candidates.best(view, hasFailed(view, revoked) && !safe.isEmpty() ? safe : candidates);
+    // If every node lacks acknowledged WAL, the smallest loss matters more than a change of node.
+    boolean isAnyWhole = candidates.stream().anyMatch(report -> RequiredWal.isOn(view, report));
+    boolean avoids = hasFailed(view, revoked) && !safe.isEmpty() && isAnyWhole;
+    return Candidates.best(view, RequiredWal.nearest(view, avoids ? safe : candidates));
   }
 
   /**
@@ -250,6 +262,8 @@ final class GrantDecision {
 
   private static long possiblyLost(RoleView view, Phase.Revoked revoked, NodeReport chosen) {
     boolean mayLose = revoked.acceptDataLoss() || !view.state().isSynchronous();
-    return mayLose ? Candidates.lag(view, chosen) : 0;
+    return mayLose
+        ? Math.max(Candidates.lag(view, chosen), RequiredWal.missingBytes(view, chosen))
+        : 0;
   }
 }

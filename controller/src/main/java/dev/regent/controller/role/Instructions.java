@@ -11,8 +11,6 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.TimelineId;
-import dev.regent.protocol.event.GrantReason;
-import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Desired;
@@ -30,20 +28,9 @@ import java.util.Optional;
 public final class Instructions {
   private Instructions() {}
 
-  /**
-   * Returns the desired state of the session's node after a committed entry. A node that was the
-   * last primary and is granted again is normally told that it must still have all the WAL of its
-   * own timeline (D4). That requirement is left out if an operator has accepted a loss for this
-   * grant.
-   */
+  /** Returns the desired state of the session's node after a committed entry. */
   public static Desired desired(Entry entry, Session session) {
-    Desired desired = desired(entry.state(), session, entry.revision());
-    boolean isLossAccepted =
-        entry.event() instanceof LedgerEvent.PrimaryGranted granted
-            && granted.reason() == GrantReason.DATA_LOSS_ACCEPTED;
-    return isLossAccepted && desired instanceof Desired.Lead lead
-        ? new Desired.Lead(lead.token(), lead.timeline(), lead.rule())
-        : desired;
+    return desired(entry.state(), session, entry.revision());
   }
 
   /** Returns the desired state of the session's node. */
@@ -60,10 +47,7 @@ public final class Instructions {
       case Phase.Bootstrapping bootstrapping ->
           bootstrapping.node().equals(node) ? new Desired.Bootstrap() : new Desired.Observe();
       case Phase.Granted granted ->
-          granted.holder().equals(session)
-              ? new Desired.Lead(
-                  granted.token(), granted.timeline(), initial(state), ownTimeline(state, node))
-              : new Desired.Stand();
+          granted.holder().equals(session) ? lead(state, granted) : new Desired.Stand();
       case Phase.Primary primary ->
           primary.holder().equals(session)
               ? serve(state, primary)
@@ -158,9 +142,23 @@ public final class Instructions {
     return state.mode() == ProtectionMode.PERFORMANCE ? SyncRule.NONE : SyncRule.BLOCK;
   }
 
-  /** Returns the timeline of the last committed promotion, if that was this node's (D4). */
-  private static Optional<TimelineId> ownTimeline(DatabaseState state, NodeId node) {
-    return state.lastPromoted().filter(last -> last.node().equals(node)).map(Promotion::timeline);
+  /**
+   * Tells the holder to promote, and what the new timeline means for the WAL of other nodes (A2). A
+   * first grant continues no history of this ledger, so it is treated like an accepted loss.
+   */
+  private static Desired lead(DatabaseState state, Phase.Granted granted) {
+    boolean mayLose = granted.lossAccepted().isPresent() || state.lastPromoted().isEmpty();
+    Optional<TimelineId> ownTimeline =
+        state
+            .lastPromoted()
+            .filter(last -> !mayLose && last.node().equals(granted.holder().node()))
+            .map(Promotion::timeline);
+    return new Desired.Lead(
+        granted.token(),
+        granted.timeline(),
+        initial(state),
+        ownTimeline,
+        Optional.of(true).filter(_ -> mayLose));
   }
 
   private static Desired serve(DatabaseState state, Phase.Primary primary) {

@@ -2,6 +2,7 @@ package dev.regent.controller.role;
 
 import dev.regent.controller.role.choice.Candidates;
 import dev.regent.controller.role.choice.Reason;
+import dev.regent.controller.role.choice.RequiredWal;
 import dev.regent.controller.role.choice.RoleDecision;
 import dev.regent.controller.role.view.Backlog;
 import dev.regent.controller.role.view.RoleView;
@@ -32,7 +33,7 @@ final class PromotionDecision {
             .filter(done -> done.token().equals(granted.token()))
             .filter(done -> !granted.inPlace() || isNew(view, done));
     if (promoted.isPresent()) {
-      return accept(view, granted, promoted.get());
+      return accept(view, granted, report.orElseThrow(), promoted.get());
     }
     // If the granted node reports that it must not be promoted, prefer the last promoted node. A
     // pre-promote hook may refuse every standby in turn, but it does not run when the last promoted
@@ -104,10 +105,15 @@ final class PromotionDecision {
         .isEmpty();
   }
 
-  /** Commits the promotion, or revokes it if it is not on the granted timeline (S5). */
+  /**
+   * Commits the promotion. It is revoked instead if it is not on the granted timeline (S5), or if
+   * the server lacks acknowledged WAL (A1). That WAL is checked here too, because a restart in
+   * place has no report before it, and a volume can be replaced after a grant.
+   */
   private static RoleDecision accept(
-      RoleView view, Phase.Granted granted, NodeReport.Promoted promoted) {
-    if (!promoted.timeline().equals(granted.timeline())) {
+      RoleView view, Phase.Granted granted, NodeReport report, NodeReport.Promoted promoted) {
+    boolean hasWal = granted.lossAccepted().isPresent() || RequiredWal.isOn(view, report, promoted);
+    if (!promoted.timeline().equals(granted.timeline()) || !hasWal) {
       return FailoverDecision.revoke(granted.token(), RevokeReason.PROMOTION_FAILED);
     }
     return new RoleDecision.Propose(

@@ -165,6 +165,7 @@ final class Elections {
   private static void count(Turn turn, Message.Promise promise) {
     var accepted = promise.accepted().map(Entry::revision).orElse(Revision.NONE);
     var told = new Observations.ToldSlot(promise.voter(), accepted, promise.slot());
+    turn.learn(promise.slot().acknowledged());
     turn.become(turn.observations().with(told, turn.now()));
     if (!(turn.leadership() instanceof Leadership.Candidate candidate)
         || !candidate.term().equals(promise.term())) {

@@ -72,6 +72,7 @@ final class Follower {
       return;
     }
     heard(turn, from, beat.term());
+    turn.learn(beat.acknowledged());
     turn.keep(
         turn.upkeep()
             .knowing(beat.committed())

@@ -3,6 +3,7 @@ package dev.regent.controller.voter;
 import dev.regent.config.settings.DataNodeSettings;
 import dev.regent.controller.ledger.Leadership;
 import dev.regent.controller.role.Instructions;
+import dev.regent.controller.role.sync.Acknowledgments;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.witness.WitnessOrders;
@@ -145,6 +146,10 @@ final class Leader {
   static void reported(Turn turn, NodeReport report) {
     Observations observations = turn.observations();
     turn.become(observations.with(report, turn.now()));
+    turn.learn(
+        turn.replica()
+            .accepted()
+            .flatMap(entry -> Acknowledgments.shownBy(report, entry, turn.setup().database())));
     if (turn.leadership() instanceof Leadership.Leading leading && leading.active()) {
       if (observations.isNews(report)) {
         RoleControl.reported(turn, leading, report);
@@ -230,20 +235,31 @@ final class Leader {
       return;
     }
     turn.become(leading.beating(turn.now()));
-    var roll = Optional.of(VoterHealthReport.of(turn.state(), turn.now()));
+    var roll = VoterHealthReport.of(turn.state(), turn.now());
     // Keep the report of the voters' health here too. If this node stops leading, its status shows
     // that report until the next leader's first heartbeat.
-    turn.keep(turn.upkeep().told(roll.get()));
-    var format = Optional.of(Format.NEWEST);
+    turn.keep(turn.upkeep().told(roll));
+    send(
+        turn,
+        leading,
+        new Message.Beat(
+            leading.term(),
+            leading.known(),
+            turn.now().nanos(),
+            Optional.of(roll),
+            Optional.of(Format.NEWEST),
+            turn.state().acknowledged()));
+  }
+
+  private static void send(Turn turn, Leadership.Leading leading, Message.Beat beat) {
+    Duration interval = turn.setup().election().beatInterval();
     // Nothing is resent for a third of the heartbeat interval after an entry or an Instruction was
     // sent, because the answers may still be on their way.
     MonotonicTime sent =
         leading.pending().map(Leadership.Pending::since).orElse(turn.leaderMemory().committedAt());
     boolean repeats = turn.now().isAtLeast(sent.plus(interval.dividedBy(3)));
     for (NodeId node : turn.setup().audience()) {
-      turn.send(
-          node,
-          new Message.Beat(leading.term(), leading.known(), turn.now().nanos(), roll, format));
+      turn.send(node, beat);
       if (repeats && lacks(leading, node, leading.latest())) {
         SettingsDelivery.repeat(turn, leading, node);
       }
@@ -272,6 +288,7 @@ final class Leader {
   static void beatReply(Turn turn, Message.BeatReply reply) {
     var told = new Observations.ToldSlot(reply.voter(), reply.accepted(), reply.slot());
     Recovery.compare(turn, reply);
+    turn.learn(reply.slot().acknowledged());
     turn.become(turn.observations().with(told, turn.now()));
     if (turn.leadership() instanceof Leadership.Leading leading
         && leading.term().equals(reply.term())

@@ -27,6 +27,7 @@ final class Recovery {
    * that the primary acknowledged alone.
    */
   static void begin(Turn turn, VoterInput.Recovered recovered) {
+    turn.become(turn.observations().with(recovered.acknowledged()));
     Replica replica = turn.replica();
     Optional<HighWaterMark> mark = recovered.mark().filter(replica::isOfLife);
     mark.ifPresent(known -> turn.keep(turn.upkeep().knowing(known.committed())));

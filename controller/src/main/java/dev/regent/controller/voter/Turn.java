@@ -6,6 +6,7 @@ import dev.regent.controller.ledger.Replica;
 import dev.regent.controller.role.view.LeaderMemory;
 import dev.regent.controller.role.view.Observations;
 import dev.regent.controller.role.view.VoterStatus;
+import dev.regent.protocol.FormationId;
 import dev.regent.protocol.Milestone;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
@@ -16,6 +17,7 @@ import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.wal.AcknowledgedPosition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,6 +181,14 @@ final class Turn {
    */
   void proposedFor() {
     proposer = Optional.empty();
+  }
+
+  /** Records how far the acknowledged WAL reaches, if this voter has a ledger (A1). */
+  void learn(Optional<AcknowledgedPosition> reached) {
+    if (reached.isPresent() && replica.state().isPresent()) {
+      FormationId formation = replica.state().get().formation();
+      observations = observations.with(observations.acknowledged().with(formation, reached.get()));
+    }
   }
 
   /** Records a term, so that a later candidacy uses a higher one (L1). */

@@ -7,6 +7,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,10 @@ public sealed interface VoterInput {
    * @param fresh the random incarnation to use if the voter starts a new journal
    * @param mark how far the journal had come according to a separate file, which reveals a journal
    *     that has been rolled back (L6). It is absent if an older release ran last.
+   * @param acknowledged what the voter has stored about the acknowledged WAL (A1)
    */
-  record Recovered(Incarnation fresh, Optional<HighWaterMark> mark) implements VoterInput {}
+  record Recovered(Incarnation fresh, Optional<HighWaterMark> mark, AcknowledgedWal acknowledged)
+      implements VoterInput {}
 
   /** A message has arrived. */
   record Received(Envelope envelope) implements VoterInput {}

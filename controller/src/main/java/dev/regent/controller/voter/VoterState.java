@@ -20,6 +20,7 @@ import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.site.SiteReport;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.wal.AcknowledgedPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -165,7 +166,13 @@ public record VoterState(
         watch.token(),
         now.since(watch.since()).toMillis(),
         now.isAtLeast(watch.opinionFrom()) && replica.isVoter(),
-        watch.daemonSilentMillis(now));
+        watch.daemonSilentMillis(now),
+        acknowledged());
+  }
+
+  /** Returns how far this voter knows the acknowledged WAL to reach (A1). */
+  public Optional<AcknowledgedPosition> acknowledged() {
+    return replica.state().flatMap(state -> observations.acknowledged().newest(state.formation()));
   }
 
   /** Returns this voter's own slot report, in the form in which observations store it. */

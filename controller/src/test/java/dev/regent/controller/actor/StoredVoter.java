@@ -62,6 +62,7 @@ final class StoredVoter implements AutoCloseable {
             new Random(1),
             journal::diagnosis,
             new KeptMark(),
+            new KeptPositions(),
             KeeperLink.NONE);
     this.reader = kit.createTestProbe();
     this.voter =

@@ -191,6 +191,7 @@ record Reports(
         Optional.empty(),
         step,
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -227,8 +227,7 @@ class StatusTest {
         Arguments.of(new Phase.Vacant(), "vacant null null null"),
         Arguments.of(new Phase.Bootstrapping(Samples.A), "bootstrapping null a null"),
         Arguments.of(
-            new Phase.Granted(
-                Samples.TOKEN, Samples.SESSION_B, Samples.TIMELINE, false, Optional.empty()),
+            new Phase.Granted(Samples.TOKEN, Samples.SESSION_B, Samples.TIMELINE, false),
             "granted null b 2.9"),
         Arguments.of(Samples.PRIMARY_ON_A, "primary a null 2.9"),
         Arguments.of(

@@ -52,7 +52,9 @@ class V1SlotTest {
   @Test
   @DisplayName("V1: the grant of a token whose node is confirmed as fenced is free at once")
   void aFencedTokensGrantIsFreeAtOnce() {
-    Phase fenced = new Phase.Granted(Given.T2, Given.ON_B, Given.TL3, false, Optional.of(Given.T1));
+    Phase fenced =
+        new Phase.Granted(
+            Given.T2, Given.ON_B, Given.TL3, false, Optional.of(Given.T1), Optional.empty());
     assertThat(request(HELD_BY_T1, Given.state(fenced), Given.T2, Given.ON_B))
         .isEqualTo(new LeaseRules.Verdict.Given(GIVEN_T2));
     LeaseSlot unknown = new LeaseSlot.Unknown(LATER);

@@ -76,6 +76,14 @@ final class Ledgers {
         new Term(9),
         voter,
         Optional.of(accepted),
-        new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty()));
+        new SlotReport(
+            Optional.empty(),
+            true,
+            0,
+            Optional.empty(),
+            0,
+            true,
+            Optional.empty(),
+            Optional.empty()));
   }
 }

@@ -156,11 +156,11 @@ public final class Given {
   }
 
   public static Phase.Granted granted() {
-    return new Phase.Granted(T2, ON_B, TL3, false, Optional.empty());
+    return new Phase.Granted(T2, ON_B, TL3, false);
   }
 
   public static Phase.Granted restarting() {
-    return new Phase.Granted(T1, ON_A, TL3, true, Optional.empty());
+    return new Phase.Granted(T1, ON_A, TL3, true);
   }
 
   public static Phase.Primary primary() {

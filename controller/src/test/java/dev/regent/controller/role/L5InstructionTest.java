@@ -6,15 +6,14 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SyncRule;
 import dev.regent.protocol.SyncSet;
-import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.RevokeReason;
-import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Desired;
 import dev.regent.protocol.message.Remedy;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.state.StateChange;
 import dev.regent.protocol.state.SyncPlan;
 import java.util.List;
 import java.util.Optional;
@@ -92,25 +91,20 @@ class L5InstructionTest {
   }
 
   @Test
-  @DisplayName("D4: only the last primary must have all its WAL, and not after an accepted loss")
+  @DisplayName("A2: only the last primary must have all its WAL, and not after an accepted loss")
   void onlyTheLastPrimaryIsToldItsTimeline() {
-    assertThat(ownTimeline(Given.restarting(), GrantReason.LAST_PROMOTED)).contains(Given.TL2);
-    assertThat(ownTimeline(Given.restarting(), GrantReason.DATA_LOSS_ACCEPTED)).isEmpty();
-    assertThat(ownTimeline(Given.granted(), GrantReason.BEST_CANDIDATE)).isEmpty();
+    assertThat(lead(Given.ON_A, GrantReason.LAST_PROMOTED).ownTimeline()).contains(Given.TL2);
+    assertThat(lead(Given.ON_A, GrantReason.DATA_LOSS_ACCEPTED).ownTimeline()).isEmpty();
+    assertThat(lead(Given.ON_B, GrantReason.BEST_CANDIDATE).ownTimeline()).isEmpty();
+    assertThat(lead(Given.ON_B, GrantReason.BEST_CANDIDATE).lossAccepted()).isEmpty();
+    assertThat(lead(Given.ON_B, GrantReason.DATA_LOSS_ACCEPTED).lossAccepted()).contains(true);
   }
 
-  private static Optional<TimelineId> ownTimeline(Phase.Granted granted, GrantReason reason) {
-    Entry entry =
-        new Entry(
-            Given.REVISION,
-            Given.revision(3, 16),
-            new LedgerEvent.PrimaryGranted(
-                granted.holder(), Given.SYSTEM, granted.timeline(), reason, List.of(), 0),
-            Given.state(granted),
-            Given.WALL,
-            Optional.empty(),
-            Optional.empty());
-    return ((Desired.Lead) Instructions.desired(entry, granted.holder())).ownTimeline();
+  private static Desired.Lead lead(Session holder, GrantReason reason) {
+    var grant =
+        new LedgerEvent.PrimaryGranted(holder, Given.SYSTEM, Given.TL3, reason, List.of(), 0);
+    DatabaseState state = StateChange.apply(Given.state(Given.revoked()), Given.REVISION, grant);
+    return (Desired.Lead) Instructions.desired(state, holder, Given.REVISION);
   }
 
   @Test

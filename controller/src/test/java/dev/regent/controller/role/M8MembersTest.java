@@ -228,7 +228,14 @@ class M8MembersTest {
 
   private static SlotReport slot(boolean opinion) {
     return new SlotReport(
-        Optional.empty(), true, 0, Optional.of(Given.T1), 100, opinion, Optional.empty());
+        Optional.empty(),
+        true,
+        0,
+        Optional.of(Given.T1),
+        100,
+        opinion,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static Message.Hello hello(Voter voter) {

@@ -6,12 +6,14 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Session;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.Term;
+import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.wal.WalHistory;
 import dev.regent.protocol.witness.StoreId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +48,8 @@ public final class ReportBuilder {
   private Optional<NodeReport.Recovery> recovery = Optional.empty();
   private Optional<Long> notWritableMillis = Optional.empty();
   private Optional<Duration> watchdogTtl = Optional.empty();
+  private Optional<WalHistory> history = Optional.empty();
+  private Optional<TimelineId> archivedTimeline = Optional.empty();
   private long sequence = 1;
 
   private Optional<Revision> taskDone = Optional.empty();
@@ -284,8 +288,26 @@ public final class ReportBuilder {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        archivedTimeline,
         Optional.empty(),
-        Optional.empty());
+        history);
+  }
+
+  /** Sets the forks of the node's timeline. A report without them comes from release 0.5.0. */
+  ReportBuilder forks(WalPosition... forks) {
+    history = Optional.of(new WalHistory(List.of(forks), Optional.empty()));
+    return this;
+  }
+
+  /** The node was promoted by hand at this position, onto its present timeline. */
+  ReportBuilder promotedByHandAt(WalPosition fork) {
+    history = Optional.of(new WalHistory(List.of(fork), Optional.of(flushed.timeline())));
+    return this;
+  }
+
+  ReportBuilder archived(TimelineId timeline) {
+    archivedTimeline = Optional.of(timeline);
+    return this;
   }
 
   ReportBuilder copying() {

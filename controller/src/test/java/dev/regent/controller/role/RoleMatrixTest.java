@@ -81,6 +81,7 @@ class RoleMatrixTest {
     });
     reached.add(reasonOfAForeignDatabase());
     reached.add(reasonOfAStandbyAlone());
+    reached.add(A1AcknowledgedWalTest.reasonAfterASnapshot());
     reached.add(B1RestoreTest.reasonWhileSwitching());
     reached.add(N4WitnessTest.reasonWhileFetching());
     reached.add(U1UpgradeTest.reasonWhileStopping());

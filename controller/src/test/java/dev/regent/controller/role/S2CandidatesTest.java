@@ -89,13 +89,13 @@ class S2CandidatesTest {
                 .sync(SyncSet.ALONE)
                 .report(ReportBuilder.answer(Given.A).at(Given.at(new TimelineId(1), 900)))
                 .decide())
-        .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
+        .isEqualTo(hold(Reason.WAITING_FOR_ACKNOWLEDGED_WAL));
     assertThat(
             revoked()
                 .sync(SyncSet.ALONE)
                 .report(ReportBuilder.answer(Given.A).at(Given.at(Given.TL2, 299)))
                 .decide())
-        .isEqualTo(hold(Reason.WAITING_FOR_CANDIDATES));
+        .isEqualTo(hold(Reason.WAITING_FOR_ACKNOWLEDGED_WAL));
   }
 
   @Test

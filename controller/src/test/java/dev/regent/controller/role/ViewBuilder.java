@@ -19,6 +19,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.Voter;
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.message.Message;
@@ -30,6 +31,8 @@ import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
 import dev.regent.protocol.state.SyncPlan;
 import dev.regent.protocol.state.VoterSet;
+import dev.regent.protocol.wal.AcknowledgedPosition;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import dev.regent.protocol.witness.WitnessWal;
 import java.time.Duration;
 import java.util.List;
@@ -189,6 +192,13 @@ final class ViewBuilder {
     return this;
   }
 
+  /** The voters know that node a's WAL is acknowledged up to here. */
+  ViewBuilder acknowledged(WalPosition position) {
+    var known = new AcknowledgedPosition(Given.T1, Given.SYSTEM, position, true);
+    observations = observations.with(AcknowledgedWal.NONE.with(state().formation(), known));
+    return this;
+  }
+
   ViewBuilder slot(NodeId voter, SlotReport slot) {
     return slotAged(voter, slot, Duration.ZERO);
   }
@@ -271,7 +281,8 @@ final class ViewBuilder {
   }
 
   static SlotReport free() {
-    return new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
+    return new SlotReport(
+        Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty(), Optional.empty());
   }
 
   static SlotReport renewed(Token token) {
@@ -280,7 +291,14 @@ final class ViewBuilder {
 
   static SlotReport silent(Token token, long millis, boolean opinion) {
     return new SlotReport(
-        Optional.of(token), false, 1500, Optional.of(token), millis, opinion, Optional.empty());
+        Optional.of(token),
+        false,
+        1500,
+        Optional.of(token),
+        millis,
+        opinion,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private DatabaseSettings settings() {

@@ -14,6 +14,7 @@ import dev.regent.protocol.journal.HighWaterMark;
 import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport.Warning;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,7 @@ class L6WentBackTest {
       VoterCluster cluster, Replica journal, Optional<HighWaterMark> mark) {
     cluster.voters.put(
         Given.B, VoterRules.initial(VoterCluster.setup(Given.B), journal, cluster.now));
-    return cluster.give(Given.B, new VoterInput.Recovered(FRESH, mark));
+    return cluster.give(Given.B, new VoterInput.Recovered(FRESH, mark, AcknowledgedWal.NONE));
   }
 
   private static void elect(VoterCluster cluster, NodeId node) {

@@ -8,6 +8,7 @@ import dev.regent.protocol.Incarnation;
 import dev.regent.protocol.Member;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.event.LedgerEvent;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,8 @@ class M19MovedTest {
             configured,
             Optional.empty());
     cluster.voters.put(node, VoterRules.initial(file, cluster.of(node).replica(), cluster.now));
-    cluster.give(node, new VoterInput.Recovered(new Incarnation(1), Optional.empty()));
+    cluster.give(
+        node, new VoterInput.Recovered(new Incarnation(1), Optional.empty(), AcknowledgedWal.NONE));
   }
 
   private static boolean isMoved(Member member) {

@@ -179,7 +179,15 @@ class V3OpinionTest {
     VoterCluster cluster = VoterCluster.formed();
     Term term = cluster.leading(Given.W).term();
     SlotReport free =
-        new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
+        new SlotReport(
+            Optional.empty(),
+            true,
+            0,
+            Optional.empty(),
+            0,
+            true,
+            Optional.empty(),
+            Optional.empty());
     cluster.tell(
         Given.B,
         Given.W,

@@ -11,6 +11,7 @@ import dev.regent.protocol.message.Envelope;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -73,7 +74,7 @@ final class VoterCluster {
 
   void start(NodeId node, Replica journal, Incarnation fresh) {
     voters.put(node, VoterRules.initial(setup(node), journal, now));
-    give(node, new VoterInput.Recovered(fresh, Optional.empty()));
+    give(node, new VoterInput.Recovered(fresh, Optional.empty(), AcknowledgedWal.NONE));
   }
 
   /** The daemon restarts; what is not in its journal is gone. */

@@ -25,6 +25,7 @@ import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Phase;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,8 @@ import org.junit.jupiter.api.Test;
 @DisplayName("L5: a voter has a defined answer to every input in every state")
 class VoterMatrixTest {
   private static final SlotReport SLOT =
-      new SlotReport(Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty());
+      new SlotReport(
+          Optional.empty(), true, 0, Optional.empty(), 0, true, Optional.empty(), Optional.empty());
   private static final List<Term> TERMS = List.of(new Term(1), new Term(3), new Term(9));
 
   @Test
@@ -63,7 +65,7 @@ class VoterMatrixTest {
   void everyInputIsAnswered() {
     List<VoterInput> inputs =
         List.of(
-            new VoterInput.Recovered(new Incarnation(5), Optional.empty()),
+            new VoterInput.Recovered(new Incarnation(5), Optional.empty(), AcknowledgedWal.NONE),
             new VoterInput.Wake(),
             new VoterInput.Asked(1, new Command.Pause("ann")),
             new VoterInput.Asked(2, new Command.Failover(Optional.empty(), true, "ann")),

@@ -18,6 +18,7 @@ import dev.regent.agent.service.silence.SilenceLog;
 import dev.regent.agent.service.upgrade.UpgradeService;
 import dev.regent.agent.service.walstore.StoreService;
 import dev.regent.config.settings.DatabaseSettings;
+import dev.regent.controller.journal.AcknowledgedWalFile;
 import dev.regent.controller.tls.MemberTls;
 import dev.regent.protocol.DatabaseName;
 import dev.regent.protocol.pooler.PoolerReport;
@@ -84,6 +85,12 @@ final class DatabaseServices {
     SilenceLog silences = new SilenceLog(InstantSource.system());
     SilenceFile file = new SilenceFile(node.stateDirectory(), silences);
     start(tasks -> tasks.every("silences-" + context.database(), SilenceFile.INTERVAL, file::save));
+    // The file is read, and not the voter, because the voter may be down while the agent works.
+    context
+        .engine()
+        .ifPresent(engine ->
+            engine.readAcknowledgedFrom(
+                () -> new AcknowledgedWalFile(node.stateDirectory()).read()));
     start(new RenewalWatch(context, node.guard(), node.warnings(), silences));
     VirtualAddresses addresses = new VirtualAddresses(context, node);
     start(addresses);

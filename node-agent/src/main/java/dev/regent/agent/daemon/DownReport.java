@@ -137,6 +137,7 @@ final class DownReport implements GuardLauncher.Replacement {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

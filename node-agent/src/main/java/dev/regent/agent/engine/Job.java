@@ -125,13 +125,18 @@ public sealed interface Job {
    * @param initial the {@code synchronous_standby_names} with which the server leaves recovery. In
    *     the synchronous modes, it lets no commit be acknowledged (S4).
    * @param ownTimeline the timeline that this node wrote, if it was the last primary. No standby
-   *     can have more of that timeline unless this node has lost WAL (D4).
+   *     can have more of that timeline unless this node has lost WAL (A2).
+   * @param lossAccepted whether the other nodes may give up acknowledged WAL that this node lacks
    */
   record Promote(
-      Token token, TimelineId timeline, SyncRule initial, Optional<TimelineId> ownTimeline)
+      Token token,
+      TimelineId timeline,
+      SyncRule initial,
+      Optional<TimelineId> ownTimeline,
+      boolean lossAccepted)
       implements Job {
     public Promote(Token token, TimelineId timeline, SyncRule initial) {
-      this(token, timeline, initial, Optional.empty());
+      this(token, timeline, initial, Optional.empty(), false);
     }
   }
 

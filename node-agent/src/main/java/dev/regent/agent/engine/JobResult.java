@@ -7,6 +7,8 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.wal.WalHistory;
+import java.util.Optional;
 
 /** The result of a job. */
 public sealed interface JobResult {
@@ -14,7 +16,13 @@ public sealed interface JobResult {
   record Done() implements JobResult {}
 
   /** The server has left recovery, with this new timeline and end-of-recovery LSN (R6). */
-  record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) implements JobResult {}
+  record Promoted(Token token, TimelineId timeline, Lsn endOfRecovery, Optional<WalHistory> history)
+      implements JobResult {
+    /** Creates the result of a server that has no timeline history. */
+    public Promoted(Token token, TimelineId timeline, Lsn endOfRecovery) {
+      this(token, timeline, endOfRecovery, Optional.empty());
+    }
+  }
 
   /**
    * The {@code synchronous_standby_names} that {@code rule} describes is in force for every

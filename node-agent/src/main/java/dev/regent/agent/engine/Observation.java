@@ -6,6 +6,7 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ServerBuild;
 import dev.regent.protocol.report.Step;
+import dev.regent.protocol.wal.WalHistory;
 import dev.regent.protocol.witness.RelayReport;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param step the progress of a recovery, a rewind or a copy, for the status
  * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
  * @param build the release of the server, if it is known
+ * @param history the origin of the WAL of a server that answers (A1)
  */
 public record Observation(
     PostgresView postgres,
@@ -45,7 +47,8 @@ public record Observation(
     Optional<RelayReport> relay,
     Optional<Step> step,
     Optional<TimelineId> archivedTimeline,
-    Optional<ServerBuild> build) {
+    Optional<ServerBuild> build,
+    Optional<WalHistory> history) {
 
   public Observation {
     warnings = List.copyOf(warnings);
@@ -70,6 +73,7 @@ public record Observation(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -88,7 +92,8 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build);
+        build,
+        history);
   }
 
   /** Returns this observation with another view of the server. */
@@ -106,7 +111,8 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build);
+        build,
+        history);
   }
 
   public Observation opened() {
@@ -123,7 +129,8 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build);
+        build,
+        history);
   }
 
   public Observation relaying(Optional<RelayReport> report) {
@@ -140,6 +147,26 @@ public record Observation(
         report,
         step,
         archivedTimeline,
-        build);
+        build,
+        history);
+  }
+
+  /** Returns this observation with the origin of the server's WAL. */
+  public Observation withHistory(Optional<WalHistory> known) {
+    return new Observation(
+        postgres,
+        cut,
+        directoryIntact,
+        acceptsClients,
+        awaitsDisk,
+        warnings,
+        recovery,
+        appliesFirst,
+        copying,
+        relay,
+        step,
+        archivedTimeline,
+        build,
+        known);
   }
 }

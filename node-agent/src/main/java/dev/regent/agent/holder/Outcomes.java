@@ -222,7 +222,9 @@ final class Outcomes {
             true,
             List.of(),
             Optional.empty());
-    Observation after = new Observation(primary, Optional.empty(), before.directoryIntact(), false);
+    Observation after =
+        new Observation(primary, Optional.empty(), before.directoryIntact(), false)
+            .withHistory(promoted.history());
     turn.become(turn.work().settled());
     turn.become(
         turn.facts()

@@ -112,13 +112,12 @@ final class Plan {
   }
 
   private static Optional<Job> lead(AgentTurn turn, Desired.Lead lead) {
-    boolean live = turn.lease().isLive(lead.token(), turn.now());
     return switch (turn.status()) {
       case STOPPED -> Optional.of(new Job.Start());
       case DYING -> Optional.of(new Job.Kill());
       case UNRESPONSIVE -> Planner.isHung(turn) ? Optional.of(new Job.Kill()) : Optional.empty();
-      case STANDBY -> hasMuchToReplay(turn) ? replay() : live ? promotion(lead) : Optional.empty();
-      case PRIMARY -> live && !isPromoted(turn, lead) ? promotion(lead) : Optional.empty();
+      case STANDBY -> hasMuchToReplay(turn) ? Optional.of(new Job.Replay()) : promotion(turn, lead);
+      case PRIMARY -> promotion(turn, lead);
       case ABSENT, STARTING, STALLED -> Optional.empty();
     };
   }
@@ -130,13 +129,18 @@ final class Plan {
         .isPresent();
   }
 
-  private static Optional<Job> replay() {
-    return Optional.of(new Job.Replay());
-  }
-
-  private static Optional<Job> promotion(Desired.Lead lead) {
+  /** Promotes only once, so that a directory that has gone back begins no timeline twice (S5). */
+  private static Optional<Job> promotion(AgentTurn turn, Desired.Lead lead) {
+    if (!turn.lease().isLive(lead.token(), turn.now()) || isPromoted(turn, lead)) {
+      return Optional.empty();
+    }
     return Optional.of(
-        new Job.Promote(lead.token(), lead.timeline(), lead.rule(), lead.ownTimeline()));
+        new Job.Promote(
+            lead.token(),
+            lead.timeline(),
+            lead.rule(),
+            lead.ownTimeline(),
+            lead.lossAccepted().isPresent()));
   }
 
   private static boolean isPromoted(AgentTurn turn, Desired.Lead lead) {

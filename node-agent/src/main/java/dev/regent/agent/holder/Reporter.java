@@ -68,7 +68,8 @@ final class Reporter {
         observation.relay(),
         observation.step(),
         observation.archivedTimeline(),
-        observation.build());
+        observation.build(),
+        observation.history());
   }
 
   private static Optional<NodeReport.LeaderHeard> leaderHeard(

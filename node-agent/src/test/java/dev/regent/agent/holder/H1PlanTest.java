@@ -296,6 +296,7 @@ class H1PlanTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }

@@ -51,8 +51,7 @@ class ShutdownSwitchoverTest {
       new Phase.SwitchingOver(TOKEN, session(B), TIMELINE, A, false);
   private static final Phase REVOKED =
       new Phase.Revoked(TOKEN, session(A), RevokeReason.SWITCHOVER, Optional.of(B), false, false);
-  private static final Phase TO_B =
-      new Phase.Granted(TOKEN, session(B), TIMELINE, false, Optional.empty());
+  private static final Phase TO_B = new Phase.Granted(TOKEN, session(B), TIMELINE, false);
   private static final Phase PAUSED = new Phase.Paused(Optional.of(A));
 
   /**

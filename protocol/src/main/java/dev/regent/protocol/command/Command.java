@@ -1,5 +1,6 @@
 package dev.regent.protocol.command;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.HookResult;
@@ -98,8 +99,18 @@ public sealed interface Command {
   /** Stops automatic role changes until a resume (H6). */
   record Pause(String by) implements Command {}
 
-  /** Ends the pause (H6). */
-  record Resume(String by) implements Command {}
+  /**
+   * Ends the pause (H6).
+   *
+   * @param acceptDataLoss present if the primary may lack acknowledged WAL (A1)
+   */
+  record Resume(
+      String by, @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> acceptDataLoss)
+      implements Command {
+    public Resume(String by) {
+      this(by, Optional.empty());
+    }
+  }
 
   /**
    * An operator confirms that a node's machine is off, so that the cluster need not wait for that

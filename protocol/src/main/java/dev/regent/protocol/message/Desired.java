@@ -55,16 +55,19 @@ public sealed interface Desired {
    * @param rule the value of {@code synchronous_standby_names} during the promotion. In the
    *     synchronous modes it lets no commit be acknowledged (S4).
    * @param ownTimeline present if this node was the last primary, and must therefore still have all
-   *     the WAL of this timeline (D4). Older releases ignore it.
+   *     the WAL of this timeline (A2). Older releases ignore it.
+   * @param lossAccepted present if the other nodes may give up acknowledged WAL that this node
+   *     lacks
    */
   record Lead(
       Token token,
       TimelineId timeline,
       SyncRule rule,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TimelineId> ownTimeline)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<TimelineId> ownTimeline,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> lossAccepted)
       implements Holding {
     public Lead(Token token, TimelineId timeline, SyncRule rule) {
-      this(token, timeline, rule, Optional.empty());
+      this(token, timeline, rule, Optional.empty(), Optional.empty());
     }
   }
 

@@ -20,6 +20,7 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.protocol.permit.Permit;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.text.Limit;
+import dev.regent.protocol.wal.AcknowledgedPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -184,17 +185,20 @@ public sealed interface Message
    *     older release
    * @param format the newest version of the ledger's record format that the leader reads (M17);
    *     empty if the leader's release is older than version 7 of that format
+   * @param acknowledged how far the leader knows the acknowledged WAL to reach, for the voters that
+   *     do not hear the primary (A1)
    */
   record Beat(
       Term term,
       Revision committed,
       long sequence,
       Optional<List<VoterHealth>> voters,
-      Optional<Integer> format)
+      Optional<Integer> format,
+      Optional<AcknowledgedPosition> acknowledged)
       implements Message {
     /** Creates a heartbeat that names no format. */
     public Beat(Term term, Revision committed, long sequence, Optional<List<VoterHealth>> voters) {
-      this(term, committed, sequence, voters, Optional.empty());
+      this(term, committed, sequence, voters, Optional.empty(), Optional.empty());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.regent.protocol.message;
 
 import dev.regent.protocol.Token;
+import dev.regent.protocol.wal.AcknowledgedPosition;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param daemonSilentMillis the time since the last renewal by the holder's daemon, as opposed to
  *     its guard. It is empty if the latest renewal came from the daemon, or if the voter's release
  *     has no keepers (G7).
+ * @param acknowledged how far the voter knows the acknowledged WAL to reach. It travels with the
+ *     slot, because a leader hears of the slots of a majority before it chooses a primary (A1).
  */
 public record SlotReport(
     Optional<Token> token,
@@ -28,7 +31,8 @@ public record SlotReport(
     Optional<Token> watched,
     long silentMillis,
     boolean opinion,
-    Optional<Long> daemonSilentMillis) {
+    Optional<Long> daemonSilentMillis,
+    Optional<AcknowledgedPosition> acknowledged) {
 
   /** Returns how long the holder's daemon has not renewed at this voter. */
   public Duration daemonSilence() {

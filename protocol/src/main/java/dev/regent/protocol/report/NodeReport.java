@@ -12,6 +12,7 @@ import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.pooler.PoolerReport;
 import dev.regent.protocol.text.Limit;
 import dev.regent.protocol.text.MessageText;
+import dev.regent.protocol.wal.WalHistory;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreId;
 import java.time.Duration;
@@ -58,6 +59,7 @@ import java.util.Optional;
  *     0.4.0 or older
  * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
  * @param build the release of the node's server; empty while it is unknown
+ * @param history empty unless the server answers, from release 0.5.0, and for openGauss
  */
 public record NodeReport(
     Session session,
@@ -90,7 +92,8 @@ public record NodeReport(
     Optional<RelayReport> relay,
     Optional<Step> step,
     Optional<TimelineId> archivedTimeline,
-    Optional<ServerBuild> build) {
+    Optional<ServerBuild> build,
+    Optional<WalHistory> history) {
 
   /**
    * The answer to the leader's request for a report during a failover (S2): the node has
@@ -135,6 +138,11 @@ public record NodeReport(
      */
     public Problem {
       message = MessageText.forReaders(message);
+    }
+
+    /** Returns whether the node keeps WAL that the primary lacks until an operator chooses (A2). */
+    public boolean awaitsChoice() {
+      return ProblemCode.awaitsChoice(code);
     }
 
     /**
@@ -281,7 +289,8 @@ public record NodeReport(
         relay,
         step,
         archivedTimeline,
-        build);
+        build,
+        history);
   }
 
   /** Whether the node has announced that it is shutting down. */

@@ -57,6 +57,7 @@ public enum ProblemCode {
   PROGRAM_FAILED("program-failed"),
   PROGRAM_TIMEOUT("program-timeout"),
   PROMOTE_TIMEOUT("promote-timeout"),
+  PROMOTED_BY_HAND("promoted-by-hand"),
   RECEIVER_LIVES("receiver-lives"),
   RECOVERY_TARGET("recovery-target"),
   RELOAD_TIMEOUT("reload-timeout"),
@@ -120,6 +121,11 @@ public enum ProblemCode {
             TRANSACTION_OPEN,
             UPGRADE_FAILED)
         .anyMatch(code -> code.text.equals(text));
+  }
+
+  /** Returns whether this code means that a node keeps its WAL until an operator chooses (A2). */
+  public static boolean awaitsChoice(String text) {
+    return PRIMARY_LOST_WAL.text.equals(text) || PROMOTED_BY_HAND.text.equals(text);
   }
 
   @Override

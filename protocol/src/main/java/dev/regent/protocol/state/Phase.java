@@ -1,5 +1,6 @@
 package dev.regent.protocol.state;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.regent.protocol.NodeId;
@@ -39,10 +40,22 @@ public sealed interface Phase {
    *     token and its lease (R5). Otherwise this is a new grant.
    * @param fenced the previous token, if its holder is confirmed to be off. The voters may then
    *     grant the lease to the new token without waiting for the previous lease to expire (V1).
+   * @param lossAccepted present if an operator has accepted that the holder lacks acknowledged WAL
+   *     (A1). Release 0.5.0 drops the field, after which the operator must accept the loss again.
    */
   record Granted(
-      Token token, Session holder, TimelineId timeline, boolean inPlace, Optional<Token> fenced)
-      implements Phase {}
+      Token token,
+      Session holder,
+      TimelineId timeline,
+      boolean inPlace,
+      Optional<Token> fenced,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Boolean> lossAccepted)
+      implements Phase {
+    /** Creates a grant that must lose nothing, and whose predecessor is not known to be off. */
+    public Granted(Token token, Session holder, TimelineId timeline, boolean inPlace) {
+      this(token, holder, timeline, inPlace, Optional.empty(), Optional.empty());
+    }
+  }
 
   /**
    * The holder has been promoted. It admits clients once enough synchronous standbys have its new

@@ -8,6 +8,7 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.event.BackupEvent;
 import dev.regent.protocol.event.DrainEvent;
+import dev.regent.protocol.event.GrantReason;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.event.OrderEvent;
 import dev.regent.protocol.event.RestoreEvent;
@@ -134,7 +135,8 @@ public final class StateChange {
                 granted.holder(),
                 granted.timeline(),
                 false,
-                fencedToken(state.phase())));
+                fencedToken(state.phase()),
+                Optional.of(true).filter(_ -> granted.reason() == GrantReason.DATA_LOSS_ACCEPTED)));
   }
 
   private static Optional<Token> fencedToken(Phase before) {
@@ -151,7 +153,7 @@ public final class StateChange {
     Session holder = state.phase().lastHolder().orElseThrow();
     return state
         .with(planned.timeline())
-        .with(new Phase.Granted(token, holder, planned.timeline(), true, Optional.empty()));
+        .with(new Phase.Granted(token, holder, planned.timeline(), true));
   }
 
   private static DatabaseState promoted(DatabaseState state, LedgerEvent.Promoted promoted) {

@@ -44,7 +44,7 @@ class StateChangeTest {
       List.of(
           new Phase.Vacant(),
           new Phase.Bootstrapping(A),
-          new Phase.Granted(T1, SESSION, TL2, false, Optional.empty()),
+          new Phase.Granted(T1, SESSION, TL2, false),
           new Phase.Primary(T1, SESSION, TL2),
           new Phase.SwitchingOver(T1, SESSION, TL2, A, false),
           revoked(false),
@@ -104,8 +104,7 @@ class StateChangeTest {
   void aRestartKeepsTheToken() {
     DatabaseState restarted =
         after(new Phase.Primary(T1, SESSION, TL2), new LedgerEvent.RestartPlanned(TL3));
-    assertThat(restarted.phase())
-        .isEqualTo(new Phase.Granted(T1, SESSION, TL3, true, Optional.empty()));
+    assertThat(restarted.phase()).isEqualTo(new Phase.Granted(T1, SESSION, TL3, true));
     assertThat(restarted.sync()).isEqualTo(state(restarted.phase()).sync());
   }
 

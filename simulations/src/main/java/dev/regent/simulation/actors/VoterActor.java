@@ -61,6 +61,7 @@ final class VoterActor implements VoterHost {
             process.sim().random()::next,
             () -> "a simulated disk",
             process.disk(),
+            process.disk().acknowledged(),
             process.parts().keeper().link());
     Behavior<DatabaseCommand> actor =
         DatabaseActor.create(

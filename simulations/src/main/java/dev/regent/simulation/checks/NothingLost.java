@@ -3,13 +3,18 @@ package dev.regent.simulation.checks;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.journal.Entry;
+import dev.regent.protocol.journal.JournalEvent;
 import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.BitSet;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * I2: a later primary has every write that was acknowledged, or that a client read from a primary.
@@ -17,6 +22,12 @@ import java.util.BitSet;
  * acknowledged in {@code performance} mode, an operator accepted the loss, a restore removed the
  * row, or the primary role was at the other site in between. Such permitted losses are only
  * counted.
+ *
+ * <p>A1: after a snapshot or a promotion by hand, a server is judged when it serves as the ledger's
+ * primary. It may lack the rows that {@link StoredPositions} do not protect.
+ *
+ * <p>A2: without an operator, no node gives up such a row if it knows that the row was
+ * acknowledged, or a row that it acknowledged after a promotion by hand.
  */
 public final class NothingLost implements WorldProbe {
   private final World world;
@@ -37,9 +48,21 @@ public final class NothingLost implements WorldProbe {
   private Revision judged = Revision.NONE;
   private int lost;
 
+  private final StoredPositions positions;
+
+  /** The protected position at each promotion or resume that has not served a client yet. */
+  private final SortedMap<NodeId, WalPosition> unserved = new TreeMap<>();
+
+  /** The acknowledged rows that the primary lacks, although no operator has accepted that. */
+  private final BitSet unaccepted = new BitSet();
+
+  private final BitSet byHand = new BitSet();
+  private boolean isResumeAccepted;
+
   public NothingLost(World world, LinearLedgerCheck ledger) {
     this.world = world;
     this.ledger = ledger;
+    this.positions = new StoredPositions(world, ledger);
   }
 
   /** Returns how many acknowledged rows were lost where the mode or an operator allowed it (S3). */
@@ -60,12 +83,81 @@ public final class NothingLost implements WorldProbe {
       restoredRows = rows;
       return;
     }
+    if (world.hasRollback()) {
+      unserved.put(node, positions.ofMajority());
+    } else {
+      judge(node, timeline, rows);
+    }
+  }
+
+  @Override
+  public void stored(NodeId node, JournalEvent event) {
+    if (world.isTamperedWith()
+        && event instanceof JournalEvent.EntryAccepted(Entry entry)
+        && entry.event() instanceof LedgerEvent.ResumeRequested resume
+        && !ledger.isCommitted(entry.revision())) {
+      unserved.putIfAbsent(resume.holder().node(), positions.ofMajority());
+    }
+  }
+
+  /**
+   * Judges a server that has waited for its first client, once the ledger has made it the primary.
+   */
+  private void serves(NodeId node, TimelineId timeline) {
+    if (!unserved.containsKey(node) || !isPrimaryOn(node, timeline)) {
+      return;
+    }
+    BitSet rows = world.server(node).facts().rowsHere();
+    BitSet exposed = (BitSet) promised.clone();
+    exposed.andNot(rows);
+    exposed.andNot(positions.upTo(Objects.requireNonNull(unserved.remove(node)), exposed));
+    lost += exposed.cardinality();
+    unaccepted.or(exposed);
+    promised.andNot(exposed);
+    judge(node, timeline, rows);
+  }
+
+  private boolean isPrimaryOn(NodeId node, TimelineId timeline) {
+    return ledger
+        .newest()
+        .flatMap(entry -> entry.state().lastPromoted())
+        .filter(last -> last.node().equals(node) && last.timeline().equals(timeline))
+        .isPresent();
+  }
+
+  @Override
+  public void lossAccepted() {
+    isResumeAccepted = true;
+  }
+
+  @Override
+  public void promotedByHand(NodeId node, BitSet rows) {
+    byHand.or(rows);
+  }
+
+  @Override
+  public void discarding(NodeId node, BitSet rows) {
+    completeRestore();
+    BitSet given = (BitSet) rows.clone();
+    given.and(unaccepted);
+    given = positions.knownTo(node, given);
+    if (!given.isEmpty() && !hasAcceptedLossSince(judged)) {
+      throw new Violation("A2: %s gives up the acknowledged rows %s".formatted(node, given));
+    }
+    if (rows.intersects(byHand) && !hasAcceptedLossSince(judged)) {
+      throw new Violation("A2: %s gives up rows of a promotion by hand".formatted(node));
+    }
+  }
+
+  private void judge(NodeId node, TimelineId timeline, BitSet rows) {
     BitSet missing = (BitSet) promised.clone();
     missing.andNot(rows);
+    byHand.andNot(rows);
     if (isLossAccepted()) {
       lost += missing.cardinality();
       promised.and(rows);
       missing.clear();
+      unaccepted.clear();
     }
     lost += loose.cardinality();
     loose.and(rows);
@@ -89,6 +181,7 @@ public final class NothingLost implements WorldProbe {
       promised.and(restoredRows);
       loose.and(restoredRows);
       lost -= promised.cardinality() + loose.cardinality();
+      unaccepted.clear();
       newest = restored;
       newestRows = restoredRows;
     }
@@ -99,16 +192,19 @@ public final class NothingLost implements WorldProbe {
    * a standby since then. {@link SitesCheck} judges what a move between sites loses.
    */
   private boolean isLossAccepted() {
-    boolean accepted = false;
-    for (Entry entry : ledger.all()) {
-      accepted |=
-          entry.revision().isAbove(judged)
-              && (entry.state().phase() instanceof Phase.Standby
-                  || (entry.event() instanceof LedgerEvent.PrimaryRevoked revoked
-                      && revoked.acceptDataLoss()));
-    }
+    boolean accepted = isResumeAccepted || hasAcceptedLossSince(judged);
+    isResumeAccepted = false;
     judged = ledger.all().stream().map(Entry::revision).max(Revision::compareTo).orElse(judged);
     return accepted;
+  }
+
+  private boolean hasAcceptedLossSince(Revision revision) {
+    return ledger.all().stream()
+        .filter(entry -> entry.revision().isAbove(revision))
+        .anyMatch(entry ->
+            entry.state().phase() instanceof Phase.Standby
+                || (entry.event() instanceof LedgerEvent.PrimaryRevoked revoked
+                    && revoked.acceptDataLoss()));
   }
 
   private boolean isAsynchronous() {
@@ -121,6 +217,8 @@ public final class NothingLost implements WorldProbe {
   @Override
   public void acknowledged(NodeId node, TimelineId timeline, int row) {
     completeRestore();
+    serves(node, timeline);
+    positions.acknowledged(node, row);
     if (timeline.compareTo(newest) < 0 && !newestRows.get(row)) {
       if (ledger.isReplaced(timeline) || isAsynchronous() || ledger.isAsynchronousOn(timeline)) {
         lost++;
@@ -143,7 +241,11 @@ public final class NothingLost implements WorldProbe {
   public void read(NodeId node, BitSet rows) {
     completeRestore();
     TimelineId timeline = world.server(node).timeline();
-    if (!isAsynchronous() && !ledger.isAsynchronousOn(timeline) && !ledger.isReplaced(timeline)) {
+    serves(node, timeline);
+    if (!world.server(node).facts().hasWalByHand()
+        && !isAsynchronous()
+        && !ledger.isAsynchronousOn(timeline)
+        && !ledger.isReplaced(timeline)) {
       promised.or(rows);
     }
   }

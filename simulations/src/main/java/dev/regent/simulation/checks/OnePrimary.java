@@ -17,19 +17,19 @@ public final class OnePrimary implements Inspector {
   /** How long a server may run before its guard does when a machine wakes up (H4). */
   static final long WAKING = 150 * Nanos.MILLI;
 
-  /** The time within which a guard detects and kills a server that was promoted by hand (H1). */
-  static final long FOUND = 700 * Nanos.MILLI;
-
   private final World world;
+  private final ManualPromotionGrace byHand;
 
   public OnePrimary(World world) {
     this.world = world;
+    this.byHand = new ManualPromotionGrace(world);
   }
 
   @Override
   public void happened() {
     int writable = 0;
     for (Postgres server : world.servers()) {
+      byHand.observe(server);
       writable += server.isWritable() ? 1 : 0;
     }
     if (writable > 1) {
@@ -53,17 +53,7 @@ public final class OnePrimary implements Inspector {
   private boolean counts(Postgres server) {
     return server.isWritable()
         && !server.facts().isJustWoken(world.now() - WAKING)
-        && !server
-            .facts()
-            .isPromotedByHand(world.now() - (isPaused(server) ? Long.MAX_VALUE : FOUND));
-  }
-
-  /**
-   * Returns whether the node is paused. Its guard then kills nothing, so a manual promotion can
-   * leave two primaries (H6).
-   */
-  private boolean isPaused(Postgres server) {
-    return world.node(server.node()).disk().isPaused();
+        && !byHand.covers(server);
   }
 
   private List<String> names() {

@@ -59,4 +59,10 @@ public final class PaxosPromiseCheck implements WorldProbe {
       said.put(journal, new Said(before.term(), before.to(), entry.revision()));
     }
   }
+
+  /** A voter cannot keep the promises of a state directory that has gone back. */
+  @Override
+  public void rolledBack(NodeId node) {
+    said.remove(journal(node));
+  }
 }

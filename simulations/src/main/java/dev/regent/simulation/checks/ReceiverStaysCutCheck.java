@@ -96,4 +96,9 @@ public final class ReceiverStaysCutCheck implements Inspector {
         || (standby.facts().isStreamingFrom(source)
             && standby.facts().rowsHere().stream().allMatch(source.facts().rowsHere()::get));
   }
+
+  @Override
+  public void rolledBack(NodeId node) {
+    promised.remove(node);
+  }
 }

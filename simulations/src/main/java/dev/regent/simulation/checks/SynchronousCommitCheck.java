@@ -134,11 +134,12 @@ public final class SynchronousCommitCheck implements Inspector {
   }
 
   /**
-   * Returns whether a disk was destroyed or an operator accepted a loss (S3). Missing rows are then
-   * left to {@link NothingLost}, which checks what later primaries have.
+   * Returns whether a disk was destroyed or tampered with, or an operator accepted a loss (S3).
+   * Missing rows are then left to {@link NothingLost}, which checks what later primaries have.
    */
   private boolean isLossForced() {
-    return world.servers().stream().anyMatch(Postgres::hasLostData)
+    return world.isTamperedWith()
+        || world.servers().stream().anyMatch(Postgres::hasLostData)
         || ledger.all().stream()
             .anyMatch(entry ->
                 entry.event() instanceof LedgerEvent.PrimaryRevoked revoked

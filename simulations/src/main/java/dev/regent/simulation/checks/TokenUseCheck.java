@@ -81,7 +81,8 @@ public final class TokenUseCheck implements Inspector {
     if (envelope.message() instanceof Message.Release release) {
       Node node = world.node(envelope.from());
       releases.put(node.id(), release.token());
-      if (world.server(node.id()).isWritable()) {
+      Postgres server = world.server(node.id());
+      if (server.isWritable() && !server.facts().isPromotedByHand(0)) {
         throw new Violation("V4: %s releases %s while writable".formatted(node.id(), release));
       }
       if (node.guard().filter(guard -> isLive(node, guard, release.token())).isPresent()) {

@@ -12,7 +12,8 @@ import java.util.Optional;
 /**
  * I13: a server that is promoted for a restore has exactly the rows of the copy, and no later
  * primary has a row that a completed restore removed. {@link NothingLost} checks the rest of I13:
- * after an abandoned restore, the old history has every acknowledged row.
+ * after an abandoned restore, the old history has every acknowledged row. A snapshot or a promotion
+ * by hand can bring removed rows back for an operator to accept, so either ends this check.
  */
 final class WholeHistory implements WorldProbe {
   private final World world;
@@ -31,6 +32,9 @@ final class WholeHistory implements WorldProbe {
 
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
+    if (world.isTamperedWith()) {
+      return;
+    }
     if (ledger.isRestoredOn(restored)) {
       removed.or(removing);
     }

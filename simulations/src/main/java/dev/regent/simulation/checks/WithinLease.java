@@ -21,10 +21,12 @@ public final class WithinLease implements Inspector {
   private static final long NEVER = -1;
 
   private final World world;
+  private final ManualPromotionGrace byHand;
   private final List<Seat> seats;
 
   public WithinLease(World world) {
     this.world = world;
+    this.byHand = new ManualPromotionGrace(world);
     this.seats = world.servers().stream().map(it -> new Seat(world.node(it.node()), it)).toList();
   }
 
@@ -49,6 +51,7 @@ public final class WithinLease implements Inspector {
     int addresses = 0;
     for (Seat seat : seats) {
       remember(seat);
+      byHand.observe(seat.server);
       boolean paused = isPaused(seat.node);
       if (seat.server.isWritable() && !paused && !isExcused(seat.server)) {
         requireLease(seat);
@@ -63,8 +66,7 @@ public final class WithinLease implements Inspector {
   }
 
   private boolean isExcused(Postgres server) {
-    return server.facts().isJustWoken(world.now() - WAKING)
-        || server.facts().isPromotedByHand(world.now() - OnePrimary.FOUND);
+    return server.facts().isJustWoken(world.now() - WAKING) || byHand.covers(server);
   }
 
   /**

@@ -21,6 +21,7 @@ public record WorldChecks(LinearLedgerCheck ledger, NothingLost rows) {
     world.watch(new TokenUseCheck(world));
     world.watch(new SynchronousCommitCheck(world, ledger));
     world.watch(new ReceiverStaysCutCheck(world, ledger));
+    world.watch(new NoNeedlessWait(world));
     world.watch(new AdviceCheck(world));
     return new WorldChecks(ledger, rows);
   }

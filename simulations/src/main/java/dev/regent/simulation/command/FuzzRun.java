@@ -42,6 +42,7 @@ final class FuzzRun {
   private final boolean witnessWal;
   private final boolean longSteps;
   private final boolean zones;
+  private final boolean tampering;
   private final long seconds;
   private final int jobs;
   private final Path directory;
@@ -60,9 +61,11 @@ final class FuzzRun {
     this.witnessWal = words.has("--witness-wal");
     this.longSteps = words.has("--long-steps");
     this.zones = words.has("--zones");
-    if (Stream.of(witnessWal, longSteps, zones).filter(given -> given).count() > 1) {
+    this.tampering = words.has("--tampering");
+    if (Stream.of(witnessWal, longSteps, zones, tampering).filter(given -> given).count() > 1) {
       throw new CommandWords.Wrong(
-          "--witness-wal, --long-steps and --zones each choose their own faults; give only one");
+          "--witness-wal, --long-steps, --zones and --tampering each choose their own faults;"
+              + " give only one");
     }
     this.seconds = words.number("--seconds", 120);
     this.jobs =
@@ -135,6 +138,9 @@ final class FuzzRun {
   private Callable<Done> trial(long seed) {
     if (zones) {
       return () -> new Done(seed, Trial.withZones(seed, seconds * Nanos.SECOND));
+    }
+    if (tampering) {
+      return () -> new Done(seed, Trial.withTampering(seed, seconds * Nanos.SECOND));
     }
     if (longSteps) {
       return () -> new Done(seed, Trial.withLongSteps(seed, seconds * Nanos.SECOND));

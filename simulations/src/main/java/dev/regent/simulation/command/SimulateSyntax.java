@@ -61,6 +61,8 @@ public final class SimulateSyntax {
                   Option.flag(
                       "--witness-wal", "Let the witness keep WAL, in the seeds that have one."),
                   Option.flag("--long-steps", "Let copies, rewinds and the like take up to 45 s."),
+                  Option.flag(
+                      "--tampering", "Roll volumes back, spoil the archive, promote by hand."),
                   Option.flag("--zones", "Place the nodes in zones, and let whole zones fail."),
                   Option.flag("--members", "Add and remove nodes and voters all the time."),
                   Option.value(

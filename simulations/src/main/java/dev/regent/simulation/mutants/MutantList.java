@@ -25,6 +25,7 @@ public final class MutantList {
           "members",
           "drain",
           "postgres",
+          "tampering",
           "restore",
           "upgrade",
           "sites",

@@ -76,7 +76,8 @@ public final class Chaos {
             FaultKind.UPGRADE,
             FaultKind.ONLINE_UPGRADE,
             FaultKind.WITNESS_WAL,
-            FaultKind.LONG_STEPS)
+            FaultKind.LONG_STEPS,
+            FaultKind.ROLLBACK)
         .filter(kinds::contains)
         .forEach(kind -> keepOrdering(kind, 4 * Nanos.SECOND));
   }

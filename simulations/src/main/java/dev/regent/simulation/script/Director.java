@@ -6,6 +6,7 @@ import static dev.regent.controller.role.view.Membership.State.UP;
 
 import dev.regent.controller.role.view.Membership;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.TimelineId;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.world.World;
@@ -13,6 +14,7 @@ import dev.regent.simulation.world.base.Link;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Volume;
 import dev.regent.simulation.world.node.Node;
+import dev.regent.simulation.world.node.Snapshot;
 import dev.regent.simulation.world.postgres.ByHand;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.EnumMap;
@@ -161,6 +163,19 @@ public final class Director {
   private void losses() {
     actions.put(StepVerb.LOSE_JOURNAL, Director::loseJournal);
     actions.put(StepVerb.SET_JOURNAL_BACK, Director::setJournalBack);
+    actions.put(StepVerb.TAKE_SNAPSHOT, step -> step.machine().takeSnapshot());
+    actions.put(
+        StepVerb.ROLL_BACK_DATA,
+        step -> step.machine().snapshot().ifPresent(Snapshot::restoreData));
+    actions.put(
+        StepVerb.ROLL_BACK_STATE,
+        step -> step.machine().snapshot().ifPresent(Snapshot::restoreState));
+    actions.put(StepVerb.SERVE_ALONE, Director::serveAlone);
+    actions.put(
+        StepVerb.FOREIGN_TIMELINE,
+        step -> step.server(source -> addForeignTimeline(step.world(), source)));
+    actions.put(StepVerb.HANG_ARCHIVE, step -> hangArchive(step.world(), true));
+    actions.put(StepVerb.WAKE_ARCHIVE, step -> hangArchive(step.world(), false));
     actions.put(StepVerb.LOSE_DATA, step -> step.server(Postgres::loseDisk));
     actions.put(StepVerb.FOREIGN_DATA, step -> step.byHand(ByHand::takeForeignData));
     actions.put(StepVerb.REJOIN, Director::rejoin);
@@ -177,6 +192,26 @@ public final class Director {
   private static void setJournalBack(StepArguments step) {
     step.machine().powerOff();
     step.machine().disk().setJournalBack(step.time(1));
+  }
+
+  /** Like PostgreSQL, the restored copy takes the first number that no server has used. */
+  private static void addForeignTimeline(World world, Postgres source) {
+    TimelineId next =
+        world.servers().stream()
+            .map(Postgres::timeline)
+            .reduce(TimelineId.NONE, TimelineId::max)
+            .next();
+    world.servers().forEach(server -> server.archive().addForeignTimeline(source, next));
+  }
+
+  private static void hangArchive(World world, boolean hangs) {
+    world.servers().forEach(server -> server.archive().hang(hangs));
+  }
+
+  /** The machine stays off afterward. */
+  private static void serveAlone(StepArguments step) {
+    step.world().node(step.node(1)).powerOff();
+    step.server(1, server -> new ByHand(server).serveAlone(step.number()));
   }
 
   /** Restarts the node's daemon with an empty data directory, as an operator would. */

@@ -74,5 +74,13 @@ public enum FaultKind {
   /** An operator gives a node another zone or none, and corrects that later. */
   SET_ZONE,
   /** An operator drains a node, and ends that later. */
-  DRAIN
+  DRAIN,
+  /** A data volume or a state directory goes back to a snapshot. */
+  ROLLBACK,
+  /** The WAL archive hangs, or gets a timeline from a restored copy. */
+  ARCHIVE,
+  /** An operator promotes a server by hand, with or without Regent on its machine. */
+  PROMOTE_BY_HAND,
+  /** An operator stops the whole cluster as {@code regent stop} does, and starts it later. */
+  STOP
 }

@@ -3,6 +3,10 @@ package dev.regent.simulation.script;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.scenario.Step;
 import dev.regent.simulation.scenario.StepVerb;
+import dev.regent.simulation.steps.DegradedLink;
+import dev.regent.simulation.steps.LongStepFaults;
+import dev.regent.simulation.steps.WitnessSteps;
+import dev.regent.simulation.steps.ZoneSteps;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.SplitMix;
@@ -80,8 +84,7 @@ final class RandomFaults {
       case ISOLATE -> others(node).forEach(other -> cutBoth(node.id(), other));
       case CUT_PAIR -> cutBoth(node.id(), random.oneOf(others(node)));
       case CUT_ONE_WAY -> cutForAWhile(node.id(), random.oneOf(others(node)));
-      case BAD_LINKS ->
-          degrade(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
+      case BAD_LINKS -> loseAndDuplicate();
       case LATE_MESSAGES -> degrade(link -> link.percent(StepVerb.LATE, 10));
       case SLOW_LINKS -> degrade(DegradedLink::slow);
       case FREEZE_NODE -> untilHealed(node, StepVerb.FREEZE, StepVerb.WAKE);
@@ -111,9 +114,18 @@ final class RandomFaults {
       case ZONE -> heal(new ZoneSteps(world, random, this::act).strike());
       case DRAIN -> untilHealed(node, StepVerb.DRAIN, StepVerb.UNDRAIN);
       case SET_ZONE -> heal(new ZoneSteps(world, random, this::act).mislabel(node.id()));
+      case ROLLBACK, PROMOTE_BY_HAND, ARCHIVE, STOP -> tamper(fault, node);
       case UPGRADE -> act(random.percent(10) ? StepVerb.ABORT_UPGRADE : StepVerb.UPGRADE);
       case ONLINE_UPGRADE -> act(UpgradeSteps.nextOnlineStep(world, random.percent(15)));
     }
+  }
+
+  private void loseAndDuplicate() {
+    degrade(link -> link.percent(StepVerb.LOSE, 40).percent(StepVerb.DUPLICATE, 30));
+  }
+
+  private void tamper(FaultKind fault, Node node) {
+    heal(new TamperingSteps(world, random, this::act).strike(fault, node));
   }
 
   private void pauseReplay(Node node) {

@@ -5,6 +5,7 @@ import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
+import dev.regent.simulation.steps.DrainSteps;
 import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.node.Node;
@@ -53,6 +54,7 @@ public final class Repairs {
 
   private static void mend(Postgres server) {
     server.volume().mend();
+    server.archive().hang(false);
     server.strain().end();
     server.wake();
     ByHand hand = new ByHand(server);
@@ -90,6 +92,7 @@ public final class Repairs {
                           .ifPresent(
                               leader -> leader.ask(OperatorActions.maintenance(node, false, BY))));
               endDrains(world);
+              OperatorChoices.make(world);
               insist(world);
             });
   }

@@ -121,6 +121,33 @@ public final class Trial {
     return seed % 2 == 0 ? guided(trial, trouble) : trial.run(trouble, false);
   }
 
+  /**
+   * Runs this seed with snapshots, promotions by hand and a spoiled archive, also while the cluster
+   * is paused or stopped. Some seeds add WAL on the witness, long steps or restores.
+   */
+  public static Outcome withTampering(long seed, long trouble) {
+    List<FaultKind> kinds = new ArrayList<>(new Trial(Variants.of(seed), List.of()).chaos.kinds());
+    int share = 1 + kinds.size() / 4;
+    if (seed % 4 != 0) {
+      kinds.addAll(Collections.nCopies(2 * share, FaultKind.ROLLBACK));
+    }
+    if (seed % 4 < 2) {
+      kinds.addAll(Collections.nCopies(share, FaultKind.PROMOTE_BY_HAND));
+    }
+    if (seed % 5 < 2) {
+      kinds.addAll(Collections.nCopies(share, FaultKind.ARCHIVE));
+    }
+    if (seed % 3 == 0) {
+      kinds.addAll(Collections.nCopies(2 * share, FaultKind.STOP));
+    }
+    List<FaultKind> features =
+        List.of(FaultKind.WITNESS_WAL, FaultKind.LONG_STEPS, FaultKind.RESTORE);
+    if (seed % 7 < features.size()) {
+      kinds.add(features.get((int) (seed % 7)));
+    }
+    return guided(new Trial(Variants.of(seed), kinds), trouble);
+  }
+
   private static Outcome guided(Trial trial, long trouble) {
     long seed = trial.world.settings().seed();
     StepFaults ambush = new StepFaults(trial.world, new SplitMix(seed ^ 0x2545F491L), trial.chaos);

@@ -239,6 +239,19 @@ public final class World {
         : own;
   }
 
+  /** Returns whether a volume has ever gone back to a snapshot. */
+  public boolean hasRollback() {
+    return probes.hasRollback();
+  }
+
+  /**
+   * Returns whether WAL has ever been changed behind Regent's back, so that an operator may have to
+   * choose.
+   */
+  public boolean isTamperedWith() {
+    return probes.hasRollback() || probes.hasManualPromotion();
+  }
+
   public int acknowledged() {
     return clients.acknowledged();
   }

@@ -19,6 +19,8 @@ import java.util.List;
 final class WorldProbes implements Inspector {
   private final List<WorldProbe> all = new ArrayList<>();
   private final List<Inspector> inspectors = new ArrayList<>();
+  private boolean hasRollback;
+  private boolean hasManualPromotion;
 
   void add(WorldProbe probe) {
     all.add(probe);
@@ -123,5 +125,35 @@ final class WorldProbes implements Inspector {
     for (WorldProbe probe : all) {
       probe.extended(node, extension);
     }
+  }
+
+  @Override
+  public void rolledBack(NodeId node) {
+    hasRollback = true;
+    all.forEach(probe -> probe.rolledBack(node));
+  }
+
+  @Override
+  public void promotedByHand(NodeId node, BitSet rows) {
+    hasManualPromotion = true;
+    all.forEach(probe -> probe.promotedByHand(node, rows));
+  }
+
+  @Override
+  public void discarding(NodeId node, BitSet rows) {
+    all.forEach(probe -> probe.discarding(node, rows));
+  }
+
+  @Override
+  public void lossAccepted() {
+    all.forEach(probe -> probe.lossAccepted());
+  }
+
+  boolean hasRollback() {
+    return hasRollback;
+  }
+
+  boolean hasManualPromotion() {
+    return hasManualPromotion;
   }
 }

@@ -2,6 +2,8 @@ package dev.regent.simulation.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.regent.controller.journal.AcknowledgedWalFile;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.simulation.harness.control.Signals;
 import dev.regent.simulation.harness.hosts.Launcher;
@@ -10,11 +12,12 @@ import dev.regent.simulation.harness.os.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The primary returns from an older snapshot, and starts before its standby (D4). */
+/** A data node returns from an older snapshot, or from a promotion by hand (A1, A2). */
 @Tag("data-health")
 class OlderSnapshotTest extends WatchedCluster {
   private static final String CODE = "primary-lost-wal";
@@ -78,22 +81,113 @@ class OlderSnapshotTest extends WatchedCluster {
     hosts.run(standby, "test -f data.regent_kept/PG_VERSION");
   }
 
-  /** Commits a mark that the snapshot lacks, and returns the standby once it reports the loss. */
-  private NodeId rollBackPrimary(String mark) throws IOException {
+  @Test
+  @Order(4)
+  void aStandbyFromASnapshotWaitsForThePrimary() throws IOException {
+    application.acknowledged.clear();
+    returnFromSnapshot(other(primary), "third");
+
+    hosts.powerOn(primary);
+
+    awaitEverywhere("first,second,third");
+    awaitHealthy();
+  }
+
+  @Test
+  @Order(5)
+  void aPrimaryFromASnapshotWaitsForTheStandby() throws IOException {
     NodeId standby = other(primary);
-    query(primary, "CHECKPOINT");
+    returnFromSnapshot(primary, "up");
+
+    hosts.powerOn(standby);
+
+    awaitEverywhere("first,second,third,up");
+    assertThat(primary).isEqualTo(standby);
+    awaitHealthy();
+  }
+
+  @Test
+  @Order(6)
+  void theOperatorAcceptsTheLossInsteadOfWaiting() throws IOException {
+    NodeId standby = other(primary);
+    returnFromSnapshot(primary, "given up");
+
+    hosts.run(W, "regent failover --accept-data-loss");
+    application.awaitWrites();
+    hosts.powerOn(standby);
+
+    awaitEverywhere("first,second,third,up");
+  }
+
+  @Test
+  @Order(7)
+  void commitsAfterAPromotionByHandStayUntilTheOperatorChooses() throws IOException {
+    NodeId standby = other(primary);
+    hosts.disableDaemon(standby);
+    cluster.nodes().forEach(this::powerOff);
+    hosts.powerOn(standby);
+    String pgCtl = AS_POSTGRES + bin + "/pg_ctl -D data ";
+    hosts.run(standby, pgCtl + "-o '-p 5432 -c synchronous_standby_names=' start >hand.log 2>&1");
+    hosts.run(standby, pgCtl + "promote");
+    query(standby, "INSERT INTO marks VALUES ('by hand')");
+    hosts.run(standby, pgCtl + "stop");
+    hosts.powerOn(W);
+    hosts.powerOn(primary);
+    application.awaitWrites();
+    hosts.enableDaemon(standby);
+
+    assertThat(webhook.await("began promoted-by-hand").path("severity").asText())
+        .isEqualTo("critical");
+    hosts.run(W, "regent failover --target %s --accept-data-loss".formatted(standby));
+
+    awaitEverywhere("by hand,first,second,third,up");
+  }
+
+  /** Starts only the witness and the node that lacks a mark, and waits until Regent says so. */
+  private void returnFromSnapshot(NodeId node, String mark) throws IOException {
+    rollBack(node, mark);
+    hosts.powerOn(W);
+    hosts.powerOn(node);
+    awaitText("", "waiting-for-acknowledged-wal");
+    assertThat(hosts.attempt(W, "regent status").output().replaceAll("\\s+", " "))
+        .contains(node + " lacks at least", "regent failover --accept-data-loss");
+    assertThat(query(node, "SELECT pg_is_in_recovery()")).isEqualTo("t");
+  }
+
+  /** Commits a mark that the node's snapshot lacks, and leaves all machines off. */
+  private void rollBack(NodeId node, String mark) throws IOException {
+    query(node, "CHECKPOINT");
     // The WAL is copied last, so it covers every page, as it does in a snapshot.
     hosts.run(
-        primary, "cp -a data snapshot; cp -a data/pg_wal snapshot && rm snapshot/postmaster.pid");
+        node, "cp -a data snapshot; cp -a data/pg_wal snapshot && rm snapshot/postmaster.pid");
     query(primary, "INSERT INTO marks VALUES ('%s')".formatted(mark));
-    powerOff(standby);
-    powerOff(primary);
-    // A witness that remembered the standby's position would not let the primary start (S2).
-    powerOff(W);
-    hosts.powerOn(W);
-    Path disk = hosts.disk(primary);
-    Files.move(disk.resolve("data"), disk.resolve("before-" + mark));
+    Lsn committed = Lsn.parse(query(primary, "SELECT pg_current_wal_flush_lsn()"));
+    Await.until(
+        Launcher.WAIT_LIMIT,
+        "the witness has stored the position",
+        () ->
+            new AcknowledgedWalFile(positions(W).getParent())
+                .read().positions().stream()
+                    .limit(1)
+                    .anyMatch(one -> one.position().lsn().isAtLeast(committed)));
+    List.of(W, other(primary), primary).forEach(this::powerOff);
+    Path disk = hosts.disk(node);
+    Files.move(disk.resolve("data"), Files.createTempDirectory(disk, "before").resolve("data"));
     Files.move(disk.resolve("snapshot"), disk.resolve("data"));
+  }
+
+  private Path positions(NodeId node) {
+    return hosts.disk(node).resolve("state/orders/acknowledged-wal");
+  }
+
+  /** Lets the primary serve without a mark, and returns the standby once it reports the loss. */
+  private NodeId rollBackPrimary(String mark) throws IOException {
+    NodeId standby = other(primary);
+    rollBack(primary, mark);
+    // A majority of the voters has lost the position too, so only the standby can notice the loss.
+    Files.delete(positions(W));
+    Files.delete(positions(primary));
+    hosts.powerOn(W);
     hosts.powerOn(primary);
     awaitValue(primary, "SELECT pg_is_in_recovery()", "f");
     awaitText("", "\"phase\" ?: ?\"primary\"");

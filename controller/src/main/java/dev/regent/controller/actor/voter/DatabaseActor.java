@@ -159,6 +159,7 @@ public final class DatabaseActor
   private void finish(VoterStep step) {
     VoterState next = step.next();
     next.mark().ifPresent(setup.secondPlace()::keep);
+    setup.acknowledged().keep(next.observations().acknowledged());
     ports.view().up(next);
     runner.carryOut(step.effects(), next);
     alarm.set(shell.nextWake());

@@ -1,5 +1,6 @@
 package dev.regent.controller.actor.voter;
 
+import dev.regent.controller.journal.AcknowledgedWalStore;
 import dev.regent.controller.journal.HighWaterMarkStore;
 import dev.regent.controller.keeper.KeeperLink;
 import dev.regent.controller.voter.VoterSetup;
@@ -18,6 +19,7 @@ import java.util.random.RandomGenerator;
  * @param diagnosis describes the journal's condition after a failed read or write
  * @param secondPlace stores the voter's highest term and revisions outside the journal, so that the
  *     voter notices if the journal is rolled back to an older state (L6)
+ * @param acknowledged stores how far the acknowledged WAL reaches (A1)
  * @param keeper connects the voter to its keeper, which can extend the voter's lease grant even
  *     while the daemon is not running (G1)
  */
@@ -29,4 +31,5 @@ public record DatabaseSetup(
     RandomGenerator random,
     Supplier<String> diagnosis,
     HighWaterMarkStore secondPlace,
+    AcknowledgedWalStore acknowledged,
     KeeperLink keeper) {}

@@ -33,7 +33,9 @@ final class VoterShell {
     this.state = setup.logic().initial(setup.voter(), recovered, setup.clock().get());
     due.add(
         new VoterInput.Recovered(
-            new Incarnation(setup.random().nextLong()), setup.secondPlace().read()));
+            new Incarnation(setup.random().nextLong()),
+            setup.secondPlace().read(),
+            setup.acknowledged().read()));
   }
 
   VoterState state() {

@@ -103,7 +103,7 @@ public final class CommandBody {
       case FAILOVER -> failover(fields);
       case PAUSE -> new Command.Pause(fields.by());
       case CANCEL -> new Command.Cancel(fields.revision("operation"), fields.by());
-      case RESUME -> new Command.Resume(fields.by());
+      case RESUME -> resume(fields);
       case CONFIRM_FENCED -> new Command.ConfirmFenced(fields.node("node"), fields.by());
       case CONFIRM_VOTER_GONE -> new Command.ConfirmVoterGone(fields.node("node"), fields.by());
       case RESTORE -> RestoreBody.start(fields, Instant.now());
@@ -136,6 +136,11 @@ public final class CommandBody {
       case GIVE_VOTE -> new Command.SetVote(fields.node("node"), true, fields.by());
       case TAKE_VOTE -> new Command.SetVote(fields.node("node"), false, fields.by());
     };
+  }
+
+  private static Command resume(BodyFields fields) {
+    return new Command.Resume(
+        fields.by(), Optional.of(fields.flag("acceptDataLoss")).filter(is -> is));
   }
 
   private static Command switchover(BodyFields fields) {

@@ -67,7 +67,7 @@ record Alerts(VoterState voter, Quorum quorum, List<NodeView> nodes, List<String
   }
 
   private boolean isCritical(AlertView alert) {
-    if (alert.code().equals(ProblemCode.PRIMARY_LOST_WAL.text())
+    if (ProblemCode.awaitsChoice(alert.code())
         || alert.code().equals(WarningCode.WITNESSED_COMMITS_LOST.text())) {
       return true;
     }

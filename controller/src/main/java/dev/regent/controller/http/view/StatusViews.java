@@ -237,9 +237,7 @@ public final class StatusViews {
   private static List<AlertView> problems(
       VoterState voter, List<NodeView> nodes, MonotonicTime now) {
     return Stream.of(
-            coded(
-                "possible-data-loss",
-                PossibleDataLoss.problem(voter, PossibleDataLoss.survivors(voter, now)).stream()),
+            coded("possible-data-loss", PossibleDataLoss.problem(voter, now).stream()),
             coded("different-configuration", OtherSettings.of(voter).stream()),
             coded("even-voters", oddVoters(voter).stream()),
             coded(WarningCode.COMMIT_LIBRARY.text(), withoutCommitLibrary(voter)),

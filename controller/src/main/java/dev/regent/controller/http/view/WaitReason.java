@@ -94,6 +94,7 @@ final class WaitReason {
       case WAITING_FOR_SLOTS -> "the old primary may still be writable until its lease has expired";
       case WAITING_FOR_CANDIDATES ->
           "too few synchronous standbys responded to find one that has every acknowledged write";
+      case WAITING_FOR_ACKNOWLEDGED_WAL -> "no running node has all of the acknowledged WAL";
       case WAITING_FOR_WITNESS_WAL ->
           "no standby has fetched and replayed the WAL that only the witness has";
       case CANDIDATES_LAG -> "the replication lag of every standby exceeds max-lag";

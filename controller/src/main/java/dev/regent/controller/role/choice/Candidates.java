@@ -51,7 +51,7 @@ public final class Candidates {
     return rank.compareTo(promotion) >= 0
         && view.dataNodes().stream()
             .flatMap(node -> view.last(node).stream())
-            .filter(other -> isOurs(other, view.state()))
+            .filter(other -> isOurs(other, view.state()) && !RequiredWal.isPromotedByHand(other))
             .map(other -> knownPosition(view, other))
             .filter(other -> other.timeline().equals(promotion.timeline()))
             .allMatch(other -> rank.lsn().isAtLeast(other.lsn()));

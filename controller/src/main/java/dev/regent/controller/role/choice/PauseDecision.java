@@ -1,12 +1,15 @@
 package dev.regent.controller.role.choice;
 
 import dev.regent.controller.role.view.RoleView;
+import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.text.ByteFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +21,35 @@ public final class PauseDecision {
   /**
    * Returns the grant that ends a pause. It goes to the node with the only writable server, or to
    * the last promoted node if no server is writable. The result is empty if several servers are
-   * writable, if the writable one is a replaced primary ({@link #isDeposed}), or if the chosen node
-   * does not report.
+   * writable, if the writable one is a replaced primary ({@link #isDeposed}) or lacks acknowledged
+   * WAL, or if the chosen node does not report.
    */
-  public static Optional<LedgerEvent.ResumeRequested> request(RoleView view) {
+  public static Optional<LedgerEvent.ResumeRequested> request(RoleView view, boolean acceptsLoss) {
+    return holder(view)
+        .filter(_ -> acceptsLoss || loss(view).isEmpty())
+        .map(report -> {
+          WalPosition from = position(view, report, acceptsLoss);
+          return new LedgerEvent.ResumeRequested(
+              report.session(), from.timeline(), from.lsn(), ttl(view));
+        });
+  }
+
+  /** Returns why a resume would give up acknowledged commits, if it would (A1). */
+  public static Optional<String> loss(RoleView view) {
+    return holder(view)
+        .filter(report ->
+            report.postgres().status().isOutOfRecovery() && report.postgres().consistent())
+        .filter(report -> !RequiredWal.isOn(view, report))
+        .map(report ->
+            ("%1$s is writable, but lacks at least %2$s of acknowledged WAL. To keep those commits,"
+                    + " stop PostgreSQL on %1$s and resume afterward. To give them up, run"
+                    + " regent resume --accept-data-loss")
+                .formatted(
+                    report.session().node(),
+                    ByteFormat.of(RequiredWal.missingBytes(view, report))));
+  }
+
+  private static Optional<NodeReport> holder(RoleView view) {
     List<NodeReport> writable =
         view.dataNodes().stream()
             .flatMap(node -> view.fresh(node).stream())
@@ -30,13 +58,23 @@ public final class PauseDecision {
     if (writable.size() > 1 || writable.stream().anyMatch(report -> isDeposed(view, report))) {
       return Optional.empty();
     }
-    Optional<NodeReport> holder =
-        writable.isEmpty()
-            ? view.state().lastPromoted().flatMap(last -> view.fresh(last.node()))
-            : Optional.of(writable.getFirst());
-    return holder.map(report ->
-        new LedgerEvent.ResumeRequested(
-            report.session(), timeline(view, report), report.postgres().rank().lsn(), ttl(view)));
+    return writable.isEmpty()
+        ? view.state().lastPromoted().flatMap(last -> view.fresh(last.node()))
+        : Optional.of(writable.getFirst());
+  }
+
+  /**
+   * Returns the position that the ledger records in place of a promotion. If the holder has not
+   * shown the acknowledged WAL, as when it is stopped, that is the position which it must have. The
+   * rule then still applies when its server is restarted (A1).
+   */
+  private static WalPosition position(RoleView view, NodeReport report, boolean acceptsLoss) {
+    if (acceptsLoss || RequiredWal.isOn(view, report)) {
+      return new WalPosition(timeline(view, report), report.postgres().rank().lsn());
+    }
+    Promotion last = view.state().lastPromoted().orElseThrow();
+    Lsn required = RequiredWal.position(view).orElse(WalPosition.NONE).lsn();
+    return new WalPosition(last.timeline(), Lsn.max(last.endOfRecovery(), required));
   }
 
   /**
@@ -128,7 +166,7 @@ public final class PauseDecision {
                 .filter(dead -> dead.compareTo(resuming.token()) >= 0)
                 .isPresent();
     if (replaced) {
-      return request(view)
+      return request(view, false)
           .<RoleDecision>map(RoleDecision.Propose::new)
           .orElseGet(() -> new RoleDecision.Hold(Reason.RESUMING));
     }

@@ -26,6 +26,8 @@ public enum Reason {
   WAITING_FOR_SLOTS,
   /** Too few members of S have answered to account for every acknowledged write (S2). */
   WAITING_FOR_CANDIDATES,
+  /** No node that has answered has all of the acknowledged WAL (A1). */
+  WAITING_FOR_ACKNOWLEDGED_WAL,
   /** In performance mode, every candidate exceeds the permitted lag. */
   CANDIDATES_LAG,
   /** No standby has replayed the witness's WAL yet (N5). */

@@ -87,7 +87,7 @@ public final class Succession {
    * Applies the rule. In the synchronous modes, the last promoted node needs no other answer (see
    * {@link Candidates#isLastPromoted}). Members of S are candidates once |S| - k + 1 of them have
    * answered. Each write is on k members, so only then is it certain that one of those that
-   * answered has every write.
+   * answered has every write. Every candidate must also show the acknowledged WAL (A1).
    */
   private static List<NodeReport> rule(
       RoleView view, NodeId holder, List<NodeReport> answers, Predicate<NodeReport> hasWitnessWal) {
@@ -96,6 +96,11 @@ public final class Succession {
           .filter(report -> HandOver.hasAll(view, report) && !HandOver.isAbandoned(view, report))
           .toList();
     }
+    return RequiredWal.among(view, afterPromotion(view, answers, hasWitnessWal));
+  }
+
+  private static List<NodeReport> afterPromotion(
+      RoleView view, List<NodeReport> answers, Predicate<NodeReport> hasWitnessWal) {
     if (view.state().mode() == ProtectionMode.PERFORMANCE) {
       return answers.stream()
           .filter(report ->

@@ -90,7 +90,7 @@ public final class CommandRules {
       case Command.RecordSite told -> SiteRules.heard(view, told);
       case Command.Failover failover -> failover(view, failover);
       case Command.Pause pause -> pause(view, pause);
-      case Command.Resume resume -> resume(view);
+      case Command.Resume resume -> resume(view, resume.acceptDataLoss().isPresent());
       case Command.ConfirmFenced confirm -> confirmFenced(view, confirm);
       case Command.ConfirmVoterGone confirm -> confirmVoterGone(view, confirm);
       case Command.SetMode order -> ModeRules.decide(view, order);
@@ -179,7 +179,7 @@ public final class CommandRules {
     };
   }
 
-  private static Verdict resume(RoleView view) {
+  private static Verdict resume(RoleView view, boolean acceptsLoss) {
     if (!(view.state().phase() instanceof Phase.Paused)) {
       return conflict(view, "it is not paused");
     }
@@ -192,11 +192,13 @@ public final class CommandRules {
                   DurationFormat.of(view.lease().ttl()),
                   DurationFormat.of(view.ttl())));
     }
-    Optional<String> restored = PauseDecision.restoredNode(view);
-    if (restored.isPresent()) {
-      return refuse(Kind.UNFIT, restored.get());
+    Optional<String> obstacle =
+        PauseDecision.restoredNode(view)
+            .or(() -> PauseDecision.loss(view).filter(_ -> !acceptsLoss));
+    if (obstacle.isPresent()) {
+      return refuse(Kind.UNFIT, obstacle.get());
     }
-    return PauseDecision.request(view)
+    return PauseDecision.request(view, acceptsLoss)
         .<Verdict>map(Verdict.Do::new)
         .orElseGet(() ->
             refuse(

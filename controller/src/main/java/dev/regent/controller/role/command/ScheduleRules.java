@@ -49,8 +49,8 @@ public final class ScheduleRules {
     if (!canWait(wanted.command())) {
       return CommandRules.refuse(
           Kind.INVALID,
-          "a failover, a confirmation, a restore, an upgrade, settings and a cancellation cannot"
-              + " be scheduled");
+          "a failover, a loss of data, a confirmation, a restore, an upgrade, settings and a"
+              + " cancellation cannot be scheduled");
     }
     if (CommandRules.decide(view, wanted.command()) instanceof Verdict.Refuse refuse
         && List.of(Kind.INVALID, Kind.UNKNOWN).contains(refuse.refusal().kind())) {
@@ -63,7 +63,8 @@ public final class ScheduleRules {
 
   private static boolean canWait(Command command) {
     return switch (command) {
-      case Command.Switchover _, Command.Pause _, Command.Resume _, Command.OfDrain _ -> true;
+      case Command.Resume resume -> resume.acceptDataLoss().isEmpty();
+      case Command.Switchover _, Command.Pause _, Command.OfDrain _ -> true;
       case Command.SetMode _, Command.SetProfile _, Command.OfMembers _, Command.RunTask _ -> true;
       case Command.OfRestore _, MajorUpgradeCommand _ -> false;
       case OrderCommand order ->

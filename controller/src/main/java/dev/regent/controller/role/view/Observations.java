@@ -9,6 +9,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.Message;
 import dev.regent.protocol.message.SlotReport;
 import dev.regent.protocol.report.NodeReport;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 
 /**
  * The latest information that a voter has received from other nodes, with the local time of
- * arrival. None of it is persisted.
+ * arrival. Only {@code acknowledged} is stored.
  *
  * @param reports the latest report of each data node
  * @param slots the lease slot that each voter reported to the leader, with its accepted revision
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  * @param membership what Akka Cluster has reported
  * @param steps the long-running steps of the data nodes, such as base backups. No role decision
  *     depends on them either.
+ * @param acknowledged how far the acknowledged WAL reaches (A1)
  */
 public record Observations(
     SortedMap<NodeId, Heard<NodeReport>> reports,
@@ -38,7 +40,8 @@ public record Observations(
     SortedMap<NodeId, WalPosition> positions,
     VoterStatus upkeep,
     Membership membership,
-    LongSteps steps) {
+    LongSteps steps,
+    AcknowledgedWal acknowledged) {
 
   /** The observations of a voter that has received nothing yet. */
   public static final Observations EMPTY =
@@ -49,7 +52,8 @@ public record Observations(
           Collections.emptySortedMap(),
           VoterStatus.NONE,
           Membership.NONE,
-          LongSteps.NONE);
+          LongSteps.NONE,
+          AcknowledgedWal.NONE);
 
   /** A received value and the time at which it arrived. */
   public record Heard<T>(T what, MonotonicTime at) {
@@ -97,7 +101,8 @@ public record Observations(
         knows ? put(positions, node, rank) : positions,
         upkeep,
         membership,
-        steps.with(report, reports.values(), now));
+        steps.with(report, reports.values(), now),
+        acknowledged);
   }
 
   public Observations with(ToldSlot slot, MonotonicTime now) {
@@ -109,7 +114,8 @@ public record Observations(
         positions,
         upkeep,
         membership,
-        steps);
+        steps,
+        acknowledged);
   }
 
   public Observations with(NodeId node, Message.Hello hello, MonotonicTime now) {
@@ -120,15 +126,21 @@ public record Observations(
         positions,
         upkeep,
         membership,
-        steps);
+        steps,
+        acknowledged);
   }
 
   public Observations with(VoterStatus next) {
-    return new Observations(reports, slots, hellos, positions, next, membership, steps);
+    return new Observations(
+        reports, slots, hellos, positions, next, membership, steps, acknowledged);
+  }
+
+  public Observations with(AcknowledgedWal next) {
+    return new Observations(reports, slots, hellos, positions, upkeep, membership, steps, next);
   }
 
   public Observations with(Membership next) {
-    return new Observations(reports, slots, hellos, positions, upkeep, next, steps);
+    return new Observations(reports, slots, hellos, positions, upkeep, next, steps, acknowledged);
   }
 
   /**
@@ -137,7 +149,14 @@ public record Observations(
    */
   public Observations withoutSlots() {
     return new Observations(
-        reports, Collections.emptySortedMap(), hellos, positions, upkeep, membership, steps);
+        reports,
+        Collections.emptySortedMap(),
+        hellos,
+        positions,
+        upkeep,
+        membership,
+        steps,
+        acknowledged);
   }
 
   public Optional<Heard<NodeReport>> report(NodeId node) {

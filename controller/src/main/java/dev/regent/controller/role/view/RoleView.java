@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** An immutable snapshot of everything that a role decision may use, including the current time. */
 public record RoleView(
@@ -138,16 +139,19 @@ public record RoleView(
         .isMajority((Voter voter) -> observations.slot(voter.node()).filter(condition).isPresent());
   }
 
-  /** Returns a timeline above all that have been reserved or reported (S5). */
+  /**
+   * Returns a timeline above all that have been reserved or reported (S5), including those that
+   * another server has put into the WAL archive (A3).
+   */
   public TimelineId nextTimeline() {
-    TimelineId highest = state().highestTimeline();
-    for (NodeId node : dataNodes()) {
-      if (observations.report(node).isPresent()) {
-        highest =
-            TimelineId.max(
-                highest, observations.report(node).get().what().postgres().flushed().timeline());
-      }
-    }
+    TimelineId highest =
+        dataNodes().stream()
+            .flatMap(node -> last(node).stream())
+            .flatMap(report ->
+                Stream.concat(
+                    Stream.of(report.postgres().flushed().timeline()),
+                    report.archivedTimeline().stream()))
+            .reduce(state().highestTimeline(), TimelineId::max);
     TimelineId next = highest.next();
     // One site uses odd timeline numbers and the other even ones, because both may promote at the
     // same time (X4).

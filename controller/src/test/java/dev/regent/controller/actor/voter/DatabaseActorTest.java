@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.regent.controller.actor.ActorSystemExtension;
 import dev.regent.controller.actor.Clusters;
 import dev.regent.controller.actor.KeptMark;
+import dev.regent.controller.actor.KeptPositions;
 import dev.regent.controller.actor.Script;
 import dev.regent.controller.actor.Script.Answer;
 import dev.regent.controller.actor.metrics.Milestones;
@@ -209,6 +210,7 @@ class DatabaseActorTest {
             new Random(1),
             () -> "a test",
             secondPlace,
+            new KeptPositions(),
             KeeperLink.NONE);
     return actors
         .kit()

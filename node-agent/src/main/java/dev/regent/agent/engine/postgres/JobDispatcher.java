@@ -34,9 +34,11 @@ import dev.regent.agent.engine.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.agent.engine.postgres.witness.WitnessLink;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +62,8 @@ final class JobDispatcher {
   private final UnarchivedWal unarchived;
   private final BacklogArchiver backlog;
   private final FollowJob following;
+
+  private volatile Supplier<AcknowledgedWal> acknowledged = () -> AcknowledgedWal.NONE;
 
   /** The major version of the binaries. */
   private OptionalInt major = OptionalInt.empty();
@@ -123,6 +127,10 @@ final class JobDispatcher {
 
   FollowJob following() {
     return following;
+  }
+
+  void readAcknowledgedFrom(Supplier<AcknowledgedWal> source) {
+    acknowledged = source;
   }
 
   JobResult carryOut(Job job) throws JobFailed, IOException {
@@ -249,6 +257,6 @@ final class JobDispatcher {
   }
 
   private Rejoin rejoin() throws JobFailed, IOException {
-    return new Rejoin(server, directory, starter(), unarchived);
+    return new Rejoin(server, directory, starter(), unarchived, acknowledged);
   }
 }

@@ -9,6 +9,7 @@ import dev.regent.agent.engine.Warnings;
 import dev.regent.agent.engine.postgres.auth.HbaReloader;
 import dev.regent.agent.engine.postgres.auth.RolesCheck;
 import dev.regent.agent.engine.postgres.commits.CommitChecks;
+import dev.regent.agent.engine.postgres.health.HistoryWatch;
 import dev.regent.agent.engine.postgres.health.Observer;
 import dev.regent.agent.engine.postgres.health.ReleaseWatch;
 import dev.regent.agent.engine.postgres.health.StandbyReadiness;
@@ -38,6 +39,7 @@ import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.ServerInfo;
 import dev.regent.protocol.report.WarningCode;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The {@link Engine} for PostgreSQL 13 to 19. It observes the server, and passes each job to {@link
@@ -54,6 +57,7 @@ public final class PostgresEngine implements ManagedEngine {
   private final ServerContext server;
   private final JobDispatcher dispatcher;
   private final Observer observer;
+  private final HistoryWatch history;
   private final SlowStartWatch starts;
   private final StandbyReadiness needs;
   private final ReleaseWatch releases;
@@ -80,6 +84,7 @@ public final class PostgresEngine implements ManagedEngine {
     this.checks = new PeriodicChecks(server, logins, jobs);
     this.releases = new ReleaseWatch(server, jobs);
     addChecks(logins, rules);
+    this.history = new HistoryWatch(server.layout());
     this.starts = new SlowStartWatch(server);
     this.needs = new StandbyReadiness(server);
     server.guard().onPostgresGone(this::changed);
@@ -138,7 +143,7 @@ public final class PostgresEngine implements ManagedEngine {
     if (status.answers() && !isUrgent) {
       checks.runIfDue();
     }
-    return look.relaying(witness.report());
+    return look.relaying(witness.report()).withHistory(history.of(look.postgres()));
   }
 
   @Override
@@ -214,6 +219,11 @@ public final class PostgresEngine implements ManagedEngine {
   @Override
   public void relay(Optional<WitnessOrder> order) {
     witness.obey(order);
+  }
+
+  /** Sets where this node's acknowledged positions are read before WAL is given up (A2). */
+  public void readAcknowledgedFrom(Supplier<AcknowledgedWal> source) {
+    dispatcher.readAcknowledgedFrom(source);
   }
 
   public WitnessLink witness() {

@@ -93,6 +93,7 @@ final class Titles {
           entry("postgres-database", "The database postgres on %s is unusable"),
           entry("postgres-tls", "PostgreSQL on %s has TLS turned off"),
           entry("primary-lost-wal", "Node %s has commits that the primary has lost"),
+          entry("promoted-by-hand", "Node %s has commits from a promotion by hand"),
           entry("readers-address", "Node %s cannot manage the read-only address"),
           entry("recovery-target", "Node %s has a recovery target"),
           entry("rewind-failed", "A rewind of %s failed"),

@@ -30,7 +30,7 @@ public final class LabSteps {
   private static final String NO_PACE = "a real server's speed cannot be set";
   private static final String ONE_DISK = "a node's data and journal share one disk in the lab";
   private static final String ONE_MACHINE = "all hosts share this machine's machine-id";
-  private static final String NO_COPY = "the lab keeps no older copies of journals";
+  private static final String NO_COPY = "the lab keeps no older copies of journals or volumes";
 
   private static final Set<StepVerb> CHANGING =
       EnumSet.of(
@@ -141,7 +141,18 @@ public final class LabSteps {
         StepVerb.FILL_JOURNAL);
     cannot(ONE_CLOCK, StepVerb.SET_CLOCK_AHEAD, StepVerb.SET_CLOCK_BACK);
     cannot(ONE_MACHINE, StepVerb.REPLACE_MACHINE);
-    cannot(NO_COPY, StepVerb.SET_JOURNAL_BACK);
+    cannot(
+        NO_COPY,
+        StepVerb.SET_JOURNAL_BACK,
+        StepVerb.TAKE_SNAPSHOT,
+        StepVerb.ROLL_BACK_DATA,
+        StepVerb.ROLL_BACK_STATE);
+    cannot(
+        "the lab has no WAL archive",
+        StepVerb.FOREIGN_TIMELINE,
+        StepVerb.HANG_ARCHIVE,
+        StepVerb.WAKE_ARCHIVE);
+    cannot("the lab's clients write only to running clusters", StepVerb.SERVE_ALONE);
   }
 
   private void servers() {

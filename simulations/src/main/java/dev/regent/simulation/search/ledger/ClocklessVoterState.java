@@ -16,6 +16,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Term;
 import dev.regent.protocol.Voter;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import dev.regent.simulation.search.model.Participants;
 import dev.regent.simulation.search.model.VoterSteps;
 import java.util.Collections;
@@ -122,7 +123,8 @@ final class ClocklessVoterState implements VoterSteps.Forgetting {
         Collections.emptySortedMap(),
         VoterStatus.NONE,
         Membership.NONE,
-        LongSteps.NONE);
+        LongSteps.NONE,
+        AcknowledgedWal.NONE);
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.regent.protocol.Invariants;
 import dev.regent.protocol.MonotonicTime;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.message.Message;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import dev.regent.simulation.search.state.IntRow;
 import dev.regent.simulation.search.state.Interner;
 import dev.regent.simulation.search.state.SortedInts;
@@ -147,7 +148,9 @@ public final class VoterSteps {
     NodeId node = replica.self();
     VoterState born = shell.core().voter(Participants.voter(node, shell.lease()), replica, now);
     Incarnation fresh = Participants.life(node, 1).incarnation();
-    return step(states.of(born), act(new VoterInput.Recovered(fresh, Optional.empty()), now));
+    return step(
+        states.of(born),
+        act(new VoterInput.Recovered(fresh, Optional.empty(), AcknowledgedWal.NONE), now));
   }
 
   private int[] sent(NodeId self, List<Effect> effects) {

@@ -63,4 +63,16 @@ public interface WorldProbe {
 
   /** A client of a primary read these rows. */
   default void read(NodeId node, BitSet rows) {}
+
+  /** A data directory or a state directory has gone back to a snapshot. */
+  default void rolledBack(NodeId node) {}
+
+  /** A server was promoted by hand, and has acknowledged these rows without Regent. */
+  default void promotedByHand(NodeId node, BitSet rows) {}
+
+  /** A node is about to give up these rows, which the primary lacks, without an operator (A2). */
+  default void discarding(NodeId node, BitSet rows) {}
+
+  /** An operator has accepted a loss in a command that the ledger does not record as such. */
+  default void lossAccepted() {}
 }

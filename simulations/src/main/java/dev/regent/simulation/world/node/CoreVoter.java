@@ -71,7 +71,9 @@ final class CoreVoter implements VoterHost {
 
   @Override
   public void begin() {
-    input(new VoterInput.Recovered(new Incarnation(sim.random().next()), disk.read()));
+    input(
+        new VoterInput.Recovered(
+            new Incarnation(sim.random().next()), disk.read(), disk.acknowledged().read()));
   }
 
   @Override
@@ -185,6 +187,7 @@ final class CoreVoter implements VoterHost {
   private void finish(VoterStep step) {
     state = step.next();
     state.mark().ifPresent(disk::keep);
+    disk.acknowledged().keep(state.observations().acknowledged());
     sim.probe().voter(state.setup().self(), state);
     carryOut(step.effects());
     alarm.set(clock.virtualAt(VoterRules.nextWake(state)));

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * A machine's persistent state: the voter's journal and, separately, the voter's {@link
- * HighWaterMark} (with which it detects a journal that was rolled back), the guard's session
- * counter and the pause flag.
+ * HighWaterMark} (with which it detects a journal that was rolled back), the acknowledged
+ * positions, the guard's session counter and the pause flag.
  */
 public final class Disk implements HighWaterMarkStore {
   private final List<Stored> journal = new ArrayList<>();
@@ -28,6 +28,7 @@ public final class Disk implements HighWaterMarkStore {
   private final NodeId node;
   private final Agenda agenda;
   private final Volume volume;
+  private final SimAcknowledgedWal acknowledged;
   private Optional<HighWaterMark> mark = Optional.empty();
   private MonotonicTime closedAt = MonotonicTime.ZERO;
   private long sessions;
@@ -45,6 +46,7 @@ public final class Disk implements HighWaterMarkStore {
     this.node = node;
     this.agenda = agenda;
     this.volume = new Volume(agenda);
+    this.acknowledged = new SimAcknowledgedWal(agenda, volume);
     this.replica = Replica.blank(node);
   }
 
@@ -107,6 +109,29 @@ public final class Disk implements HighWaterMarkStore {
   public void setJournalBack(Duration time) {
     long until = agenda.now() - Nanos.of(time);
     journal.removeIf(stored -> stored.at() > until);
+    replay();
+  }
+
+  /**
+   * Returns an action that rolls the whole state directory back to its present state. The session
+   * counter stays, because a real guard also bases it on the wall clock.
+   */
+  Runnable snapshot() {
+    List<Stored> events = List.copyOf(journal);
+    Optional<HighWaterMark> markThen = mark;
+    boolean wasPaused = paused;
+    Runnable positions = acknowledged.snapshot();
+    return () -> {
+      journal.clear();
+      journal.addAll(events);
+      replay();
+      mark = markThen;
+      paused = wasPaused;
+      positions.run();
+    };
+  }
+
+  private void replay() {
     replica = Replica.blank(node);
     journal.forEach(stored -> replica = replica.apply(stored.event()));
     for (Object file : files) {
@@ -128,6 +153,11 @@ public final class Disk implements HighWaterMarkStore {
 
   void closeJournal(MonotonicTime now) {
     closedAt = now;
+    acknowledged.close();
+  }
+
+  public SimAcknowledgedWal acknowledged() {
+    return acknowledged;
   }
 
   /**

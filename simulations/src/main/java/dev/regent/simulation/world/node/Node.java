@@ -27,6 +27,7 @@ public final class Node {
   private final NetworkCard card;
   private final SimKeeper keeper;
   private final SimStore store = new SimStore(() -> disk().recovered().state());
+  private Optional<Snapshot> snapshot = Optional.empty();
   private boolean powered;
   private boolean frozen;
 
@@ -42,6 +43,7 @@ public final class Node {
     this.card = identity.segment().card(identity.setup().self());
     this.postgres = postgres;
     this.disk = new Disk(identity.setup().self(), sim.agenda());
+    postgres.ifPresent(server -> server.readAcknowledgedFrom(disk.acknowledged()::stored));
     this.processes = new RegentProcesses(this, identity, network);
   }
 
@@ -125,6 +127,20 @@ public final class Node {
     store.lose();
     postgres.ifPresent(Postgres::loseDisk);
     configuration.setMachine(machine);
+  }
+
+  /** Takes a snapshot of the machine's volumes, in place of the previous one. */
+  public Snapshot takeSnapshot() {
+    snapshot = Optional.of(Snapshot.of(this));
+    return snapshot.get();
+  }
+
+  public Optional<Snapshot> snapshot() {
+    return snapshot;
+  }
+
+  Sim sim() {
+    return sim;
   }
 
   /** Returns whether the VIP is on the node's network interface. */

@@ -4,7 +4,9 @@ import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.simulation.world.base.Sim;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 
 /** The actions of operators and clients on a server that bypass Regent. */
 public final class ByHand {
@@ -56,6 +58,43 @@ public final class ByHand {
   /** Models {@code pg_ctl promote}. */
   public void promote() {
     postgres.server().ifPresent(server -> server.life().run(server::promoteByHand));
+  }
+
+  /**
+   * Models an operator who starts a stopped server on a machine without Regent, promotes it, lets
+   * clients commit, and stops it again.
+   */
+  public void serveAlone(int commits) {
+    Optional<SimDirectory> startable =
+        postgres.directory().filter(own -> own.intact && !postgres.isAnythingLeft());
+    startable.ifPresent(own -> {
+      TimelineId next = own.wal.timeline().next();
+      BitSet rows = new BitSet();
+      own.wal.append(next, Wal.NO_ROW, 120);
+      for (int i = 0; i < commits; i++) {
+        int row = postgres.sim().nextRow();
+        rows.set(row);
+        own.wal.append(next, row, 100);
+      }
+      own.wal.flush(own.wal.insertEnd());
+      own.replayed = own.wal.insertEnd();
+      own.promotedByHand();
+      postgres.sim().trace().news(postgres.node(), "served without Regent", own.wal.toString());
+      postgres.sim().probe().promotedByHand(postgres.node(), rows);
+    });
+  }
+
+  /**
+   * Returns an action that ends the server and rolls its data directory back to its present state.
+   */
+  public Runnable snapshot() {
+    Optional<SimDirectory> then = postgres.directory().map(SimDirectory::copy);
+    return () -> {
+      postgres.killAll(Optional.empty());
+      postgres.put(then.map(SimDirectory::copy));
+      postgres.sim().trace().news(postgres.node(), "is back at", postgres.facts().flushed());
+      postgres.sim().probe().rolledBack(postgres.node());
+    };
   }
 
   /** Lets clients take all connections, or frees them. */

@@ -265,6 +265,7 @@ public final class EngineModel {
       run.fail(ProblemCode.TIMELINE_TAKEN, "timeline " + job.timeline() + " is taken here", false);
       return;
     }
+    postgres.directory().ifPresent(directory -> directory.list(job));
     postgres.reserve(Optional.of(job.timeline()));
     replayed(
         run,
@@ -290,7 +291,12 @@ public final class EngineModel {
             step.fail(
                 ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
           } else {
-            step.end(new JobResult.Promoted(job.token(), timeline, directory.wal.begin(timeline)));
+            step.end(
+                new JobResult.Promoted(
+                    job.token(),
+                    timeline,
+                    directory.wal.begin(timeline),
+                    Optional.of(ServerObservations.history(directory))));
           }
         });
   }
@@ -304,8 +310,10 @@ public final class EngineModel {
         run,
         (server, step) -> {
           SyncRule rule = job.rule();
-          postgres.directory().ifPresent(directory -> directory.names = rule);
-          postgres.directory().ifPresent(directory -> directory.open |= job.opens());
+          SimDirectory directory = postgres.directory().orElseThrow();
+          directory.names = rule;
+          directory.open |= job.opens();
+          directory.byHandFrom = Optional.empty();
           boolean tightens = rule.required() > 0;
           // Only the checkpointer can turn synchronous commits on, and it may be busy with a
           // checkpoint.

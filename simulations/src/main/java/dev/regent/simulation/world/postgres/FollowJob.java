@@ -2,11 +2,13 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.ReplicationClient;
+import dev.regent.agent.engine.core.DiscardRule;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,6 +60,7 @@ final class FollowJob {
   }
 
   private void joinRunning(Job.Follow job, JobRun run, SimDirectory own) {
+    postgres.directoryOf(upstream(job)).ifPresent(own::inheritLists);
     boolean receives = isReceiving(job);
     if (receives && own.cut.isEmpty()) {
       own.open = job.readers();
@@ -68,10 +71,43 @@ final class FollowJob {
   }
 
   private void compare(Job.Follow job, JobRun run, SimDirectory own) {
-    Wal theirs = postgres.directoryOf(upstream(job)).orElseThrow().wal;
+    SimDirectory source = postgres.directoryOf(upstream(job)).orElseThrow();
     WalPosition end = postgres.server().map(SimPostmaster::end).orElseGet(own.wal::flushedEnd);
-    if (!theirs.contains(end)) {
-      permitted(job, run, ProblemCode.DIVERGED, () -> converge(job, run, own));
+    DiscardRule.Own here = describe(own, end);
+    var there =
+        new DiscardRule.Primary(
+            source.systemId,
+            source.wal.lineage(),
+            source.wal.byteEnd().lsn(),
+            source.continued,
+            source.lossAccepted);
+    Optional<DiscardRule.Obstacle> obstacle = DiscardRule.obstacle(here, there);
+    if (obstacle.isPresent() && !job.toOtherSite()) {
+      run.fail(obstacle.get().code(), obstacle.get().toString(), true);
+      return;
+    }
+    own.byHandFrom = own.byHandFrom.filter(_ -> !DiscardRule.isAncestor(here, there));
+    converge(job, run, own, end);
+  }
+
+  private DiscardRule.Own describe(SimDirectory own, WalPosition end) {
+    DiscardRule.ByHand byHand =
+        own.byHandFrom
+            .map(from ->
+                from.equals(end.timeline()) && !own.wal.hasRowOnNewestTimeline()
+                    ? DiscardRule.ByHand.WITHOUT_COMMITS
+                    : DiscardRule.ByHand.WITH_COMMITS)
+            .orElse(DiscardRule.ByHand.NEVER);
+    return new DiscardRule.Own(
+        own.wal.lineage(), Optional.of(end.lsn()), byHand, postgres.acknowledged().positions());
+  }
+
+  private void converge(Job.Follow job, JobRun run, SimDirectory own, WalPosition end) {
+    Wal theirs = postgres.directoryOf(upstream(job)).orElseThrow().wal;
+    if (own.byHandFrom.isPresent() && theirs.lineage().clip(end).isPresent()) {
+      permitted(job, run, ProblemCode.DIVERGED, () -> copy(job, run));
+    } else if (!theirs.contains(end)) {
+      permitted(job, run, ProblemCode.DIVERGED, () -> rewindOrCopy(job, run, own));
     } else if (end.timeline().equals(theirs.timeline())
         && !theirs.byteEnd().lsn().isAtLeast(end.lsn())) {
       permitted(job, run, ProblemCode.AHEAD, () -> copy(job, run));
@@ -94,7 +130,7 @@ final class FollowJob {
         });
   }
 
-  private void converge(Job.Follow job, JobRun run, SimDirectory own) {
+  private void rewindOrCopy(Job.Follow job, JobRun run, SimDirectory own) {
     if (job.remedy().allowsRewind()) {
       rewind(job, run, own);
     } else {
@@ -192,6 +228,7 @@ final class FollowJob {
     copy.intact = false;
     copy.fresh = true;
     copy.checkpointed = source.checkpointed;
+    copy.inheritLists(source);
     postgres.replace(copy);
     startFollowing(job, run);
   }
@@ -243,8 +280,13 @@ final class FollowJob {
         .isPresent();
   }
 
-  private static void permitted(Job.Follow job, JobRun run, ProblemCode code, Runnable then) {
+  private void permitted(Job.Follow job, JobRun run, ProblemCode code, Runnable then) {
     if (job.remedy().allowsCopy()) {
+      if (!job.toOtherSite() && postgres.directory().filter(own -> own.intact).isPresent()) {
+        BitSet rows = postgres.facts().rowsHere();
+        postgres.directoryOf(upstream(job)).ifPresent(source -> rows.andNot(source.wal.rows()));
+        sim.probe().discarding(postgres.node(), rows);
+      }
       then.run();
     } else {
       run.fail(code, code + "; a rewind or rebuild is not permitted yet", true);

@@ -2,16 +2,19 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import dev.regent.simulation.world.base.Life;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.base.Sim;
 import dev.regent.simulation.world.base.Volume;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** PostgreSQL on one node: its data directory and the processes that run in it. */
 public final class Postgres {
@@ -31,8 +34,10 @@ public final class Postgres {
   private final ServerFacts facts = new ServerFacts(this);
   private final SimRestore restore = new SimRestore(this);
   private final SimRelay relay = new SimRelay(this);
+  private final SimArchive archive = new SimArchive(this);
   private final SimUpgrade upgrade = new SimUpgrade(this);
   private final Function<NodeId, Optional<Postgres>> peers;
+  private Supplier<AcknowledgedWal> acknowledged = () -> AcknowledgedWal.NONE;
   private LongConsumer exited = pid -> {};
   private Optional<SimDirectory> directory = Optional.empty();
   private boolean lostData;
@@ -53,6 +58,19 @@ public final class Postgres {
   /** Sets the listener that receives the process id of every postmaster that exits. */
   public void onExit(LongConsumer listener) {
     exited = listener;
+  }
+
+  /** Sets where the node's acknowledged positions are read before WAL is given up (A2). */
+  public void readAcknowledgedFrom(Supplier<AcknowledgedWal> source) {
+    acknowledged = source;
+  }
+
+  AcknowledgedWal acknowledged() {
+    return acknowledged.get();
+  }
+
+  public SimArchive archive() {
+    return archive;
   }
 
   public SimRelay relay() {
@@ -136,10 +154,14 @@ public final class Postgres {
 
   /** Starts a postmaster, in recovery, if none of the directory's processes is left (H1). */
   public boolean start(long pid) {
+    return start(pid, SimPostmaster.RestoreCommand.OVERRIDDEN);
+  }
+
+  private boolean start(long pid, SimPostmaster.RestoreCommand command) {
     if (directory.isEmpty() || isAnythingLeft()) {
       return false;
     }
-    SimPostmaster next = new SimPostmaster(this, directory.get(), pid);
+    SimPostmaster next = new SimPostmaster(this, directory.get(), pid, command);
     directory.get().shutDownAt = Optional.empty();
     server = Optional.of(next);
     next.start();
@@ -187,6 +209,9 @@ public final class Postgres {
     sim.trace().news(node, "promoted", now.wal());
     if (now.promotedByHandAt().isEmpty()) {
       sim.probe().promoted(node, now.wal().timeline(), now.wal().rows());
+    } else {
+      directory.orElseThrow().promotedByHand();
+      sim.probe().promotedByHand(node, new BitSet());
     }
   }
 
@@ -265,7 +290,7 @@ public final class Postgres {
 
   void startByHand() {
     byHand += 10;
-    start(byHand);
+    start(byHand, SimPostmaster.RestoreCommand.CONFIGURED);
   }
 
   /** Destroys the disk with the data directory. */

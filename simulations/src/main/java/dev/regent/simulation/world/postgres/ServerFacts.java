@@ -79,4 +79,22 @@ public final class ServerFacts {
   public WalPosition flushed() {
     return postgres.directory().map(found -> found.wal.flushedEnd()).orElse(WalPosition.NONE);
   }
+
+  /** Returns whether there is a data directory that is not being rewound or replaced. */
+  public boolean isIntact() {
+    return postgres.directory().filter(own -> own.intact).isPresent();
+  }
+
+  /** Returns the end of the commit record of a row that this server has. */
+  public WalPosition positionOf(int row) {
+    return postgres.directory().orElseThrow().wal.positionOf(row);
+  }
+
+  /**
+   * Returns whether the data directory has WAL from a promotion by hand that Regent has not taken
+   * over.
+   */
+  public boolean hasWalByHand() {
+    return postgres.directory().flatMap(own -> own.byHandFrom).isPresent();
+  }
 }

@@ -8,6 +8,7 @@ import dev.regent.protocol.SystemId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.PostgresStatus;
 import dev.regent.protocol.report.PostgresView;
+import dev.regent.protocol.wal.WalHistory;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,8 +48,14 @@ public final class ServerObservations {
         Optional.empty(),
         postgres.relay().report(),
         Optional.empty(),
+        postgres.archive().highestFound(),
         Optional.empty(),
-        Optional.empty());
+        Optional.of(history(directory.get()))
+            .filter(_ -> !view.flushed().equals(WalPosition.NONE)));
+  }
+
+  static WalHistory history(SimDirectory directory) {
+    return new WalHistory(directory.wal.lineage().forks(), directory.byHandFrom);
   }
 
   private Optional<Long> recovery(PostgresView view) {

@@ -1,5 +1,6 @@
 package dev.regent.simulation.world.postgres;
 
+import dev.regent.agent.engine.Job;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Revision;
@@ -10,6 +11,8 @@ import dev.regent.protocol.report.NodeReport;
 import dev.regent.simulation.world.base.Sim;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** The contents of a data directory on disk. */
 final class SimDirectory {
@@ -46,6 +49,15 @@ final class SimDirectory {
   /** The end of the shutdown checkpoint, while the control file says that a primary shut down. */
   Optional<Lsn> shutDownAt = Optional.empty();
 
+  /** The first timeline that began with a promotion by hand, until Regent takes it over (A2). */
+  Optional<TimelineId> byHandFrom = Optional.empty();
+
+  /** The timelines that a primary began at the end of its own WAL (A2). */
+  final SortedSet<TimelineId> continued = new TreeSet<>();
+
+  /** The timelines that began with an operator's consent to a loss (A2). */
+  final SortedSet<TimelineId> lossAccepted = new TreeSet<>();
+
   SimDirectory(SystemId systemId, Wal wal) {
     this.systemId = systemId;
     this.wal = wal;
@@ -59,10 +71,47 @@ final class SimDirectory {
   /** Takes over the pages and the WAL of another server, as a rewind does. */
   void rewindTo(Wal other) {
     wal = other;
+    byHandFrom = Optional.empty();
     replayed = other.flushedEnd().lsn();
   }
 
   boolean hasWalFrom(Lsn end) {
     return end.isAtLeast(oldest);
+  }
+
+  void promotedByHand() {
+    byHandFrom = byHandFrom.or(() -> Optional.of(wal.timeline()));
+  }
+
+  void inheritLists(SimDirectory other) {
+    continued.addAll(other.continued);
+    lossAccepted.addAll(other.lossAccepted);
+  }
+
+  /** Returns what a snapshot of the volume would hold, which is only what has been flushed. */
+  SimDirectory copy() {
+    SimDirectory copy = new SimDirectory(systemId, wal.copy());
+    copy.intact = intact;
+    copy.warnings = warnings;
+    copy.fresh = fresh;
+    copy.cut = cut;
+    copy.names = names;
+    copy.open = open;
+    copy.replayed = replayed;
+    copy.oldest = oldest;
+    copy.checkpointed = checkpointed;
+    copy.shutDownAt = shutDownAt;
+    copy.byHandFrom = byHandFrom;
+    copy.inheritLists(this);
+    return copy;
+  }
+
+  /** Records how the timeline of a promotion begins. */
+  void list(Job.Promote job) {
+    if (job.lossAccepted()) {
+      lossAccepted.add(job.timeline());
+    } else if (job.ownTimeline().equals(Optional.of(wal.timeline()))) {
+      continued.add(job.timeline());
+    }
   }
 }

@@ -21,12 +21,21 @@ final class SimPostmaster {
     PRIMARY
   }
 
+  /** Whether the server reads the archive. Regent overrides the setting at each start (A3). */
+  enum RestoreCommand {
+    CONFIGURED,
+    OVERRIDDEN
+  }
+
+  private static final long PAGE_BYTES = 8192;
+
   private final Postgres home;
   private final Sim sim;
   private final Life life;
   private final SimDirectory directory;
   private final long pid;
   private final Commits commits;
+  private final boolean readsArchive;
   private Phase phase = Phase.STARTING;
   private final SimReplay replay;
   private final SimReplication replication;
@@ -38,7 +47,11 @@ final class SimPostmaster {
   private boolean crowded;
   private Optional<Long> promotedByHandAt = Optional.empty();
 
-  SimPostmaster(Postgres home, SimDirectory directory, long pid) {
+  SimPostmaster(Postgres home, SimDirectory directory, long pid, RestoreCommand command) {
+    this.readsArchive = command == RestoreCommand.CONFIGURED;
+    if (readsArchive) {
+      home.archive().steer(directory);
+    }
     this.home = home;
     this.sim = home.sim();
     this.directory = directory;
@@ -128,7 +141,9 @@ final class SimPostmaster {
   void writePart(long bytes) {
     Lsn begin = wal().insertEnd();
     wal().append(wal().timeline(), Wal.NO_ROW, bytes);
-    Lsn part = new Lsn(begin.value() + sim.random().between(1, bytes - 1));
+    // WAL is flushed up to the end of a record or of a page.
+    Lsn part =
+        new Lsn(begin.value() + sim.random().between(PAGE_BYTES, bytes - 1)).roundDown(PAGE_BYTES);
     onDisk(() -> {
       wal().flush(part);
       replication.pump();
@@ -155,7 +170,7 @@ final class SimPostmaster {
             sim.delay(25, 150),
             life,
             () -> {
-              if (replay.isDone()) {
+              if (replay.isDone() && !(readsArchive && home.archive().hangs())) {
                 onDisk(() -> leaveRecovery(timeline));
               } else {
                 endRecovery(timeline);
@@ -167,6 +182,7 @@ final class SimPostmaster {
     wal().append(timeline, Wal.NO_ROW, 120);
     wal().flush(wal().insertEnd());
     phase = Phase.PRIMARY;
+    promotedByHandAt = promotedByHandAt.map(_ -> sim.now());
     commits.visible.or(wal().rows());
     replication.stopSending();
     home.promoted(this);

@@ -2,7 +2,6 @@ package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.witness.core.Extent;
-import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.agent.engine.witness.core.Stall;
 import dev.regent.agent.engine.witness.core.StandbyWatch;
 import dev.regent.agent.engine.witness.core.StoreRules;
@@ -14,6 +13,7 @@ import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.report.PostgresView;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.wal.Lineage;
 import dev.regent.protocol.witness.RelayReport;
 import dev.regent.protocol.witness.StoreId;
 import dev.regent.protocol.witness.StoreMark;

@@ -1,7 +1,6 @@
 package dev.regent.simulation.world.postgres;
 
 import dev.regent.agent.engine.witness.core.Extent;
-import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.agent.engine.witness.core.Seal;
 import dev.regent.agent.engine.witness.core.StoreRules;
 import dev.regent.protocol.Lsn;
@@ -9,6 +8,7 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.Token;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.state.DatabaseState;
+import dev.regent.protocol.wal.Lineage;
 import dev.regent.protocol.witness.WitnessPlan;
 import dev.regent.protocol.witness.WitnessWal;
 import dev.regent.simulation.world.base.Life;
@@ -52,7 +52,7 @@ public final class SimStore {
   public Runnable snapshot() {
     Optional<Held> then = held.map(now -> new Held(now.extent(), now.lineage(), now.wal().copy()));
     return () -> {
-      held = then;
+      held = then.map(old -> new Held(old.extent(), old.lineage(), old.wal().copy()));
       wasHarmed = true;
       writer++;
     };

@@ -1,9 +1,9 @@
 package dev.regent.simulation.world.postgres;
 
-import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.wal.Lineage;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -252,5 +252,20 @@ public final class Wal {
             .mapToObj(
                 next -> new WalPosition(forks.get(next - 1).timeline(), forks.get(next).lsn()))
             .toList());
+  }
+
+  /** Returns whether a transaction has ended on the newest timeline. */
+  boolean hasRowOnNewestTimeline() {
+    return records.stream()
+        .anyMatch(one -> one.row() != NO_ROW && one.timeline().equals(timeline()));
+  }
+
+  /** Returns the end of the record of a row that this log has. */
+  WalPosition positionOf(int row) {
+    int index = records.size() - 1;
+    while (records.get(index).row() != row) {
+      index--;
+    }
+    return new WalPosition(records.get(index).timeline(), records.get(index).end());
   }
 }

@@ -24,7 +24,7 @@ public final class ChangeCommands {
       flag(
           "--accept-data-loss",
           "acceptDataLoss",
-          "Fail over even if acknowledged commits may be lost. The history records your name.");
+          "Proceed even if acknowledged commits may be lost. Regent records your name.");
   private static final Field MODE =
       optional("--mode", "MODE", "mode", "Use this mode: availability, protection or performance.");
   private static final Field CONFIRMATIONS =
@@ -179,11 +179,12 @@ public final class ChangeCommands {
           "resume",
           "Resume automatic failover",
           """
-          End a pause. Regent takes control of the running servers again.
+          End a pause. Regent takes control of the running servers again. It refuses if the
+          writable server lacks acknowledged commits, unless you accept the loss.
           """,
           "regent resume",
           CompletionCondition.PRIMARY,
-          List.of());
+          List.of(ACCEPT_DATA_LOSS));
 
   public static final ChangeDefinition CANCEL =
       new ChangeDefinition(

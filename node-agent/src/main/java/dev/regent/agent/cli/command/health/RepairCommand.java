@@ -14,6 +14,7 @@ import dev.regent.agent.cli.syntax.Option;
 import dev.regent.agent.cli.syntax.Syntax;
 import dev.regent.agent.service.health.core.RepairPlan;
 import dev.regent.protocol.NodeId;
+import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.MessageText;
 import java.util.Comparator;
 import java.util.List;
@@ -79,6 +80,10 @@ public final class RepairCommand extends DatabaseCommand {
           "nothing was changed, because no sound copy can serve as the source; "
               + backupAdvice(status));
     }
+    Optional<String> kept = keptWal(status, scan.damaged());
+    if (kept.isPresent()) {
+      return outcome.end(End.REFUSED, kept.get());
+    }
     String question =
         "%s %s. Continue?"
             .formatted(
@@ -93,6 +98,21 @@ public final class RepairCommand extends DatabaseCommand {
     return plan.get().switchover()
         ? steps.switchOver(status, target(status, scan.sound()), copies)
         : copies.getAsInt();
+  }
+
+  /** Names a damaged node that keeps commits until an operator chooses (A2). */
+  private static Optional<String> keptWal(JsonObject status, List<NodeId> damaged) {
+    return DataNodes.of(status).all().stream()
+        .filter(node -> damaged.contains(new NodeId(node.shown("node"))))
+        .filter(node ->
+            node.object("problem")
+                .filter(problem -> ProblemCode.awaitsChoice(problem.shown("code")))
+                .isPresent())
+        .map(node ->
+            "nothing was changed, because "
+                + node.shown("node")
+                + " has commits that the primary lacks; regent status names the choices")
+        .findFirst();
   }
 
   /**

@@ -143,6 +143,7 @@ public final class Observer {
         Optional.empty(),
         server.copying().step().or(() -> replaying),
         archiving.archivedTimeline(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -9,16 +9,19 @@ import dev.regent.agent.engine.postgres.recovery.Replay;
 import dev.regent.agent.engine.postgres.recovery.SyncControl;
 import dev.regent.agent.engine.postgres.server.ConfigFiles;
 import dev.regent.agent.engine.postgres.server.DataDirectory;
+import dev.regent.agent.engine.postgres.server.ManualPromotion;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.slots.SlotTakeover;
-import dev.regent.agent.engine.postgres.wal.ContinuedTimelines;
 import dev.regent.agent.engine.postgres.wal.FlushPosition;
+import dev.regent.agent.engine.postgres.wal.TimelineHistory;
+import dev.regent.agent.engine.postgres.wal.TimelineList;
 import dev.regent.agent.engine.postgres.witness.UnfinishedFetch;
 import dev.regent.agent.guard.Guard;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.ProblemCode;
 import dev.regent.protocol.text.DurationFormat;
+import dev.regent.protocol.wal.WalHistory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -55,8 +58,10 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       new Replay(server).finish();
       ReservedTimelines reserved = new ReservedTimelines(server);
       TimelineId current = FlushPosition.identify(server.sql()).timeline();
-      if (job.ownTimeline().equals(Optional.of(current))) {
-        new ContinuedTimelines(server.layout()).add(Set.of(job.timeline()));
+      if (job.lossAccepted()) {
+        TimelineList.LOSS_ACCEPTED.add(server.layout(), Set.of(job.timeline()));
+      } else if (job.ownTimeline().equals(Optional.of(current))) {
+        TimelineList.CONTINUED.add(server.layout(), Set.of(job.timeline()));
       }
       reserved.reserve(current, job.timeline());
       try {
@@ -67,7 +72,7 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
       }
       reserved.keep();
     }
-    directory.putStandbySignal(server.layout().data());
+    directory.restoreStandbySignal();
     if (!server.config().isOpen()) {
       server.endClients();
     }
@@ -90,7 +95,10 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
   }
 
   private void promote(Job.Promote job) throws JobFailed, IOException {
+    ManualPromotion manual = new ManualPromotion(server.layout());
+    manual.announceOwn(job.timeline());
     if (server.guard().promote(job.token()) instanceof Guard.Answer.Refused(String reason)) {
+      manual.endOwn();
       throw JobFailed.retry(ProblemCode.GUARD_REFUSED, "the guard refused to promote: " + reason);
     }
     // Local WAL may be left to replay, so wait for as long as there is progress.
@@ -110,13 +118,18 @@ public record PromotionJob(ServerContext server, DataDirectory directory, SyncCo
           ProblemCode.WRONG_TIMELINE,
           "promoted onto timeline " + timeline + ", not " + job.timeline());
     }
+    TimelineHistory history = new FlushPosition(server.layout()).history(timeline);
     Lsn begin =
-        new FlushPosition(server.layout())
-            .history(timeline)
+        history
             .begin()
             .orElseThrow(() ->
                 JobFailed.stop(
                     ProblemCode.NO_HISTORY, "there is no history file for timeline " + timeline));
-    return new JobResult.Promoted(job.token(), timeline, begin);
+    return new JobResult.Promoted(
+        job.token(),
+        timeline,
+        begin,
+        Optional.of(
+            new WalHistory(history.lineage(), new ManualPromotion(server.layout()).from())));
   }
 }

@@ -116,7 +116,7 @@ public record Starter(ServerContext server, DataDirectory directory, SyncControl
     }
     removeLocksOfNobody();
     server.sessions().dropWorking();
-    directory.putStandbySignal(server.layout().data());
+    directory.restoreStandbySignal();
     new SkippedTimelines(server.layout(), server.files()).removeUnused();
     ArchiveGate archive = new ArchiveGate(server);
     if (upstream.isEmpty()) {

@@ -37,6 +37,7 @@ public record ControlFile(
   private static final int STATE_OFFSET = 16;
   private static final int DB_SHUTDOWNED = 1;
   private static final int DB_SHUTDOWNED_IN_RECOVERY = 2;
+  private static final int DB_IN_ARCHIVE_RECOVERY = 5;
   private static final int DB_IN_PRODUCTION = 6;
 
   public static final String SHUT_DOWN = "shut down";
@@ -74,6 +75,11 @@ public record ControlFile(
   /** Returns whether the server is a primary that has not begun its shutdown checkpoint. */
   public static boolean isInProduction(Layout layout) {
     return hasState(layout, Set.of(DB_IN_PRODUCTION));
+  }
+
+  /** Returns whether the server is a standby, or was one when it stopped. */
+  static boolean isStandby(Layout layout) {
+    return hasState(layout, Set.of(DB_IN_ARCHIVE_RECOVERY, DB_SHUTDOWNED_IN_RECOVERY));
   }
 
   /** Returns false while the file cannot be read. */

@@ -242,6 +242,7 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
     // The source of a copy may have a leftover recovery.signal, which must not make the copy look
     // like a restore.
     files.deleteUnsynced(Layout.recoverySignal(directory));
+    new ManualPromotion(layout).clear(directory);
     putStandbySignal(directory);
     files.write(Layout.owner(directory), settings.database() + "\n");
   }
@@ -256,13 +257,25 @@ public record DataDirectory(PostgresSettings settings, Layout layout, PostgresFi
   }
 
   /**
+   * Puts the signal file back before a start, or after a promotion by Regent. If it is gone for any
+   * other reason, the directory is first marked as promoted by hand (A2).
+   */
+  public void restoreStandbySignal() throws IOException {
+    ManualPromotion manual = new ManualPromotion(layout);
+    manual.record();
+    putStandbySignal(layout.data());
+    manual.endOwn();
+  }
+
+  /**
    * Creates the signal file again unless it is in place. A primary that holds a lease needs it too,
-   * even if it was started before Regent (H1).
+   * even if it was started before Regent (H1). Its WAL is the ledger's from then on (A2).
    */
   public void keepStandbySignal() throws IOException {
     if (!files.isSymbolicLink(layout.standbySignal())) {
       putStandbySignal(layout.data());
     }
+    new ManualPromotion(layout).forget();
   }
 
   /**

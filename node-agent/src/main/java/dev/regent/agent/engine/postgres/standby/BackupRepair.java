@@ -203,7 +203,7 @@ record BackupRepair(BaseBackup copy, UpstreamServer upstream) {
         "\nrestore_command = %s\n".formatted(Quote.setting(restore.tool().restoreCommand(data)));
     server().files().write(auto, server().files().read(auto).orElse("") + line);
     copy.directory().mark(data);
-    new LostWalCheck(server(), upstream).inherit();
+    DiscardCheck.inheritLists(server().layout(), upstream);
     server().files().write(Layout.restoredMarker(data), "");
     copy.directory().markNotIntact(BaseBackup.FRESH);
     own.discard();

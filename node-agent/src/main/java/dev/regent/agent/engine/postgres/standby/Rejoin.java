@@ -19,9 +19,11 @@ import dev.regent.protocol.Lsn;
 import dev.regent.protocol.SystemId;
 import dev.regent.protocol.WalPosition;
 import dev.regent.protocol.report.ProblemCode;
+import dev.regent.protocol.wal.AcknowledgedWal;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Makes this server a standby of a primary, with its present data, after a rewind, or from a new
@@ -33,10 +35,14 @@ import java.util.Set;
  *
  * <p><b>Failure modes.</b> The main ones are {@code wrong-system-id}, {@code upstream-unreachable}
  * and {@code not-streaming}; also {@code diverged}, {@code ahead} and {@code wal-gone} if the job
- * permits neither a rewind nor a new copy.
+ * permits neither a rewind nor a new copy, and those of {@link DiscardCheck}.
  */
 public record Rejoin(
-    ServerContext server, DataDirectory directory, Starter starter, UnarchivedWal unarchived) {
+    ServerContext server,
+    DataDirectory directory,
+    Starter starter,
+    UnarchivedWal unarchived,
+    Supplier<AcknowledgedWal> acknowledged) {
   private static final Set<String> ARCHIVING = Set.of("on", "always");
 
   public void follow(Job.Follow job, StallWatch stalls) throws JobFailed, IOException {
@@ -72,7 +78,7 @@ public record Rejoin(
 
   private void remedyStall(Job.Follow job, UpstreamServer upstream, StallWatch stalls)
       throws JobFailed, IOException {
-    switch (stalls.next(job, upstream)) {
+    switch (stalls.next(job, upstream, new DiscardCheck(this, job, upstream))) {
       case NONE -> {}
       case RESTART -> {
         var _ = new PatientShutdown(server).stopOrKill();
@@ -134,6 +140,7 @@ public record Rejoin(
       requirePermission(job, ProblemCode.NOT_INTACT, "a rewind or a copy here did not finish");
       rebuild(job, upstream, copy);
     } else if (new RecoveryWalCheck(server).lacksBeginning()) {
+      new DiscardCheck(this, job, upstream).requireAllowed();
       requirePermission(
           job, ProblemCode.WAL_MISSING, "the WAL files that recovery starts from are missing");
       rebuild(job, upstream, copy);
@@ -178,8 +185,7 @@ public record Rejoin(
 
   private void joinRunning(Job.Follow job, UpstreamServer upstream, BaseBackup copy)
       throws JobFailed, IOException {
-    LostWalCheck lostWal = new LostWalCheck(server, upstream);
-    lostWal.inherit();
+    DiscardCheck.inheritLists(server.layout(), upstream);
     StreamingCheck following = new StreamingCheck(server, job.through());
     if (following.isReceiving(job.upstream()) && directory.cut().isEmpty()) {
       streaming().admit(job);
@@ -194,8 +200,12 @@ public record Rejoin(
     TimelineHistory history = upstream.history();
     Lsn theirs = upstream.flushed();
     WalSupply supply = new WalSupply(server, upstream, history, theirs);
-    if (!history.contains(end)) {
-      lostWal.requireNoLoss(job, end);
+    boolean isByHand = new DiscardCheck(this, job, upstream).requireAllowed(end);
+    if (isByHand && history.asLineage().clip(end).isPresent()) {
+      // pg_rewind would take two timelines with the same number for one.
+      requirePermission(job, ProblemCode.DIVERGED, end + " here follows a promotion by hand");
+      rebuild(job, upstream, copy);
+    } else if (!history.contains(end)) {
       requirePermission(job, ProblemCode.DIVERGED, divergedText(job, end, history));
       rewind(job, upstream, copy, end);
     } else if (end.timeline().equals(history.timeline()) && !theirs.isAtLeast(end.lsn())) {

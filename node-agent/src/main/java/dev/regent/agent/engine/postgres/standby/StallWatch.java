@@ -111,7 +111,8 @@ public final class StallWatch implements PeriodicChecks.Check {
   }
 
   /** Returns the remedy that is due, and announces it in the status. */
-  Step next(Job.Follow job, UpstreamServer upstream) throws JobFailed, IOException {
+  Step next(Job.Follow job, UpstreamServer upstream, DiscardCheck discard)
+      throws JobFailed, IOException {
     Optional<Stall> due =
         stall.filter(Stall::isDue).isPresent()
             ? continued(upstream, position(upstream))
@@ -135,6 +136,7 @@ public final class StallWatch implements PeriodicChecks.Check {
       warn(due.get(), "Regent will reinitialize it once it is no longer a synchronous standby");
       return Step.NONE;
     }
+    discard.requireAllowed();
     server.files().write(note(), Integer.toString(copies + 1));
     begin(due.get(), "A restart has not helped, so Regent is reinitializing it");
     return Step.COPY;

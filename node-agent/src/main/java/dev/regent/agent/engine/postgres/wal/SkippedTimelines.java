@@ -3,6 +3,7 @@ package dev.regent.agent.engine.postgres.wal;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.primary.ReservedTimelines;
 import dev.regent.agent.linux.files.PostgresFiles;
+import dev.regent.protocol.TimelineId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -116,6 +117,16 @@ public final class SkippedTimelines {
       triedAgain.add(file);
       archive.offer(file);
     }
+  }
+
+  /** Returns the highest timeline that has a real history file, or else the first timeline. */
+  public TimelineId newestUsed() throws IOException {
+    for (Path history : histories()) {
+      if (files.size(history) > 0) {
+        return WalFiles.timelineOf(history.getFileName().toString());
+      }
+    }
+    return new TimelineId(1);
   }
 
   private boolean isEmpty(String file) throws IOException {

@@ -6,6 +6,7 @@ import dev.regent.agent.linux.files.PostgresFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.WalPosition;
+import dev.regent.protocol.wal.Lineage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -166,5 +167,10 @@ public record TimelineHistory(TimelineId timeline, List<WalPosition> forks) {
       reached.add(new WalPosition(left, fork.lsn()));
     }
     return reached;
+  }
+
+  /** Returns the timelines that the WAL has passed through. */
+  public Lineage asLineage() {
+    return new Lineage(timeline, lineage());
   }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * <p>Source: src/include/access/xlogrecord.h, xlog_internal.h.
  */
 public record WalFiles(Path directory, long segmentBytes) {
-  static final int PAGE = 8192;
+  public static final int PAGE = 8192;
   private static final int SHORT_PAGE_HEADER = 24;
   private static final int LONG_PAGE_HEADER = 40;
   private static final int ALIGNMENT = 8;
@@ -98,7 +98,7 @@ public record WalFiles(Path directory, long segmentBytes) {
    * Returns the aligned end of {@code length} bytes of a record that begin at {@code position}.
    * Page headers are skipped, including one at {@code position} itself.
    */
-  long end(long position, long length) {
+  public long end(long position, long length) {
     long at = dataFrom(position);
     long left = length;
     while (left > PAGE - at % PAGE) {
@@ -109,7 +109,7 @@ public record WalFiles(Path directory, long segmentBytes) {
   }
 
   /** Returns the position itself, or the end of the page header if a page begins there. */
-  long dataFrom(long position) {
+  public long dataFrom(long position) {
     if (position % PAGE != 0) {
       return position;
     }

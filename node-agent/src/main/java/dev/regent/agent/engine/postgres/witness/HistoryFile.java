@@ -2,8 +2,8 @@ package dev.regent.agent.engine.postgres.witness;
 
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.wal.TimelineHistory;
-import dev.regent.agent.engine.witness.core.Lineage;
 import dev.regent.protocol.TimelineId;
+import dev.regent.protocol.wal.Lineage;
 import java.io.IOException;
 
 /**
@@ -19,7 +19,7 @@ record HistoryFile(TimelineId timeline, String text) {
   }
 
   Lineage lineage() {
-    return new Lineage(timeline, TimelineHistory.parse(timeline, text).lineage());
+    return TimelineHistory.parse(timeline, text).asLineage();
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.regent.protocol.message.WitnessOrder;
 import dev.regent.protocol.state.DatabaseState;
 import dev.regent.protocol.state.Phase;
 import dev.regent.protocol.state.Promotion;
+import dev.regent.protocol.wal.Lineage;
 import dev.regent.protocol.witness.StoreMark;
 import java.util.Optional;
 

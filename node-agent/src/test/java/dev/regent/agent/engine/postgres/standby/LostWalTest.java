@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("volumes")
-@DisplayName("D4: a standby that has WAL which the primary has lost stays as it is")
+@DisplayName("A2: a standby that has WAL which the primary has lost stays as it is")
 public class LostWalTest {
   private static final String CODE = "primary-lost-wal";
 
@@ -67,7 +67,13 @@ public class LostWalTest {
       failOver(a, c, 4);
       assertRefused(b.run(follow(c, Remedy.REWIND)), CODE);
 
-      failOver(c, b, 5);
+      b.cut();
+      c.must(new Job.Kill());
+      b.must(
+          new Job.Promote(
+              new Token(b.next()), new TimelineId(5), SyncRule.BLOCK, Optional.empty(), true),
+          JobResult.Promoted.class);
+      open(b);
       a.follow(b, Remedy.REWIND);
       assertThat(rows(a)).isEqualTo("1,2");
     }
@@ -149,7 +155,7 @@ public class LostWalTest {
     primary.must(new Job.Start());
     Optional<TimelineId> own = Optional.of(new TimelineId(from));
     primary.must(
-        new Job.Promote(new Token(primary.next()), new TimelineId(to), SyncRule.BLOCK, own),
+        new Job.Promote(new Token(primary.next()), new TimelineId(to), SyncRule.BLOCK, own, false),
         JobResult.Promoted.class);
     open(primary);
   }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.regent.agent.engine.Job;
 import dev.regent.agent.engine.postgres.TestCluster;
 import dev.regent.agent.engine.postgres.TestNode;
+import dev.regent.agent.engine.postgres.commits.WitnessLossCheck;
 import dev.regent.agent.engine.postgres.layout.Layout;
 import dev.regent.agent.engine.postgres.standby.LostWalTest;
-import dev.regent.agent.engine.postgres.wal.ContinuedTimelines;
 import dev.regent.agent.engine.postgres.wal.WalFiles;
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("witness-wal")
-@DisplayName("D4: the primary reports WAL that it has lost and that the witness had")
+@DisplayName("A2: the primary reports WAL that it has lost and that the witness had")
 class WitnessLossTest {
   private static final long SEGMENT_BYTES = 16L << 20;
 
@@ -61,11 +61,9 @@ class WitnessLossTest {
           layout.wal().resolve(new WalFiles(layout.wal(), SEGMENT_BYTES).segmentName(old, cut)));
       LostWalTest.restart(a, 2, 3);
 
-      ContinuedTimelines continued = new ContinuedTimelines(layout);
-      assertThat(continued.lossInStream(old.next(), new WalPosition(old, cut), SEGMENT_BYTES))
-          .isEmpty();
-      assertThat(continued.lossInStream(old.next(), new WalPosition(old, end), SEGMENT_BYTES))
-          .isPresent();
+      WitnessLossCheck check = new WitnessLossCheck(a.engine.server(), SEGMENT_BYTES);
+      assertThat(check.lossInStream(old.next(), new WalPosition(old, cut))).isEmpty();
+      assertThat(check.lossInStream(old.next(), new WalPosition(old, end))).isPresent();
     }
   }
 

@@ -5,7 +5,7 @@ import dev.regent.protocol.state.Phase;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.DrainSteps;
+import dev.regent.simulation.steps.DrainSteps;
 import dev.regent.simulation.world.WorldSettings;
 
 /**

@@ -6,7 +6,7 @@ import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.DrainSteps;
+import dev.regent.simulation.steps.DrainSteps;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 import java.util.Optional;

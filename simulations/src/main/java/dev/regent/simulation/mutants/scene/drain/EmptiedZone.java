@@ -4,8 +4,8 @@ import dev.regent.protocol.NodeId;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.DrainSteps;
 import dev.regent.simulation.script.ZoneLayout;
+import dev.regent.simulation.steps.DrainSteps;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.ZoneClaims;
 import dev.regent.simulation.script.ZoneLayout;
-import dev.regent.simulation.script.ZoneSteps;
+import dev.regent.simulation.steps.ZoneSteps;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.node.Node;

@@ -9,7 +9,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 import dev.regent.protocol.command.Command;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.WitnessSteps;
+import dev.regent.simulation.steps.WitnessSteps;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.Nanos;
 import dev.regent.simulation.world.postgres.LongStep;

@@ -10,7 +10,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.Convergence;
-import dev.regent.simulation.script.WitnessSteps;
+import dev.regent.simulation.steps.WitnessSteps;
 import dev.regent.simulation.world.WorldSettings;
 import dev.regent.simulation.world.base.SplitMix;
 import dev.regent.simulation.world.node.Node;

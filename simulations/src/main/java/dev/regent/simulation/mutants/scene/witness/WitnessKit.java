@@ -8,7 +8,7 @@ import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
 import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.WitnessSteps;
+import dev.regent.simulation.steps.WitnessSteps;
 import dev.regent.simulation.world.WorldSettings;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import dev.regent.protocol.Zone;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.ZoneSteps;
+import dev.regent.simulation.steps.ZoneSteps;
 
 /**
  * Z1: the standby in the primary's zone has its zone removed. Commits must stay in two zones,

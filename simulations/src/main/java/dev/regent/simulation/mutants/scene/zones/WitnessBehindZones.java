@@ -6,7 +6,7 @@ import dev.regent.protocol.journal.Entry;
 import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
-import dev.regent.simulation.script.WitnessSteps;
+import dev.regent.simulation.steps.WitnessSteps;
 
 /**
  * Z3, N2: the witness keeps WAL in a cluster that needs k = 2 to have every commit in two zones. In

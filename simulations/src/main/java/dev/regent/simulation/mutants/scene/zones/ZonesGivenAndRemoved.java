@@ -7,7 +7,7 @@ import dev.regent.simulation.mutants.Directed;
 import dev.regent.simulation.mutants.scene.SceneKit;
 import dev.regent.simulation.script.Cluster;
 import dev.regent.simulation.script.ZoneLayout;
-import dev.regent.simulation.script.ZoneSteps;
+import dev.regent.simulation.steps.ZoneSteps;
 import dev.regent.simulation.world.WorldSettings;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package dev.regent.simulation.script;
+package dev.regent.simulation.steps;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;
@@ -16,7 +16,7 @@ public final class ZoneSteps {
   private final SplitMix random;
   private final BiConsumer<StepVerb, String[]> act;
 
-  ZoneSteps(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
+  public ZoneSteps(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
     this.world = world;
     this.random = random;
     this.act = act;
@@ -31,7 +31,7 @@ public final class ZoneSteps {
    * Powers a random zone off, or cuts it off in one or both directions. Returns the action that
    * repairs the fault.
    */
-  Runnable strike() {
+  public Runnable strike() {
     List<NodeId> inside = world.settings().nodesIn(random.oneOf(world.settings().zoneNames()));
     if (random.percent(40)) {
       List<NodeId> awake = inside.stream().filter(node -> !world.node(node).isFrozen()).toList();
@@ -48,7 +48,7 @@ public final class ZoneSteps {
    * Moves a node into a random zone or into none, and returns the action that restores its own
    * zone.
    */
-  Runnable mislabel(NodeId node) {
+  public Runnable mislabel(NodeId node) {
     Zone other = random.oneOf(world.settings().zoneNames());
     act(StepVerb.SET_ZONE, node.name(), random.percent(40) ? Zone.NONE : other.name());
     Zone own = world.settings().zones().getOrDefault(node, other);

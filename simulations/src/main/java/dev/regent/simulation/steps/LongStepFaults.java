@@ -1,4 +1,4 @@
-package dev.regent.simulation.script;
+package dev.regent.simulation.steps;
 
 import dev.regent.simulation.scenario.StepVerb;
 import dev.regent.simulation.world.World;
@@ -13,18 +13,18 @@ import java.util.function.BiConsumer;
  * Gives random durations to the steps that are slow on a large database, and injects the faults and
  * commands that trigger those steps.
  */
-final class LongStepFaults {
+public final class LongStepFaults {
   /** The longest duration of a step. It exceeds every lease, suspect time and retry interval. */
   private static final int LONGEST_SECONDS = 45;
 
   private LongStepFaults() {}
 
   /** Lets the step with this name take that long on every data node. */
-  static void set(World world, String step, Duration time) {
+  public static void set(World world, String step, Duration time) {
     world.servers().forEach(one -> one.strain().steps().set(LongStep.of(step), Nanos.of(time)));
   }
 
-  static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
+  public static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
     Postgres server = random.oneOf(world.servers());
     if (server.strain().steps().total() == 0) {
       for (LongStep step : LongStep.values()) {

@@ -1,4 +1,4 @@
-package dev.regent.simulation.script;
+package dev.regent.simulation.steps;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.command.Command;
@@ -30,7 +30,7 @@ public final class WitnessSteps {
    * Tells the witness to keep WAL if it does not do so yet. Otherwise, this occasionally deletes
    * the witness's store or turns the feature off.
    */
-  static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
+  public static void strike(World world, SplitMix random, BiConsumer<StepVerb, String[]> act) {
     for (NodeId witness : world.settings().witnesses()) {
       if (world
           .database()

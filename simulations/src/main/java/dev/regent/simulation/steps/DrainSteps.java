@@ -1,4 +1,4 @@
-package dev.regent.simulation.script;
+package dev.regent.simulation.steps;
 
 import dev.regent.protocol.NodeId;
 import dev.regent.protocol.Zone;

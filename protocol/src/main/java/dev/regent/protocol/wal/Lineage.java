@@ -1,4 +1,4 @@
-package dev.regent.agent.engine.witness.core;
+package dev.regent.protocol.wal;
 
 import dev.regent.protocol.Lsn;
 import dev.regent.protocol.TimelineId;

@@ -1,0 +1,33 @@
+package dev.regent.simulation.mutants.scene.tampering;
+
+import static dev.regent.simulation.mutants.scene.SceneKit.A;
+import static dev.regent.simulation.mutants.scene.SceneKit.B;
+import static dev.regent.simulation.mutants.scene.SceneKit.require;
+import static dev.regent.simulation.mutants.scene.SceneKit.seconds;
+
+import dev.regent.protocol.command.Command;
+import dev.regent.simulation.mutants.Directed;
+import dev.regent.simulation.mutants.scene.SceneKit;
+import dev.regent.simulation.script.Cluster;
+import dev.regent.simulation.world.node.Snapshot;
+import dev.regent.simulation.world.postgres.ByHand;
+import java.util.Optional;
+
+/** A1: the primary's volume goes back while the cluster is stopped. */
+public final class SnapshotDuringPause implements Directed {
+  @Override
+  public void play() {
+    Cluster cluster = SceneKit.usual(1);
+    Snapshot snapshot = cluster.node(A).takeSnapshot();
+    cluster.runFor(seconds(10)).ask(new Command.Pause("ann")).runFor(seconds(2));
+    cluster.world().servers().forEach(server -> new ByHand(server).stop());
+    cluster.runFor(seconds(5));
+    snapshot.restoreData();
+    int acknowledged = cluster.world().acknowledged();
+    cluster.ask(new Command.Resume("ann")).runFor(seconds(30));
+    require(cluster.world().acknowledged() == acknowledged, "a takes no writes");
+    // A resume empties S, so only an operator can rule out that a had more than b.
+    cluster.ask(new Command.Failover(Optional.empty(), true, "ann")).settle();
+    require(cluster.primary().equals(B) && cluster.lost() == 0, "b serves every row");
+  }
+}

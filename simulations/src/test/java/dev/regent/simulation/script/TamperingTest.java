@@ -1,0 +1,25 @@
+package dev.regent.simulation.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@DisplayName("A1 to A3: snapshots, promotions by hand and the archive cost no commit unasked")
+class TamperingTest {
+  @Test
+  void fixedSeedsAreSafeAndRecover() {
+    assertThat(FuzzTest.failures(1, 30, Trial::withTampering)).isEmpty();
+  }
+
+  @Test
+  @Tag("tampering-seeds")
+  void everyNewSeedIsSafeAndRecovers() {
+    long first = Long.getLong("regent.seed", Instant.now().getEpochSecond());
+
+    assertThat(FuzzTest.failures(first, Long.getLong("regent.seeds", 2000), Trial::withTampering))
+        .isEmpty();
+  }
+}
