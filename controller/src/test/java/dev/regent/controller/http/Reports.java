@@ -191,7 +191,6 @@ record Reports(
         Optional.empty(),
         step,
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 }

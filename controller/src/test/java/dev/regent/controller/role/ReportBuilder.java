@@ -289,7 +289,6 @@ public final class ReportBuilder {
         Optional.empty(),
         Optional.empty(),
         archivedTimeline,
-        Optional.empty(),
         history);
   }
 

@@ -4,7 +4,6 @@ import dev.regent.protocol.Revision;
 import dev.regent.protocol.TimelineId;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresView;
-import dev.regent.protocol.report.ServerBuild;
 import dev.regent.protocol.report.Step;
 import dev.regent.protocol.wal.WalHistory;
 import dev.regent.protocol.witness.RelayReport;
@@ -31,7 +30,6 @@ import java.util.Optional;
  * @param relay the state of this primary's stream of WAL to the witness
  * @param step the progress of a recovery, a rewind or a copy, for the status
  * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
- * @param build the release of the server, if it is known
  * @param history the origin of the WAL of a server that answers (A1)
  */
 public record Observation(
@@ -47,7 +45,6 @@ public record Observation(
     Optional<RelayReport> relay,
     Optional<Step> step,
     Optional<TimelineId> archivedTimeline,
-    Optional<ServerBuild> build,
     Optional<WalHistory> history) {
 
   public Observation {
@@ -73,7 +70,6 @@ public record Observation(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 
@@ -92,7 +88,6 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build,
         history);
   }
 
@@ -111,7 +106,6 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build,
         history);
   }
 
@@ -129,7 +123,6 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build,
         history);
   }
 
@@ -147,7 +140,6 @@ public record Observation(
         report,
         step,
         archivedTimeline,
-        build,
         history);
   }
 
@@ -166,7 +158,6 @@ public record Observation(
         relay,
         step,
         archivedTimeline,
-        build,
         known);
   }
 }

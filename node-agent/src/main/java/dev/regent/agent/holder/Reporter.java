@@ -68,7 +68,6 @@ final class Reporter {
         observation.relay(),
         observation.step(),
         observation.archivedTimeline(),
-        observation.build(),
         observation.history());
   }
 

@@ -296,7 +296,6 @@ class H1PlanTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
             Optional.empty());
     assertThat(settled().looks(applying).started()).isEmpty();
   }

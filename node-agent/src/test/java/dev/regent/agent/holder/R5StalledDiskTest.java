@@ -121,7 +121,6 @@ class R5StalledDiskTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
             Optional.empty()));
   }
 }

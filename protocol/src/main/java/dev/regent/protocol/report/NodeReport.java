@@ -58,7 +58,6 @@ import java.util.Optional;
  * @param step the progress of a long operation, such as a recovery or a rewind; empty from release
  *     0.4.0 or older
  * @param archivedTimeline the highest timeline that this node has found in the WAL archive (S5)
- * @param build the release of the node's server; empty while it is unknown
  * @param history empty unless the server answers, from release 0.5.0, and for openGauss
  */
 public record NodeReport(
@@ -92,7 +91,6 @@ public record NodeReport(
     Optional<RelayReport> relay,
     Optional<Step> step,
     Optional<TimelineId> archivedTimeline,
-    Optional<ServerBuild> build,
     Optional<WalHistory> history) {
 
   /**
@@ -289,7 +287,6 @@ public record NodeReport(
         relay,
         step,
         archivedTimeline,
-        build,
         history);
   }
 

@@ -105,7 +105,6 @@ public final class TestReport {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 }

@@ -49,7 +49,6 @@ public final class ServerObservations {
         postgres.relay().report(),
         Optional.empty(),
         postgres.archive().highestFound(),
-        Optional.empty(),
         Optional.of(history(directory.get()))
             .filter(_ -> !view.flushed().equals(WalPosition.NONE)));
   }

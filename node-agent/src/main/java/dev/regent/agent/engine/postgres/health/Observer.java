@@ -143,7 +143,6 @@ public final class Observer {
         Optional.empty(),
         server.copying().step().or(() -> replaying),
         archiving.archivedTimeline(),
-        Optional.empty(),
         Optional.empty());
   }
 
