@@ -10,6 +10,7 @@ import dev.regent.protocol.ProtectionMode;
 import dev.regent.protocol.command.Command;
 import dev.regent.protocol.event.LedgerEvent;
 import dev.regent.protocol.message.CommandResult.Kind;
+import dev.regent.protocol.report.LowerSettings;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.DatabaseState;
@@ -120,12 +121,15 @@ final class TaskRules {
    * Refuses to restart the primary if a standby could take over, because a switchover should come
    * first. The exception is a primary on which new client connections fail, which may always be
    * restarted. The standby can have the same fault without having noticed it yet, so a switchover
-   * might not help.
+   * might not help. Nor does a switchover apply lower limits (M15).
    */
   private static Optional<Verdict> restart(RoleView view, NodeId node, NodeId primary) {
-    boolean servesClients =
-        view.fresh(node).filter(report -> report.warns(WarningCode.NEW_SESSIONS)).isEmpty();
-    return node.equals(primary) && servesClients && SwitchoverRules.hasTarget(view, primary)
+    boolean switchoverHelps =
+        view.fresh(node)
+            .filter(report ->
+                report.warns(WarningCode.NEW_SESSIONS) || LowerSettings.arePendingOn(report))
+            .isEmpty();
+    return node.equals(primary) && switchoverHelps && SwitchoverRules.hasTarget(view, primary)
         ? refuse(Kind.CONFLICT, isPrimary(view, node))
         : Optional.empty();
   }

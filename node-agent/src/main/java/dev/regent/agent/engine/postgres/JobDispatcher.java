@@ -17,6 +17,7 @@ import dev.regent.agent.engine.postgres.primary.PgBouncers;
 import dev.regent.agent.engine.postgres.primary.PromotionJob;
 import dev.regent.agent.engine.postgres.primary.Switchover;
 import dev.regent.agent.engine.postgres.recovery.Replay;
+import dev.regent.agent.engine.postgres.recovery.SettingsLowering;
 import dev.regent.agent.engine.postgres.recovery.Starter;
 import dev.regent.agent.engine.postgres.recovery.SyncControl;
 import dev.regent.agent.engine.postgres.recovery.WalReceiverStop;
@@ -34,6 +35,7 @@ import dev.regent.agent.engine.postgres.upgrade.online.OnlineUpgrade;
 import dev.regent.agent.engine.postgres.witness.WitnessLink;
 import dev.regent.agent.linux.process.Failure;
 import dev.regent.protocol.NodeTask;
+import dev.regent.protocol.Revision;
 import dev.regent.protocol.wal.AcknowledgedWal;
 import java.io.IOException;
 import java.time.Duration;
@@ -161,7 +163,7 @@ final class JobDispatcher {
         hasSuccessor &= !stop.drainsCopy();
         yield new Switchover(server, pgbouncers, online.drain(stop)).run(stop);
       }
-      case Job.Restart _ -> done(this::restart);
+      case Job.Restart restart -> done(() -> restart(restart));
       case Job.Reinitialize copy -> {
         backlog.follow(copy.follow().upstream().endpoint());
         yield join(() -> rejoin().reinitialize(copy));
@@ -240,10 +242,14 @@ final class JobDispatcher {
     }
   }
 
-  private void restart() throws JobFailed, IOException {
+  private void restart(Job.Restart job) throws JobFailed, IOException {
     hasSuccessor = false;
     pgbouncers.pauseForRestart();
     FastShutdown.forRestart(server);
+    // A stop that no command has ordered must leave no WAL that the standbys lack.
+    if (!job.ordered().equals(Revision.NONE)) {
+      new SettingsLowering(server).record(directory);
+    }
   }
 
   private Starter starter() throws JobFailed, IOException {

@@ -18,8 +18,10 @@ import dev.regent.agent.cli.terminal.Units;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * {@code regent restart}. It restarts the standbys in turn, switches over, and restarts the old
@@ -54,6 +56,7 @@ public final class RestartCommand extends DatabaseCommand {
                 Writes stop only during the switchover. No data is lost, except that unlogged
                 tables are emptied. If the command is interrupted, run it again.
                 A primary on which new sessions fail is restarted first, without a switchover.
+                To lower max_connections or a similar limit, the primary restarts in place too.
                 """,
                 CommonOptions.with(
                     NODE, PENDING, ChangeDefinition.AT, ChangeDefinition.DRY_RUN, LIMIT))
@@ -82,7 +85,7 @@ public final class RestartCommand extends DatabaseCommand {
 
   private int restart(Request request, DatabaseSelection.Made.One database, JsonObject status) {
     OutcomeReporter outcome = new OutcomeReporter(name(), database.name(), request);
-    return new Run(outcome, database.path()).begin(status);
+    return new Run(outcome, database.path(), new HashSet<>()).begin(status);
   }
 
   private static RestartPlan plan(Arguments arguments, JsonObject status) {
@@ -93,7 +96,7 @@ public final class RestartCommand extends DatabaseCommand {
   }
 
   /** Runs the steps of a plan. Each step begins when the previous one has finished. */
-  private record Run(OutcomeReporter outcome, String path) {
+  private record Run(OutcomeReporter outcome, String path, Set<String> restartedPrimaries) {
     /**
      * Checks the plan and then runs it. If the plan needs a redundant cluster, its {@link
      * RestartPlan#checkedSteps} are tried as dry runs first, so that a refusal comes before any
@@ -213,12 +216,28 @@ public final class RestartCommand extends DatabaseCommand {
       if (at.isPresent()) {
         return call.give(revision -> ScheduledTime.scheduled(outcome, at.get(), revision));
       }
-      status().ifPresent(now -> PlannedChangeWait.await(outcome, path, now, timeout()));
+      Optional<JsonObject> before = status();
+      before.ifPresent(now -> PlannedChangeWait.await(outcome, path, now, timeout()));
+      if (before.filter(now -> lowersAgain(step, now)).isPresent()) {
+        return outcome.end(
+            OutcomeReporter.End.FAILED,
+            "PostgreSQL on %s has not taken the lower values; the daemon's log there says why"
+                .formatted(step.node()));
+      }
       outcome.step(step.verb(), step.text());
       if (step.isSwitchover()) {
         trial(step, timeout().plus(outcome.elapsed()));
       }
       return call.give(revision -> await(revision, plan));
+    }
+
+    /**
+     * Notes a restart that is to lower the primary's values, and returns whether one has failed.
+     */
+    private boolean lowersAgain(Step step, JsonObject status) {
+      return step.node().equals(status.shown("primary"))
+          && RestartPlan.lowersPrimary(status)
+          && !restartedPrimaries.add(step.node());
     }
 
     private Optional<JsonObject> status() {

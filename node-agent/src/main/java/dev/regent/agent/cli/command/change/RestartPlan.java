@@ -2,6 +2,7 @@ package dev.regent.agent.cli.command.change;
 
 import dev.regent.agent.cli.client.DataNodes;
 import dev.regent.agent.cli.client.JsonObject;
+import dev.regent.protocol.report.LowerSettings;
 import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.report.WarningCode;
 import java.util.ArrayList;
@@ -59,13 +60,29 @@ record RestartPlan(List<Step> steps, boolean isRolling) {
       steps.addFirst(new Step(RESTART, primary));
       return new RestartPlan(steps, false);
     }
-    if (own.isPresent()) {
+    if (lowersPrimary(status)) {
+      // PostgreSQL needs lower values on the primary first, and then on every standby (M15).
+      steps.add(new Step(RESTART, primary));
+      DataNodes.of(status).all().stream()
+          .map(node -> node.shown("node"))
+          .filter(node -> !node.equals(primary))
+          .forEach(node -> steps.add(new Step(RESTART, node)));
+    } else if (own.isPresent()) {
       if (status.objects("nodes").stream().anyMatch(node -> node.is("streaming"))) {
         steps.add(new Step(SWITCHOVER, primary));
       }
       steps.add(new Step(RESTART, primary));
     }
     return new RestartPlan(steps, true);
+  }
+
+  /** Returns whether the primary waits for lower values that only its own restart can apply. */
+  static boolean lowersPrimary(JsonObject status) {
+    return DataNodes.of(status)
+        .only(Optional.of(status.shown("primary")))
+        .warnings(WarningCode.PENDING_RESTART)
+        .stream()
+        .anyMatch(text -> text.endsWith(LowerSettings.NEED_PRIMARY_RESTART));
   }
 
   private static boolean warns(JsonObject node, WarningCode code) {

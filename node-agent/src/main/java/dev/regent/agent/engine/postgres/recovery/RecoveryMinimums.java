@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Enforces the five settings that must not be lower in recovery than on the primary that wrote the
  * WAL, or the server refuses to start. Since every start begins in recovery (H1), the values in
  * pg_control are a minimum. A lower value is raised, with a warning. The same applies to the
- * settings that replication itself needs.
+ * settings that replication itself needs. {@link SettingsLowering} lowers the minimums.
  */
 public record RecoveryMinimums(ServerContext server) {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryMinimums.class);
@@ -99,10 +99,14 @@ public record RecoveryMinimums(ServerContext server) {
     ControlFile control = ControlFile.read(server);
     Map<String, Integer> floors = new TreeMap<>();
     for (String setting : SETTINGS) {
-      String label = LABELS.getOrDefault(setting, setting) + " setting";
-      floors.put(setting, Integer.parseInt(control.fields().getOrDefault(label, "0")));
+      floors.put(setting, minimum(control, setting));
     }
     return floors;
+  }
+
+  static int minimum(ControlFile control, String setting) {
+    String label = LABELS.getOrDefault(setting, setting) + " setting";
+    return Integer.parseInt(control.fields().getOrDefault(label, "0"));
   }
 
   /**

@@ -49,9 +49,21 @@ public record ControlFile(
   /** Reads the control file of another directory of the same major version. */
   public static ControlFile read(ServerContext server, Path directory)
       throws JobFailed, IOException {
-    String program = server.settings().program("pg_controldata");
-    String output =
-        server.helpers().run(Tool.PG_CONTROLDATA, List.of(program, directory.toString()), LIMIT);
+    return parse(server.helpers().run(Tool.PG_CONTROLDATA, command(server, directory), LIMIT));
+  }
+
+  /** Reads the control file for a periodic check, which may overlap with a job. */
+  public static ControlFile readBeside(ServerContext server) throws JobFailed, IOException {
+    List<String> command = command(server, server.layout().data());
+    return parse(
+        server.helpers().runBeside(Tool.other("pg_controldata-check"), command, "", LIMIT));
+  }
+
+  private static List<String> command(ServerContext server, Path directory) {
+    return List.of(server.settings().program("pg_controldata"), directory.toString());
+  }
+
+  private static ControlFile parse(String output) throws JobFailed {
     Map<String, String> fields = new TreeMap<>();
     for (String line : output.lines().toList()) {
       int colon = line.indexOf(':');

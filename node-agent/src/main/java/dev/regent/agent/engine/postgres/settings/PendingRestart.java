@@ -5,10 +5,13 @@ import dev.regent.agent.engine.postgres.commits.CommitLibrary;
 import dev.regent.agent.engine.postgres.commits.CommitLibraryCheck;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.recovery.DelayedReplay;
+import dev.regent.agent.engine.postgres.recovery.RecoveryMinimums;
+import dev.regent.agent.engine.postgres.recovery.SettingsLowering;
 import dev.regent.agent.engine.postgres.server.PeriodicChecks;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.report.LowerSettings;
 import dev.regent.protocol.report.WarningCode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,6 +44,12 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
     // Up to version 13, PostgreSQL takes the override on the command line for a pending change.
     changed.removeIf(row -> row.getFirst().equals(RestoreCommand.SETTING));
     changed.addAll(DelayedReplay.notInForce(server, session));
+    List<SettingsLowering.Change> limits = new SettingsLowering(server).pending(session);
+    changed.removeIf(row -> RecoveryMinimums.SETTINGS.contains(row.getFirst()));
+    limits.forEach(one -> changed.add(List.of(one.name(), "" + one.now(), "" + one.next())));
+    boolean lowersPrimary =
+        limits.stream().anyMatch(one -> one.next() < one.now())
+            && !session.isTrue("SELECT pg_is_in_recovery()");
     List<String> texts = new ArrayList<>(changed.stream().map(PendingRestart::text).toList());
     if (session.isTrue(READS_ARCHIVE_FREELY)) {
       texts.add("restore_command comes under Regent's control, which a safe failover needs,");
@@ -54,7 +63,8 @@ public record PendingRestart(ServerContext server) implements PeriodicChecks.Che
                 : Optional.of(
                     String.join(", ", texts)
                         + " at its next start; to apply that without losing a write, run regent"
-                        + " restart --pending once the cluster is redundant"));
+                        + " restart --pending once the cluster is redundant"
+                        + (lowersPrimary ? LowerSettings.NEED_PRIMARY_RESTART : "")));
   }
 
   private static String text(List<String> row) {

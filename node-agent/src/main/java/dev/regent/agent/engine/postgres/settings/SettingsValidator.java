@@ -4,7 +4,6 @@ import dev.regent.agent.engine.postgres.auth.HbaReloader;
 import dev.regent.agent.engine.postgres.hba.HbaRules;
 import dev.regent.agent.engine.postgres.job.JobFailed;
 import dev.regent.agent.engine.postgres.layout.Versions;
-import dev.regent.agent.engine.postgres.recovery.RecoveryMinimums;
 import dev.regent.agent.engine.postgres.server.ServerContext;
 import dev.regent.agent.engine.postgres.sql.SqlSession;
 import dev.regent.protocol.ServerSettings;
@@ -66,13 +65,7 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
       // Asking for any one setting validates them all, because postgres prints no value if any
       // value is invalid or any name is unknown.
       var _ = trial.value("port");
-      List<String> problems = new ArrayList<>(new StartRequirements(trial, here).problems());
-      for (String name : RecoveryMinimums.SETTINGS) {
-        if (here.contains(name)) {
-          lowers(name, trial.number(name)).ifPresent(problems::add);
-        }
-      }
-      return List.copyOf(problems);
+      return new StartRequirements(trial, here).problems();
     } catch (JobFailed refused) {
       return List.of(reason(String.valueOf(refused.getMessage())));
     }
@@ -87,27 +80,6 @@ public record SettingsValidator(ServerContext server, HbaReloader rules) {
         .map(line -> line.replaceFirst(" in file \".*", ""))
         .reduce((first, next) -> first + "; " + next)
         .orElse(output);
-  }
-
-  /**
-   * Returns a problem if {@code next} would lower a setting that must not be lower during recovery
-   * than when the WAL was written, such as max_connections ({@link RecoveryMinimums}). Every start
-   * begins in recovery, which would reject the lower value (M15).
-   */
-  private Optional<String> lowers(String name, long next) {
-    try (SqlSession session = server.sessions().beside()) {
-      String now = session.value("SELECT setting FROM pg_settings WHERE name = ?", name);
-      return next < Long.parseLong(now)
-          ? Optional.of(
-              ("%s is %s and can only be raised, because a standby stops if"
-                      + " its value is lower than the primary's")
-                  .formatted(name, now))
-          : Optional.empty();
-    } catch (JobFailed down) {
-      // The value cannot be compared while the server is down. Its next start raises any value that
-      // is too low.
-      return Optional.empty();
-    }
   }
 
   /**

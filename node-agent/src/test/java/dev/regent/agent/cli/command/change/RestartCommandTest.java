@@ -6,6 +6,7 @@ import dev.regent.agent.cli.Bodies;
 import dev.regent.agent.cli.Cli;
 import dev.regent.agent.cli.ExitCodes;
 import dev.regent.agent.cli.ScriptedNode;
+import dev.regent.protocol.report.LowerSettings;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,30 @@ class RestartCommandTest {
     assertThat(run.code()).isEqualTo(ExitCodes.FAILED);
     assertThat(run.err()).contains("not finished within");
     assertThat(changes()).hasSize(1);
+  }
+
+  @Test
+  void lowerLimitsRestartThePrimaryInPlaceAndThenTheStandbys() {
+    String lower = PENDING.replace("\"x\"", "\"x" + LowerSettings.NEED_PRIMARY_RESTART + "\"");
+    allowPlan().withOrders(ON_A.replaceFirst("(\"node\":\"a\",)", "$1" + lower));
+
+    assertThat(Cli.run("restart", "--pending", "--dry-run", "--url", node.url()).out())
+        .contains("would restart PostgreSQL on a, then restart PostgreSQL on b");
+  }
+
+  @Test
+  void aPrimaryThatKeepsItsHigherLimitsIsRestartedOnlyOnce() {
+    String lower = PENDING.replace("\"x\"", "\"x" + LowerSettings.NEED_PRIMARY_RESTART + "\"");
+    allowPlan()
+        .onCommand("restart", 200, "{}")
+        .withOperation("3.17", "done")
+        .withOrders(ON_A.replaceFirst("(\"node\":\"a\",)", "$1" + lower))
+        .onCommand("restart", 202, Bodies.accepted("3.17"));
+
+    Cli.Run run = Cli.run("restart", "--pending", "--url", node.url());
+
+    assertThat(run.err()).contains("PostgreSQL on a has not taken the lower values");
+    assertThat(changes()).hasSize(2);
   }
 
   @Test

@@ -11,6 +11,9 @@ import dev.regent.agent.linux.process.Memory;
 import dev.regent.agent.tool.sizing.ServerMemory;
 import dev.regent.protocol.Revision;
 import dev.regent.protocol.ServerSettings;
+import dev.regent.protocol.SyncRule;
+import dev.regent.protocol.message.Remedy;
+import dev.regent.protocol.report.LowerSettings;
 import dev.regent.protocol.report.NodeReport.Warning;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,10 +53,7 @@ class SharedSettingsTest {
       a.becomeFirstPrimary();
       assertThat(problems(a, "work_mem", "abc")).singleElement().asString().contains("work_mem");
       assertThat(problems(a, "no_such_thing", "1")).singleElement().asString().contains("no_such");
-      assertThat(problems(a, "max_locks_per_transaction", "20"))
-          .singleElement()
-          .asString()
-          .contains("can only be raised");
+      assertThat(problems(a, "max_locks_per_transaction", "20")).isEmpty();
       assertThat(problems(a, "session_preload_libraries", "gone"))
           .singleElement()
           .asString()
@@ -77,12 +77,75 @@ class SharedSettingsTest {
       a.must(new Job.Start());
       assertThat(a.query("SHOW max_locks_per_transaction")).isEqualTo("150");
       TestNode.await(() -> pending(a).isEmpty(), "nothing waits any more");
-      assertThat(a.engine.problemsOf(ServerSettings.NONE))
-          .as("a reset that lowers it")
-          .singleElement()
-          .asString()
-          .contains("can only be raised");
+      assertThat(a.engine.problemsOf(ServerSettings.NONE)).as("a reset that lowers it").isEmpty();
     }
+  }
+
+  @Test
+  void limitsAreLoweredOnThePrimaryAndThenOnTheStandby() throws Exception {
+    try (TestCluster cluster = new TestCluster("a", "b")) {
+      TestNode a = cluster.get(0);
+      TestNode b = cluster.get(1);
+      a.becomeFirstPrimary();
+      b.follow(a, Remedy.COPY);
+      ServerSettings lower = settings(Map.of("max_locks_per_transaction", "20"));
+      a.engine.use(lower);
+      b.engine.use(lower);
+      TestNode.await(() -> pending(a).endsWith(LowerSettings.NEED_PRIMARY_RESTART), "announced");
+      TestNode.await(() -> isConfigured(b), "written on the standby");
+      assertThat(pending(b)).as("a restart of the standby would not help yet").isEmpty();
+
+      a.must(new Job.Restart(a.next()));
+      assertThat(Layout.of(a.settings).standbySignal()).isSymbolicLink();
+      a.must(new Job.Start());
+      a.promote(3);
+      b.follow(a, Remedy.NONE);
+      TestNode.await(
+          () -> pending(b).contains("to 20 at its next start"), "possible on the standby");
+      b.must(new Job.Restart(b.next()));
+      b.follow(a, Remedy.NONE);
+
+      for (TestNode node : List.of(a, b)) {
+        assertThat(node.query("SHOW max_locks_per_transaction")).isEqualTo("20");
+        assertThat(pending(node)).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aLowerLimitThatPostgresRefusesLeavesTheServerAsItWas() throws Exception {
+    try (TestCluster cluster = new TestCluster("a")) {
+      TestNode a = cluster.get(0);
+      a.becomeFirstPrimary();
+      restartWith(a, "2", 3);
+      try (var admin = a.admin()) {
+        admin.createStatement().execute("BEGIN; PREPARE TRANSACTION 'one'");
+        admin.createStatement().execute("BEGIN; PREPARE TRANSACTION 'two'");
+      }
+
+      restartWith(a, "1", 4);
+
+      assertThat(a.query("SHOW max_prepared_transactions")).isEqualTo("2");
+      assertThat(a.query("SELECT count(*) FROM pg_prepared_xacts")).isEqualTo("2");
+      TestNode.await(() -> pending(a).contains("from 2 to 1"), "still pending");
+    }
+  }
+
+  private static void restartWith(TestNode node, String prepared, int timeline) {
+    node.engine.use(settings(Map.of("max_prepared_transactions", prepared)));
+    TestNode.await(() -> pending(node).contains("to " + prepared), "announced");
+    node.must(new Job.Restart(node.next()));
+    node.must(new Job.Start());
+    node.promote(timeline);
+    node.sync(SyncRule.NONE);
+  }
+
+  private static boolean isConfigured(TestNode node) {
+    return ask(
+            node,
+            "SELECT pending_restart::text FROM pg_settings"
+                + " WHERE name = 'max_locks_per_transaction'")
+        .equals("true");
   }
 
   @Test
