@@ -104,6 +104,7 @@ class MovedAddressTest {
           lab.hosts().run(first, List.of("ip", "link", "set", "cable", "down"), "");
 
           awaitOnlyOn(lab, other, "203.0.113.101/");
+          awaitOnlyOn(lab, other, "203.0.113.100/");
           return lab;
         });
   }

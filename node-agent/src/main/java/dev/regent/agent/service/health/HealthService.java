@@ -13,6 +13,7 @@ import dev.regent.agent.service.health.core.Autonomy;
 import dev.regent.agent.service.health.core.ProtectiveSwitchover;
 import dev.regent.agent.service.health.pages.PageWatch;
 import dev.regent.agent.service.health.space.SpaceWatch;
+import dev.regent.config.settings.DatabaseSettings;
 import dev.regent.config.settings.parameters.ServerParameters;
 import dev.regent.config.settings.parameters.SettingValues;
 import dev.regent.controller.http.health.HealthAccess;
@@ -27,6 +28,7 @@ import dev.regent.protocol.health.NodeHealth;
 import dev.regent.protocol.report.Mismatch;
 import dev.regent.protocol.report.NodeReport;
 import dev.regent.protocol.report.PostgresStatus;
+import dev.regent.protocol.report.WarningCode;
 import dev.regent.protocol.state.Activity;
 import dev.regent.protocol.state.Backups;
 import dev.regent.protocol.state.DatabaseState;
@@ -70,6 +72,7 @@ public final class HealthService implements Service, HealthAccess {
   private final PageWatch pages;
   private final WraparoundCheck wraparound;
   private final SessionProbe sessions;
+  private final VipLink link;
   private volatile Autonomy configured = Autonomy.SUSPENDED;
   private volatile Optional<NodeHealth> report = Optional.empty();
   private boolean wasDamagedAsStandby;
@@ -93,6 +96,13 @@ public final class HealthService implements Service, HealthAccess {
     this.pages = new PageWatch(server, this::othersScanning);
     this.wraparound = new WraparoundCheck(server);
     this.sessions = new SessionProbe(server, this::steadyRole);
+    this.link =
+        new VipLink(
+            context
+                .settings()
+                .cluster()
+                .database(context.database())
+                .flatMap(DatabaseSettings::vip));
     engine.checks().add("the checksum failures", 10, this::readFacts);
     engine.checks().add("the limits on connections", 10, new LimitsCheck(server.warnings()));
     engine.checks().add("the age of transaction IDs", 60, wraparound);
@@ -159,6 +169,7 @@ public final class HealthService implements Service, HealthAccess {
   }
 
   private void step() {
+    link.check(context.now());
     Optional<NodeReport> own = answering();
     if (own.isEmpty()) {
       return;
@@ -182,6 +193,7 @@ public final class HealthService implements Service, HealthAccess {
   private Optional<ProtectiveSwitchover.Cause> fault() {
     return Optional.of(ProtectiveSwitchover.Cause.SESSIONS)
         .filter(_ -> sessions.hasFault())
+        .or(() -> Optional.of(ProtectiveSwitchover.Cause.LINK).filter(_ -> link.isLost()))
         .or(space::localFault)
         .or(() -> Optional.of(ProtectiveSwitchover.Cause.DAMAGE).filter(_ -> wasDamagedAsStandby));
   }
@@ -190,6 +202,7 @@ public final class HealthService implements Service, HealthAccess {
     List<ProtectiveSwitchover.Standby> standbys =
         context.otherReports().stream()
             .filter(other -> other.impairment().isEmpty() && Mismatch.of(other).isEmpty())
+            .filter(other -> !other.warns(WarningCode.VIP))
             .map(this::probed)
             .toList();
     // Try a login on this node again, after the logins on the standbys. A faulty setting that all

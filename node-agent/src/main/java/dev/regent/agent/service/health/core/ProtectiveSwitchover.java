@@ -33,7 +33,8 @@ public record ProtectiveSwitchover(Optional<MonotonicTime> acceptedAt, boolean f
     SPACE("has no room for writes", 20),
     STOPPED_WRITES("has no room for writes", 10),
     DAMAGE("was promoted with damaged pages", 0),
-    SESSIONS("cannot open new sessions", 0);
+    SESSIONS("cannot open new sessions", 0),
+    LINK("has no link on the VIP's network device", 0);
 
     private final String text;
 
