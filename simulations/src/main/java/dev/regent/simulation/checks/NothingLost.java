@@ -217,6 +217,10 @@ public final class NothingLost implements WorldProbe {
   @Override
   public void acknowledged(NodeId node, TimelineId timeline, int row) {
     completeRestore();
+    if (world.server(node).facts().hasWalByHand() && !isPrimaryOn(node, timeline)) {
+      byHand.set(row);
+      return;
+    }
     serves(node, timeline);
     positions.acknowledged(node, row);
     if (timeline.compareTo(newest) < 0 && !newestRows.get(row)) {

@@ -3,6 +3,7 @@ package dev.regent.simulation.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,14 @@ class TamperingTest {
   @Test
   void fixedSeedsAreSafeAndRecover() {
     assertThat(FuzzTest.failures(1, 30, Trial::withTampering)).isEmpty();
+  }
+
+  /** In these seeds, a promotion by hand overtakes Regent's own, or serves during a pause. */
+  @Test
+  void rareSeedsAreSafeAndRecover() {
+    for (long seed : List.of(7_310_704L, 7_311_093L)) {
+      assertThat(FuzzTest.failures(seed, 1, Trial::withTampering)).isEmpty();
+    }
   }
 
   @Test

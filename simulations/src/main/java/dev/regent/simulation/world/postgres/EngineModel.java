@@ -291,6 +291,7 @@ public final class EngineModel {
             step.fail(
                 ProblemCode.WRONG_TIMELINE, "on " + timeline + ", not " + job.timeline(), false);
           } else {
+            postgres.server().ifPresent(SimPostmaster::acceptPromotion);
             step.end(
                 new JobResult.Promoted(
                     job.token(),

@@ -196,6 +196,14 @@ final class SimPostmaster {
     }
   }
 
+  /** Makes a promotion by hand count as Regent's own, because it has overtaken a granted one. */
+  void acceptPromotion() {
+    if (promotedByHandAt.isPresent()) {
+      promotedByHandAt = Optional.empty();
+      home.promoted(this);
+    }
+  }
+
   /** Returns when the server was promoted by hand, if ever. */
   Optional<Long> promotedByHandAt() {
     return promotedByHandAt;
