@@ -182,6 +182,7 @@ public final class NothingLost implements WorldProbe {
       loose.and(restoredRows);
       lost -= promised.cardinality() + loose.cardinality();
       unaccepted.clear();
+      byHand.andNot(restoredRows);
       newest = restored;
       newestRows = restoredRows;
     }

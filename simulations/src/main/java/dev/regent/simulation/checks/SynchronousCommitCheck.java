@@ -15,8 +15,10 @@ import dev.regent.simulation.world.World;
 import dev.regent.simulation.world.base.Inspector;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -36,6 +38,10 @@ public final class SynchronousCommitCheck implements Inspector {
   private static final int EVENTS_PER_LOOK = 400;
 
   private final World world;
+
+  /** The nodes that may have lost a confirmation to a snapshot since the last promotion. */
+  private final Set<NodeId> goneBack = new HashSet<>();
+
   private final LinearLedgerCheck ledger;
   private final BitSet acknowledged = new BitSet();
   private final SortedMap<NodeId, TimelineId> opened = new TreeMap<>();
@@ -65,6 +71,7 @@ public final class SynchronousCommitCheck implements Inspector {
 
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
+    goneBack.clear();
     boolean blocks =
         world.server(node).facts().rulesInForce().stream().allMatch(SyncRule::isBlocking);
     if (!ledger.isAsynchronousOn(timeline) && !blocks) {
@@ -221,13 +228,21 @@ public final class SynchronousCommitCheck implements Inspector {
     Lsn end = state.lastPromoted().orElseThrow().endOfRecovery();
     long confirmed =
         state.sync().members().stream()
-            .filter(node ->
-                state.keepsWal(node)
-                    ? world.node(node).store().hasFlushed(end)
-                    : world.server(node).facts().flushed().lsn().compareTo(end) >= 0)
+            .filter(node -> goneBack.contains(node) || hasFlushed(state, node, end))
             .count();
     if (confirmed < state.sync().confirmations()) {
       throw new Violation("R6: %s opens, confirmed by %d".formatted(server.node(), confirmed));
     }
+  }
+
+  private boolean hasFlushed(DatabaseState state, NodeId node, Lsn end) {
+    return state.keepsWal(node)
+        ? world.node(node).store().hasFlushed(end)
+        : world.server(node).facts().flushed().lsn().compareTo(end) >= 0;
+  }
+
+  @Override
+  public void rolledBack(NodeId node) {
+    goneBack.add(node);
   }
 }

@@ -15,10 +15,10 @@ class TamperingTest {
     assertThat(FuzzTest.failures(1, 30, Trial::withTampering)).isEmpty();
   }
 
-  /** In these seeds, a promotion by hand overtakes Regent's own, or serves during a pause. */
+  /** In these seeds, the faults coincide with a promotion, a pause or a restore. */
   @Test
   void rareSeedsAreSafeAndRecover() {
-    for (long seed : List.of(7_310_704L, 7_311_093L)) {
+    for (long seed : List.of(7_310_704L, 7_311_093L, 7_320_917L, 7_321_619L)) {
       assertThat(FuzzTest.failures(seed, 1, Trial::withTampering)).isEmpty();
     }
   }
