@@ -115,6 +115,8 @@ public final class NothingLost implements WorldProbe {
     unaccepted.or(exposed);
     promised.andNot(exposed);
     judge(node, timeline, rows);
+    // A loss that an operator has accepted since this server's grant concerns its successor.
+    judged = ledger.newest().orElseThrow().state().lastPromoted().orElseThrow().token().revision();
   }
 
   private boolean isPrimaryOn(NodeId node, TimelineId timeline) {

@@ -57,7 +57,8 @@ public final class TokenUseCheck implements Inspector {
   @Override
   public void promoted(NodeId node, TimelineId timeline, BitSet rows) {
     Token last = signals.get(node);
-    if (last != null && last.equals(releases.get(node))) {
+    boolean isByHand = world.server(node).facts().isPromotedByHand(0);
+    if (!isByHand && last != null && last.equals(releases.get(node))) {
       throw new Violation("V4: %s is promoted after its release of %s".formatted(node, last));
     }
   }

@@ -18,7 +18,7 @@ class TamperingTest {
   /** In these seeds, the faults coincide with a promotion, a pause or a restore. */
   @Test
   void rareSeedsAreSafeAndRecover() {
-    for (long seed : List.of(7_310_704L, 7_311_093L, 7_320_917L, 7_321_619L)) {
+    for (long seed : List.of(7_310_704, 7_311_093, 7_320_917, 7_321_619, 7_321_989, 7_330_004)) {
       assertThat(FuzzTest.failures(seed, 1, Trial::withTampering)).isEmpty();
     }
   }

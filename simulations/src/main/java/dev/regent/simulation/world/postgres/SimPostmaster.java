@@ -199,8 +199,8 @@ final class SimPostmaster {
   /** Makes a promotion by hand count as Regent's own, because it has overtaken a granted one. */
   void acceptPromotion() {
     if (promotedByHandAt.isPresent()) {
+      sim.probe().promoted(node(), wal().timeline(), wal().rows());
       promotedByHandAt = Optional.empty();
-      home.promoted(this);
     }
   }
 
