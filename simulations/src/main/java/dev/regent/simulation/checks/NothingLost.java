@@ -13,6 +13,7 @@ import dev.regent.simulation.world.base.WorldProbe;
 import dev.regent.simulation.world.postgres.Postgres;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -84,7 +85,13 @@ public final class NothingLost implements WorldProbe {
       return;
     }
     if (world.hasRollback()) {
-      unserved.put(node, positions.ofMajority());
+      // If the previous primary has served no client, its position still is the one that counts.
+      Optional<WalPosition> earlier =
+          ledger
+              .newest()
+              .flatMap(entry -> entry.state().lastPromoted())
+              .map(last -> unserved.get(last.node()));
+      unserved.put(node, earlier.orElseGet(positions::ofMajority));
     } else {
       judge(node, timeline, rows);
     }

@@ -49,13 +49,15 @@ record TamperingSteps(World world, SplitMix random, BiConsumer<StepVerb, String[
 
   /**
    * Returns whether every other voter has all that this one would forget. No consensus protocol
-   * survives a majority that forgets a promise together (L6).
+   * survives a majority that forgets a promise together (L6). Nor can a voter outwait a lease if it
+   * has forgotten the maximum TTL (V3).
    */
   private boolean mayForget(Node node) {
     Replica own = node.disk().recovered();
     Replica then = node.snapshot().orElseThrow().replica();
     return then.isVoter()
         && then.incarnation().equals(own.incarnation())
+        && then.state().flatMap(DatabaseState::ttl).equals(own.state().flatMap(DatabaseState::ttl))
         && then.state().map(DatabaseState::voters).equals(own.state().map(DatabaseState::voters))
         && own.state().orElseThrow().voters().nodes().stream()
             .map(voter -> world.node(voter).disk().recovered())

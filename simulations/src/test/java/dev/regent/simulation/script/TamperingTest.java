@@ -18,7 +18,10 @@ class TamperingTest {
   /** In these seeds, the faults coincide with a promotion, a pause or a restore. */
   @Test
   void rareSeedsAreSafeAndRecover() {
-    for (long seed : List.of(7_310_704, 7_311_093, 7_320_917, 7_321_619, 7_321_989, 7_330_004)) {
+    List<Integer> seeds =
+        List.of(
+            7_310_704, 7_311_093, 7_320_917, 7_321_619, 7_321_989, 7_330_004, 7_341_452, 7_341_509);
+    for (long seed : seeds) {
       assertThat(FuzzTest.failures(seed, 1, Trial::withTampering)).isEmpty();
     }
   }

@@ -362,6 +362,10 @@ public final class Postgres {
     return server.map(SimPostmaster::life);
   }
 
+  Optional<Orphan> orphan() {
+    return orphan;
+  }
+
   public Optional<Life> orphanLife() {
     return orphan.map(Orphan::life);
   }

@@ -19,6 +19,7 @@ public final class ServerFacts {
   public boolean isPromotedByHand(long since) {
     return postgres
         .server()
+        .or(() -> postgres.orphan().map(Orphan::server))
         .flatMap(SimPostmaster::promotedByHandAt)
         .filter(at -> at >= since)
         .isPresent();
