@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Excuses a server that was promoted by hand until its guard has had time to kill it (H1). A guard
- * kills nothing during a pause, so that time begins again when the pause ends (H6).
+ * kills nothing during a pause, so that time begins again when the pause ends (H6). Until then,
+ * either of the two primaries may be the one that has to go.
  */
 final class ManualPromotionGrace {
   private static final long FOUND = 700 * Nanos.MILLI;
@@ -31,6 +32,8 @@ final class ManualPromotionGrace {
   boolean covers(Postgres server) {
     long since = world.now() - FOUND;
     boolean wasPaused = lastPaused.getOrDefault(server.node(), Long.MIN_VALUE) >= since;
-    return server.facts().isPromotedByHand(wasPaused ? 0 : since);
+    return wasPaused
+        ? world.servers().stream().anyMatch(any -> any.facts().isPromotedByHand(0))
+        : server.facts().isPromotedByHand(since);
   }
 }

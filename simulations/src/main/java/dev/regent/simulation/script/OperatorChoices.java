@@ -47,6 +47,10 @@ final class OperatorChoices {
     if (view.state().phase() instanceof Phase.Paused) {
       return endPause(world, view);
     }
+    if (view.state().phase() instanceof Phase.Resuming) {
+      return Optional.<Command>of(new Command.Pause(BY))
+          .filter(_ -> PauseDecision.request(view, false).isEmpty());
+    }
     if (!Survivors.mayLackWrites(view).isEmpty()) {
       Duration waited = view.now().since(view.leaderMemory().committedAt());
       return Optional.<Command>of(new Command.Failover(Optional.empty(), true, BY))
