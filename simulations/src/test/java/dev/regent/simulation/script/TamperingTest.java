@@ -21,7 +21,7 @@ class TamperingTest {
     List<Integer> seeds =
         List.of(
             7_310_704, 7_311_093, 7_320_917, 7_321_619, 7_321_989, 7_330_004, 7_341_452, 7_341_509,
-            7_351_588, 7_351_776);
+            7_351_588, 7_351_776, 7_360_321);
     for (long seed : seeds) {
       assertThat(FuzzTest.failures(seed, 1, Trial::withTampering)).isEmpty();
     }

@@ -10,8 +10,8 @@ import java.util.Optional;
  * still in recovery (trace T29).
  *
  * <p>The guard also scans while its token is <i>condemned</i>, which means that the token is still
- * armed but has been marked as dead. It then kills nothing because of a scan, and only waits for
- * proof that no server is writable.
+ * armed but has been marked as dead. It then kills only a server that was promoted by hand, and
+ * otherwise waits for proof that no server is writable.
  */
 final class WatchRules {
   private WatchRules() {}
@@ -62,10 +62,11 @@ final class WatchRules {
   }
 
   // Checks the guard's own server. If it has left recovery, it was promoted manually without a
-  // lease, and is killed (H1).
+  // lease, and is killed (H1). That holds under a condemned token too, because no daemon is
+  // stopping it.
   private static GuardStep recovering(GuardState state, long pid, GuardInput.Scanned it) {
     if (!it.recovery()) {
-      return kill(state);
+      return killAtOnce(state, Optional.empty());
     }
     List<Long> strangers = it.roots().stream().filter(root -> root != pid).toList();
     return strangers.isEmpty() ? settle(GuardStep.to(state)) : kill(state, Optional.of(pid));
@@ -78,9 +79,10 @@ final class WatchRules {
   // Kills the processes, unless the token is condemned. In that case the daemon is already stopping
   // the server, and if the daemon fails, the guard kills the server at the token's deadline.
   private static GuardStep kill(GuardState state, Optional<Long> spare) {
-    if (state.rights().isCondemned()) {
-      return GuardStep.to(state);
-    }
+    return state.rights().isCondemned() ? GuardStep.to(state) : killAtOnce(state, spare);
+  }
+
+  private static GuardStep killAtOnce(GuardState state, Optional<Long> spare) {
     return GuardStep.to(
         state.withWork(state.work().withKills(state.work().kills() + 1)),
         new GuardEffect.KillAll(KillMode.AT_ONCE, spare, Optional.empty()));
