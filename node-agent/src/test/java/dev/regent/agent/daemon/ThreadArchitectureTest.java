@@ -20,7 +20,8 @@ class ThreadArchitectureTest {
    */
   private static final String SHORT_LIVED =
       """
-      AccountThreads AnchorRepair BackgroundTask BackupRun BackupService CatalogWatch CatchUp
+      AccountThreads AcknowledgedWalFile AnchorRepair BackgroundTask BackupRun BackupService
+      CatalogWatch CatchUp
       ClustersRoute CommandGateway ConnectionProbe CopyProgress Daemon Exclusions FenceHook
       FileWriters FrameWriter Gsql HistoryService HookProgram HostAddresses ListExchange
       LocalAddress LocalHttpProxy LogFlusher MaintenanceDatabaseCheck MajorUpgrade
