@@ -72,7 +72,7 @@ public final class HealthService implements Service, HealthAccess {
   private final PageWatch pages;
   private final WraparoundCheck wraparound;
   private final SessionProbe sessions;
-  private final VipLink link;
+  private final VipLink link = new VipLink();
   private volatile Autonomy configured = Autonomy.SUSPENDED;
   private volatile Optional<NodeHealth> report = Optional.empty();
   private boolean wasDamagedAsStandby;
@@ -96,13 +96,6 @@ public final class HealthService implements Service, HealthAccess {
     this.pages = new PageWatch(server, this::othersScanning);
     this.wraparound = new WraparoundCheck(server);
     this.sessions = new SessionProbe(server, this::steadyRole);
-    this.link =
-        new VipLink(
-            context
-                .settings()
-                .cluster()
-                .database(context.database())
-                .flatMap(DatabaseSettings::vip));
     engine.checks().add("the checksum failures", 10, this::readFacts);
     engine.checks().add("the limits on connections", 10, new LimitsCheck(server.warnings()));
     engine.checks().add("the age of transaction IDs", 60, wraparound);
@@ -169,11 +162,13 @@ public final class HealthService implements Service, HealthAccess {
   }
 
   private void step() {
-    link.check(context.now());
     Optional<NodeReport> own = answering();
     if (own.isEmpty()) {
       return;
     }
+    link.check(
+        context.settings().cluster().database(context.database()).flatMap(DatabaseSettings::vip),
+        context.now());
     Optional<DatabaseState> state = context.committed();
     state
         .flatMap(DatabaseState::backups)

@@ -14,15 +14,12 @@ final class VipLink {
    */
   private static final Duration PATIENCE = Duration.ofSeconds(6);
 
-  private final Optional<VirtualAddress> vip;
   private Optional<MonotonicTime> downSince = Optional.empty();
   private boolean isLost;
 
-  VipLink(Optional<VipSettings> settings) {
-    this.vip = settings.map(one -> new VirtualAddress(one.addresses().getFirst(), one.device()));
-  }
-
-  void check(MonotonicTime now) {
+  void check(Optional<VipSettings> settings, MonotonicTime now) {
+    Optional<VirtualAddress> vip =
+        settings.map(one -> new VirtualAddress(one.addresses().getFirst(), one.device()));
     downSince = vip.filter(one -> !one.hasLink()).map(_ -> downSince.orElse(now));
     isLost = downSince.filter(since -> now.isAtLeast(since.plus(PATIENCE))).isPresent();
   }
